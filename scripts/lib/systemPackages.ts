@@ -21,8 +21,17 @@ function missingPackages(packages: readonly string[]): string[] {
 export const aptCommand = (packages: readonly string[]): string =>
   `sudo apt-get install --no-install-recommends ${packages.join(' ')}`;
 
+/** The latest installation. The next one must wait for it, because apt-get fails while another apt-get is running. */
+let latest: Promise<unknown> = Promise.resolve();
+
 /** Installs missing packages if this process runs as root on Debian or Ubuntu. Returns the packages that are still missing. */
-export async function ensurePackages(packages: readonly string[]): Promise<string[]> {
+export function ensurePackages(packages: readonly string[]): Promise<string[]> {
+  const result = Promise.allSettled([latest]).then(() => installMissing(packages));
+  latest = result;
+  return result;
+}
+
+async function installMissing(packages: readonly string[]): Promise<string[]> {
   const missing = missingPackages(packages);
   if (missing.length === 0 || !debian || process.getuid?.() !== 0) return missing;
   console.error(`Installing ${missing.join(', ')} with apt-get…`);

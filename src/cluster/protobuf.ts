@@ -1,3 +1,6 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../base/errors.ts';
+
 // Decodes Kubernetes' protobuf format, which servers and clients process several times faster than JSON.
 
 /** The fields to decode in a message, by their numbers in the generated.proto files of k8s.io/api. All others are skipped. */
@@ -6,8 +9,9 @@ export type Message = Readonly<Record<number, Field>>;
 /** If the name is empty, the fields of the message are added to its parent. */
 type Field = readonly [name: string, type: Type, repeated?: 'repeated'];
 
-/** A `time` is decoded to ms since 1970. `strings` and `quantities` are maps. */
-type Type = 'string' | 'number' | 'boolean' | 'time' | 'strings' | 'quantities' | 'bytes' | Message;
+/** A `time` is decoded to ms since 1970. `strings` and `quantities` are maps. Empty values are omitted, except for a `stringOrEmpty`. */
+type Type =
+  'string' | 'stringOrEmpty' | 'number' | 'boolean' | 'time' | 'strings' | 'quantities' | 'bytes' | Message;
 
 type Value = Record<string, unknown>;
 
@@ -55,6 +59,14 @@ export function decodeStatus(response: Buffer): string {
   return JSON.stringify({ kind: 'Status', ...(raw as Value) });
 }
 
+function malformed(): UserError {
+  return new UserError({
+    code: 'server',
+    message: l10n.t("The server's response isn't valid protobuf."),
+    remedy: l10n.t('Check whether a proxy changes the responses of the API server.'),
+  });
+}
+
 class Reader {
   readonly #bytes: Buffer;
   #at: number;
@@ -64,7 +76,7 @@ class Reader {
     this.#at = at;
   }
 
-  /** Reads the fields up to `end`. Protobuf omits empty ones. */
+  /** Reads the fields up to `end`. @throws UserError if the message is malformed */
   message(fields: Message, end: number): Value {
     const value: Value = {};
     while (this.#at < end) {
@@ -77,7 +89,8 @@ class Reader {
         continue;
       }
       const next = this.#number() + this.#at;
-      if (field && next > this.#at) this.#add(value, field, next);
+      if (!((tag & 7) === 2 && next >= this.#at && next <= end)) throw malformed();
+      if (field && (next > this.#at || field[1] === 'stringOrEmpty')) this.#add(value, field, next);
       this.#at = next;
     }
     return value;
@@ -101,6 +114,7 @@ class Reader {
   #value(type: Type, end: number): unknown {
     switch (type) {
       case 'string':
+      case 'stringOrEmpty':
         return this.#bytes.toString('utf8', this.#at, end);
       case 'bytes':
         return this.#bytes.subarray(this.#at, end);

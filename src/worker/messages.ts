@@ -51,6 +51,12 @@ const containerStatus: Message = {
   9: ['started', 'boolean'],
 };
 
+const probe: Message = {
+  2: ['initialDelaySeconds', 'number'],
+  4: ['periodSeconds', 'number'],
+  6: ['failureThreshold', 'number'],
+};
+
 const container: Message = {
   1: ['name', 'string'],
   6: [
@@ -59,14 +65,8 @@ const container: Message = {
     'repeated',
   ],
   8: ['resources', { 1: ['limits', 'quantities'], 2: ['requests', 'quantities'] }],
-  11: [
-    'readinessProbe',
-    {
-      2: ['initialDelaySeconds', 'number'],
-      4: ['periodSeconds', 'number'],
-      6: ['failureThreshold', 'number'],
-    },
-  ],
+  11: ['readinessProbe', probe],
+  22: ['startupProbe', probe],
   24: ['restartPolicy', 'string'],
 };
 
@@ -135,7 +135,7 @@ export const CLAIM: Message = {
     {
       2: ['resources', { 2: ['requests', 'quantities'] }],
       3: ['volumeName', 'string'],
-      5: ['storageClassName', 'string'],
+      5: ['storageClassName', 'stringOrEmpty'],
     },
   ],
   3: ['status', { 1: ['phase', 'string'], 3: ['capacity', 'quantities'] }],

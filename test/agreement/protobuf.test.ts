@@ -7,9 +7,9 @@ import { clientOf } from './clusterSupport.ts';
 
 const cluster = await sharedCluster();
 
-const claim = (name: string): object => ({
+const claim = (name: string, spec: object = {}): object => ({
   metadata: { name },
-  spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, ...spec },
 });
 
 /** A pod with a value in every field that Kube Sets reads. One value is negative, and one is empty. */
@@ -28,6 +28,7 @@ const pod = (name: string, exitCode: number): object => ({
         ports: [{ name: 'http', containerPort: 65535, protocol: 'UDP' }],
         resources: { requests: { cpu: '100m' }, limits: { memory: '1Gi' } },
         readinessProbe: { tcpSocket: { port: 1 }, initialDelaySeconds: 300, failureThreshold: 7 },
+        startupProbe: { tcpSocket: { port: 1 }, periodSeconds: 20, failureThreshold: 90 },
       },
     ],
   },
@@ -48,6 +49,7 @@ const pod = (name: string, exitCode: number): object => ({
       {
         name: 'main',
         ready: false,
+        started: exitCode === 0,
         restartCount: 200,
         image: 'a',
         imageID: '',
@@ -77,6 +79,12 @@ test('reads the same objects from lists in protobuf and in JSON', async () => {
     spec: { selector: { matchLabels: { app: 'db' } }, template, volumeClaimTemplates: [claim('data')] },
   };
   await cluster.must(['create', ...inNamespace, '-f', '-'], { input: JSON.stringify(set) });
+  const withoutClass = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    ...claim('static', { storageClassName: '' }),
+  };
+  await cluster.must(['create', ...inNamespace, '-f', '-'], { input: JSON.stringify(withoutClass) });
   await cluster.must(['rollout', 'status', 'statefulset/db', ...inNamespace, '--timeout=60s']);
   for (const [name, exitCode] of [
     ['a', -1],

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { readFile, appendFile, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { cleanUp } from '../cluster/cleanUp.ts';
@@ -145,6 +146,15 @@ describe('the test cluster', { concurrency: false }, () => {
       const now = await cluster.get<Pod>('pod', 'web-0', space.name);
       return now !== undefined && now.metadata.uid !== before?.metadata.uid && now.status.phase === 'Running';
     });
+  });
+
+  test("doesn't change the permissions of a folder that a user's volume refers to", async (t) => {
+    const path = await mkdtemp(join(tmpdir(), 'kube-sets-private-'));
+    t.after(() => rm(path, { recursive: true }));
+    const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path } };
+    await cluster.apply({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'private' }, spec });
+    await cluster.must(['delete', 'persistentvolume', 'private']);
+    assert.equal((await stat(path)).mode & 0o777, 0o700);
   });
 
   test("simulates pods that start slowly or aren't ready", async () => {

@@ -8,13 +8,16 @@ import { pidsFile, readJson, volumesFile } from './state.ts';
 /** The folder in which the controller manager's host-path provisioner creates volumes. The path is hard-coded in Kubernetes. */
 const volumes = '/tmp/hostpath_pv/';
 
+/** Returns whether the cluster created this folder for a volume. All other folders belong to the user. */
+export function isProvisioned(path: string): boolean {
+  return normalize(path).startsWith(volumes) && normalize(path) !== volumes;
+}
+
 /** Removes a run's data folder and its provisioned volumes. */
 export async function removeRun(dir: string): Promise<void> {
   const lines = await readFile(volumesFile(dir), 'utf8').catch(() => '');
-  for (const line of new Set(lines.split('\n'))) {
-    const path = normalize(line.trim());
-    if (path.startsWith(volumes) && path.length > volumes.length)
-      await rm(path, { recursive: true, force: true });
+  for (const path of new Set(lines.split('\n'))) {
+    if (isProvisioned(path)) await rm(path, { recursive: true, force: true });
   }
   // This fails if other clusters still have volumes there.
   await rmdir(volumes).catch(() => undefined);

@@ -1,6 +1,7 @@
 import { appendFile, chmod } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Api } from './api.ts';
+import { isProvisioned } from './cleanUp.ts';
 import { volumesFile } from './state.ts';
 
 interface Volume {
@@ -20,7 +21,7 @@ export async function followVolumes(api: Api, dir: string): Promise<never> {
   const seen = new Set<string>();
   const see = async ({ spec }: Volume): Promise<void> => {
     const path = spec.hostPath?.path;
-    if (path === undefined || seen.has(path)) return;
+    if (path === undefined || !isProvisioned(path) || seen.has(path)) return;
     seen.add(path);
     await appendFile(volumesFile(dir), `${path}\n`);
     await chmod(path, 0o777);

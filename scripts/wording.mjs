@@ -12,6 +12,9 @@ const phrases = {
   'refuses the object': 'rejects the object',
   'that is to say': 'a shorter sentence',
   'went silent': 'lost connection',
+  'api server refuses': 'API server rejects',
+  'what stands in': 'the contents of',
+  anew: 'again, or re-created',
   shall: 'must, can or will',
 };
 

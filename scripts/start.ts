@@ -35,11 +35,9 @@ const say = (line: string): void => console.error(`  ${line}`);
 async function startDemo(temp: string, opened: Promise<unknown>): Promise<DemoCluster> {
   const realNode = values['real-node'];
   if (realNode && process.platform === 'linux') await ensurePackages(realNodePackages);
-  const kubernetes = await quickVersion();
-  const version = kubernetes === undefined ? {} : { kubernetes };
-  const options = { nodes: Number(values.nodes), realNode, ...version };
-  if (!(await needsBuild(kubernetes))) return startDemoCluster(temp, options);
-  if (kubernetes === undefined) fasterCluster().forEach(say);
+  const options = { nodes: Number(values.nodes), realNode };
+  if (!(await needsBuild(await quickVersion()))) return startDemoCluster(temp, options);
+  fasterCluster().forEach(say);
   // Open the window first, because a build would delay it.
   return startDemoCluster(temp, options, opened);
 }

@@ -204,8 +204,7 @@ async function journeys(stage: Stage): Promise<Outcome> {
   if (started.is === 'missing') return skip(started.why, started.remedy);
   const window = await prepareWindow(log);
   if (window.is === 'missing') return skip(window.why, window.remedy);
-  const prepared = await databases();
-  if (prepared.is === 'missing') return skip(prepared.why, prepared.remedy);
+  await databases();
   if (!(await built(stage))) return check(false);
   const files = tests('test/journeys/**/*.journey.ts');
   return nodeTests(files, { grep, slots: started.value.map(environmentFor), ...stage });

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { UserError } from '../../src/base/errors.ts';
+import { ensureBinaries, quickVersion, type Log } from '../../test/cluster/binaries.ts';
 import type { Cluster, ClusterOptions } from '../../test/cluster/cluster.ts';
 import { startCluster } from '../../test/cluster/cluster.ts';
 import { hasMongo } from '../../test/cluster/mongo.ts';
@@ -26,7 +27,7 @@ export async function startDemoCluster(
   options: ClusterOptions,
   begin: Promise<unknown> = Promise.resolve(),
 ): Promise<DemoCluster> {
-  let progress = 'The demo cluster is being started.';
+  let progress = 'Preparing the demo cluster…';
   const server = createServer((_request, response) => {
     const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code: 503, message: progress };
     response.writeHead(503, { 'content-type': 'application/json', connection: 'close' });
@@ -37,11 +38,15 @@ export async function startDemoCluster(
   const kubeconfig = join(temp, 'kubeconfig');
   await writeFile(kubeconfig, JSON.stringify(kubeconfigFor(`http://127.0.0.1:${port}`)));
   const log = (line: string): void => {
-    progress = `The demo cluster is being prepared. ${line.trim()}`;
+    progress = line.trim();
     console.error(`  ${line}`);
   };
   const ready = begin
-    .then(async () => startCluster({ ...options, databases: await hasMongo(log), log }))
+    .then(async () => {
+      const [version, databases] = await Promise.all([prepareKubernetes(log), hasMongo(log)]);
+      log('Starting the demo cluster (about 10 s)…');
+      return startCluster({ ...options, ...version, databases, log });
+    })
     .then(
       async (cluster) => {
         atEnd(() => cluster.stop());
@@ -61,6 +66,20 @@ export async function startDemoCluster(
   // Prevents an unhandled rejection if the start fails before the caller waits for the cluster.
   ready.catch(() => undefined);
   return { kubeconfig, ready };
+}
+
+/** Installs Kubernetes from conda-forge if that saves time, and returns its version. Otherwise, the cluster uses the default version. */
+async function prepareKubernetes(log: Log): Promise<Pick<ClusterOptions, 'kubernetes'>> {
+  const kubernetes = await quickVersion();
+  if (kubernetes === undefined) return {};
+  try {
+    await ensureBinaries(log, false, kubernetes);
+    return { kubernetes };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    log(error.message);
+    return {};
+  }
 }
 
 function kubeconfigFor(server: string): object {

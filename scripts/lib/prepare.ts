@@ -1,8 +1,7 @@
 import { UserError } from '../../src/base/errors.ts';
-import { type Cluster, startCluster } from '../../test/cluster/cluster.ts';
+import { type Cluster, prepareRealNode, startCluster } from '../../test/cluster/cluster.ts';
 import { ensureBinaries } from '../../test/cluster/binaries.ts';
-import { ensureMongo } from '../../test/cluster/mongo.ts';
-import { ensureImages } from '../../test/cluster/realNode/images.ts';
+import { hasMongo } from '../../test/cluster/mongo.ts';
 import { realNodeSupport } from '../../test/cluster/realNode/support.ts';
 import { findHost } from '../../test/integration/run.ts';
 import { hostSupport, installHost } from '../../test/vscode/host.ts';
@@ -43,7 +42,7 @@ export function prepareBinaries(log: (line: string) => void): Promise<Need<unkno
 
 /** Creates the images of the real node, which contain databases. If this machine can't run one, installs MongoDB instead. */
 export function prepareDatabases(log: (line: string) => void): Promise<Need<unknown>> {
-  return need(async () => ((await realNodeSupport()).ok ? ensureImages(log) : ensureMongo(log)));
+  return need(async () => ((await realNodeSupport()).ok ? prepareRealNode(log) : hasMongo(log)));
 }
 
 /** Starts a cluster that stops with this process. Builds missing binaries first. */
@@ -56,7 +55,7 @@ export function prepareCluster(
     return Promise.resolve({ is: 'missing', why, remedy: 'Run this layer on Linux or macOS, or in WSL.' });
   }
   return need(async () => {
-    const cluster = await startCluster({ nodes, databases, log });
+    const cluster = await startCluster({ nodes, databases: databases && (await hasMongo(log)), log });
     atEnd(() => cluster.stop());
     return cluster;
   });

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { after, before, describe, test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { sharedCluster, testNamespace, type Cluster } from '../cluster/cluster.ts';
+import { hasMongo } from '../cluster/mongo.ts';
 import { freePorts, until } from '../cluster/processes.ts';
 import { readJson } from '../cluster/state.ts';
 
@@ -51,7 +52,9 @@ const database = (namespace: string): readonly object[] => [
   },
 ];
 
-describe('a simulated MongoDB', { concurrency: false }, () => {
+const skip = !(await hasMongo(console.error)) && 'MongoDB is required';
+
+describe('a simulated MongoDB', { concurrency: false, skip }, () => {
   let cluster: Cluster;
   before(async () => {
     cluster = await sharedCluster({ nodes: 2, databases: true });

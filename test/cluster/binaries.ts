@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { constants, readFileSync } from 'node:fs';
-import { access, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { setPriority } from 'node:os';
+import { access, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { setPriority, tmpdir } from 'node:os';
 import { delimiter, join, sep } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
@@ -9,6 +9,7 @@ import { UserError } from '../../src/base/errors.ts';
 import releases from '../../src/schema/releases.json' with { type: 'json' };
 import { condaForge, findInstaller } from './condaForge.ts';
 import { buildKey, cacheFolder, clusterSource } from './paths.ts';
+import { removeOnExit } from './unfinished.ts';
 
 const run = promisify(execFile);
 
@@ -128,12 +129,14 @@ export async function goBuild(options: {
   /** The arguments must end with `-o`, a path and the packages. */
   readonly args: readonly string[];
   readonly what: string;
+  readonly minutes?: string;
   readonly log: Log;
 }): Promise<void> {
-  const go = await requireGo(options.what);
+  const go = await requireGo(`Building ${options.what}`);
   const begin = Date.now();
+  const temp = await mkdtemp(join(tmpdir(), 'kubesets-build-'));
   // With fewer garbage collections, the compiler takes about 15 % less time.
-  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', GOGC: '400' };
+  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', GOGC: '400', GOTMPDIR: temp };
   let total = 0;
   void countPackages(go, options.folder, env, options.args.slice(options.args.indexOf('-o') + 2)).then(
     (count) => (total = count),
@@ -145,14 +148,13 @@ export async function goBuild(options: {
   });
   // Use a low priority, because the user may be working in VS Code.
   if (child.pid !== undefined) setPriority(child.pid, 10);
-  // Stop the build when this process exits. After a SIGKILL, the build continues and caches its results.
-  const stop = (): void => void child.kill();
-  process.once('exit', stop);
+  const cancelRemoval = removeOnExit(temp, child);
   const seconds = (): number => Math.round((Date.now() - begin) / 1000);
   let compiled = 0;
   const timer = setInterval(() => {
     const percent = total === 0 ? 0 : Math.min(99, Math.floor((100 * compiled) / total));
-    options.log(`  … ${options.what}: ${seconds()} s${percent === 0 ? '' : `, ${percent} %`}`);
+    const estimate = options.minutes === undefined ? '' : ` (usually takes ${options.minutes} minutes)`;
+    options.log(`  Building ${options.what}: ${percent}% after ${seconds()} s${estimate}.`);
   }, 15_000);
   let recentOutput = '';
   createInterface({ input: child.stderr }).on('line', (line) => {
@@ -166,19 +168,20 @@ export async function goBuild(options: {
   const code = await new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', resolve);
-  }).finally(() => {
+  }).finally(async () => {
     clearInterval(timer);
-    process.off('exit', stop);
+    await rm(temp, { recursive: true, force: true, maxRetries: 5 });
+    cancelRemoval();
   });
   if (code !== 0) {
     throw new UserError({
       code: 'not-found',
-      message: `${options.what} failed to build: ${recentOutput.trim() || `go build ended with ${code}`}`,
+      message: `Can't build ${options.what}: ${recentOutput.trim() || `go build ended with ${code}`}`,
       remedy:
         'Check that the Go module proxy can be reached (`go env GOPROXY`) and that there is disk space (about 5 GB).',
     });
   }
-  options.log(`  ${options.what}: built in ${seconds()} s`);
+  options.log(`  Built ${options.what} in ${seconds()} s.`);
 }
 
 /** Linker flags that set the version of the binaries. */
@@ -189,11 +192,12 @@ function linkerFlags(release: string): string {
 }
 
 async function build(folder: string, missing: readonly (keyof Binaries)[], log: Log): Promise<void> {
-  const [what, minutes] = missing.includes('apiServer')
+  const [what, minutes] = controlPlane.some((name) => missing.includes(name))
     ? [`Kubernetes ${ownRelease}`, '6 to 10']
     : [missing.map((name) => files[name]).join(' and '), '1 to 3'];
   log(`Building ${what} once. This takes ${minutes} minutes on two cores.`);
   const partial = `${folder}.partial-${process.pid}`;
+  removeOnExit(partial);
   await mkdir(partial, { recursive: true });
   await mkdir(folder, { recursive: true });
   try {
@@ -207,6 +211,7 @@ async function build(folder: string, missing: readonly (keyof Binaries)[], log: 
         ...missing.map((name) => packages[name]),
       ],
       what,
+      minutes,
       log,
     });
     for (const name of missing) {
@@ -227,6 +232,7 @@ const notReady = ['etcd', 'kwok'] as const;
 
 /** Returns a version that is available much sooner than the default version. Returns undefined if there is none. */
 export async function quickVersion(): Promise<string | undefined> {
+  if (process.env['KUBERNETES_VERSION']) return undefined;
   return (await needsBuild()) && (await isReady()) ? readyVersion : undefined;
 }
 
@@ -301,8 +307,10 @@ export function releaseOf(version: string): string {
  */
 export async function ensureBinaries(log: Log, kubelet = false, version?: string): Promise<Binaries> {
   if (version === readyVersion && (await isReady())) {
-    const [ready, own] = await Promise.all([readyBinaries(log), ownBinaries(log, notReady)]);
-    return { ...own, ...ready };
+    const [ready, own] = [readyBinaries(log), ownBinaries(log, notReady)];
+    // Finish the build even if the installation fails, because every version needs it.
+    await Promise.allSettled([ready, own]);
+    return { ...(await own), ...(await ready) };
   }
   const own = await ownBinaries(log, kubelet ? names : withoutKubelet);
   const release = version === undefined ? ownRelease : releaseOf(version);
@@ -310,9 +318,8 @@ export async function ensureBinaries(log: Log, kubelet = false, version?: string
 }
 
 /**
- * Returns the control plane's binaries. Uses those in `KUBEBUILDER_ASSETS` or `PATH` if all of them have the right version. Otherwise,
- * builds them from go.mod in this folder, once per go.sum. Throws a {@link UserError} with instructions if that isn't possible. The kubelet
- * is required only for a real node.
+ * Returns the control plane's binaries. Uses those in `KUBEBUILDER_ASSETS` or `PATH` that have the right version. Builds the others
+ * from go.mod in this folder, once per go.sum. Throws a {@link UserError} with instructions if that isn't possible.
  */
 async function ownBinaries(log: Log, needed: readonly (keyof Binaries)[]): Promise<Binaries> {
   const { folder, found, missing } = await findBinaries(needed);
@@ -335,14 +342,13 @@ async function findBinaries(
     'cluster',
     buildKey(join(clusterSource, 'go.mod'), join(clusterSource, 'go.sum')),
   );
-  const built = needed.map((name) => [name, join(folder, files[name] + executable)] as const);
-  const isBuilt = await Promise.all(built.map(([, path]) => isExecutable(path)));
-  const missing = needed.filter((_, i) => !isBuilt[i]);
-  const paths = (all: readonly (readonly [string, string | undefined])[]): Binaries =>
-    ({ kubelet: '', ...Object.fromEntries(all) }) as Binaries;
-  if (missing.length > 0) {
-    const usual = await Promise.all(needed.map(async (name) => [name, await installed(name)] as const));
-    if (usual.every(([, path]) => path)) return { folder, found: paths(usual), missing: [] };
+  const found: Partial<Record<keyof Binaries, string>> = { kubelet: '' };
+  const missing: (keyof Binaries)[] = [];
+  for (const name of needed) {
+    const built = join(folder, files[name] + executable);
+    const existing = (await isExecutable(built)) ? built : await installed(name);
+    if (existing === undefined) missing.push(name);
+    found[name] = existing ?? built;
   }
-  return { folder, found: paths(built), missing };
+  return { folder, found: found as Binaries, missing };
 }

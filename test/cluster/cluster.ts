@@ -256,7 +256,7 @@ export async function sendOrder(state: ClusterState, order: string): Promise<voi
 }
 
 /** Returns the real node's files. Throws an error with instructions if this machine can't run a real node. */
-async function prepareRealNode(log: Log): Promise<NodeFiles> {
+export async function prepareRealNode(log: Log): Promise<NodeFiles> {
   const support = await realNodeSupport();
   if (support.ok)
     return {

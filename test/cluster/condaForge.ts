@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { UserError } from '../../src/base/errors.ts';
 import type { Log } from './binaries.ts';
 import { cacheFolder } from './paths.ts';
+import { removeOnExit } from './unfinished.ts';
 
 const run = promisify(execFile);
 
@@ -23,11 +24,19 @@ export async function findInstaller(): Promise<string | undefined> {
   return undefined;
 }
 
+const installations = new Map<string, Promise<string>>();
+
 /**
  * Installs a package from conda-forge, once, and returns its folder. The programs are in `bin`. `version` can be a prefix such as `1.34`.
  */
-export async function condaForge(name: string, version: string, log: Log): Promise<string> {
+export function condaForge(name: string, version: string, log: Log): Promise<string> {
   const folder = join(cacheFolder, 'conda-forge', `${name}-${version}`);
+  const installation = installations.get(folder) ?? install(folder, name, version, log);
+  installations.set(folder, installation);
+  return installation;
+}
+
+async function install(folder: string, name: string, version: string, log: Log): Promise<string> {
   if (existsSync(folder)) return folder;
   const installer = await findInstaller();
   if (installer === undefined) {
@@ -38,16 +47,17 @@ export async function condaForge(name: string, version: string, log: Log): Promi
         'Install micromamba: https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html',
     });
   }
-  log(`Installing ${name} ${version} from conda-forge…`);
+  log(`Installing ${name} ${version} from conda-forge (less than a minute)…`);
   // Several processes can install the same package. Some programs only work in the folder in which they were installed, so it is linked
   // instead of renamed.
   const own = `${folder}.${process.pid}`;
   await mkdir(dirname(folder), { recursive: true });
   try {
     const channel = ['--override-channels', '--channel', 'conda-forge'];
-    await run(installer, ['create', '--yes', ...channel, '--prefix', own, `${name}=${version}`], {
+    const running = run(installer, ['create', '--yes', ...channel, '--prefix', own, `${name}=${version}`], {
       maxBuffer: 1 << 26,
     });
+    await running.finally(removeOnExit(own, running.child));
     await symlink(own, `${own}.link`);
     await rename(`${own}.link`, folder);
   } catch (error) {

@@ -58,10 +58,10 @@ export class Keeper {
   }
 
   /** Kills a process. It isn't restarted automatically. */
-  async kill(name: string): Promise<void> {
+  async kill(name: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     this.#stopped.add(name);
-    this.#children.get(name)?.kill('SIGKILL');
-    await until(`${name} to end`, 10_000, () => !this.#children.has(name));
+    this.#children.get(name)?.kill(signal);
+    await until(`${name} to end`, 30_000, () => !this.#children.has(name));
   }
 
   signal(name: string, signal: 'SIGSTOP' | 'SIGCONT'): void {

@@ -150,7 +150,8 @@ export class LocalDatabases {
 
   async #end(key: string): Promise<void> {
     this.#served.delete(key);
-    await this.#keeper.kill(processName(key));
+    // With SIGKILL, MongoDB could lose its latest writes.
+    await this.#keeper.kill(processName(key), 'SIGTERM');
     const [namespace = '', name = ''] = key.split('/');
     await this.#api.delete(forwardPath(namespace, name));
   }

@@ -4,6 +4,8 @@ import { after } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { catalogue } from '../../src/scaffold/catalogue.ts';
 import { startCluster } from '../cluster/cluster.ts';
+import { findInstaller } from '../cluster/condaForge.ts';
+import { hasMongo } from '../cluster/mongo.ts';
 import { realNodeSupport } from '../cluster/realNode/support.ts';
 import { eventually } from './driver.ts';
 import { journey, type JourneyWindow } from './window.ts';
@@ -11,7 +13,9 @@ import { journey, type JourneyWindow } from './window.ts';
 // Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run a real node, the database's
 // pods are real. Otherwise, the database runs as a local process that uses the claim's folder.
 const real = await realNodeSupport();
-const cluster = await startCluster({ nodes: 6, realNode: real.ok, databases: !real.ok });
+const realNode = real.ok && (await findInstaller()) !== undefined;
+const databases = !realNode && (await hasMongo(console.error));
+const cluster = await startCluster({ nodes: 6, realNode, databases });
 after(() => cluster.stop());
 
 interface Identity {
@@ -74,6 +78,7 @@ journey(
   import.meta.filename,
   { env: { KUBECONFIG: cluster.kubeconfig } },
   async (window, t) => {
+    if (!realNode && !databases) return t.skip('MongoDB is required');
     if (!real.ok) t.diagnostic(`The database's pods are simulated: ${real.why} ${real.remedy}`);
     const before = await inventory();
     await window.openView('Kube Sets');

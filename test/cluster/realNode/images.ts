@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { goBuild, type Log } from '../binaries.ts';
 import { condaForge } from '../condaForge.ts';
 import { buildKey, cacheFolder } from '../paths.ts';
+import { removeOnExit } from '../unfinished.ts';
 import { installMongo } from './mongo.ts';
 import { installPostgres } from './postgres.ts';
 
@@ -34,7 +35,7 @@ async function archive(options: {
   stopSignal?: string;
   out: string;
 }): Promise<void> {
-  const work = await mkdtemp(join(tmpdir(), 'kubesets-image-'));
+  const work = await mkdtemp(`${options.root}-archive-`);
   try {
     const layer = join(work, 'layer.tar');
     const same = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner'];
@@ -119,11 +120,12 @@ export async function ensureImages(log: Log): Promise<string> {
   const partial = `${folder}.partial-${process.pid}`;
   await mkdir(partial, { recursive: true });
   const work = await mkdtemp(join(tmpdir(), 'kubesets-images-'));
+  for (const unfinished of [partial, work]) removeOnExit(unfinished);
   try {
     const pause = join(work, 'pause');
     await mkdir(pause);
     const args = ['-ldflags', '-s -w', '-o', join(pause, 'pause'), '.'];
-    await goBuild({ folder: join(import.meta.dirname, 'pause'), args, what: 'The pause container', log });
+    await goBuild({ folder: join(import.meta.dirname, 'pause'), args, what: 'the pause container', log });
     await archive({ root: pause, name: pauseImage, entrypoint: ['/pause'], out: join(partial, 'pause.tar') });
 
     const mongo = join(work, 'mongo');

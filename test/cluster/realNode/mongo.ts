@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 import { chmod, cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -24,7 +23,7 @@ export async function installMongo(root: string, server: string): Promise<void> 
 async function installShell(root: string): Promise<void> {
   const { execPath } = process;
   await installPrograms(root, dirname(dirname(execPath)), ['bin/node']);
-  const work = await mkdtemp(join(tmpdir(), 'kubesets-mongosh-'));
+  const work = await mkdtemp(`${root}-shell-`);
   try {
     for (const file of ['package.json', 'package-lock.json']) await cp(join(source, file), join(work, file));
     const options = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];

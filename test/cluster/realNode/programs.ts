@@ -16,7 +16,9 @@ export async function installPrograms(
 ): Promise<void> {
   const paths = programs.map((program) => join(folder, program));
   const { stdout } = await run('ldd', paths);
-  const libraries = [...stdout.matchAll(/(\/\S+)(?= \(0x)/g)].map(([path]) => normalize(path));
+  const libraries = [...stdout.matchAll(/^\t(?:[^\s/]+ => )?(\/.+) \(0x/gm)].map(([, path = '']) =>
+    normalize(path),
+  );
   for (const path of new Set([...paths, ...libraries])) {
     const target = path.startsWith(`${folder}/`) ? join('usr/local', relative(folder, path)) : path;
     await mkdir(dirname(join(root, target)), { recursive: true });

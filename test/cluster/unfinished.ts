@@ -1,0 +1,15 @@
+import type { ChildProcess } from 'node:child_process';
+import { rmSync } from 'node:fs';
+
+/**
+ * Removes a folder if this process exits, because `finally` blocks don't run after Ctrl-C. First kills `writer`, which writes to the folder.
+ * Returns a function that cancels the removal.
+ */
+export function removeOnExit(folder: string, writer?: ChildProcess): () => void {
+  const remove = (): void => {
+    writer?.kill('SIGKILL');
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  };
+  process.prependListener('exit', remove);
+  return () => void process.off('exit', remove);
+}

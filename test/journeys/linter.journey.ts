@@ -85,6 +85,13 @@ journey(
     await listed(/replica\b/, /\bdat\b/, /remove the quotes/);
     await window.screenshot('findings');
 
+    // The code of a finding links to the rendered page of its rule.
+    await page.locator('.markers-panel a', { hasText: 'unknown-field' }).click();
+    const rulePage = page.frameLocator('iframe.webview').frameLocator('#active-frame');
+    await rulePage.getByRole('heading', { name: 'unknown-field' }).waitFor();
+    await window.screenshot('rule');
+    await window.openFile('mongodb.yaml');
+
     // The language status shows the number of findings.
     await status.click();
     await details.waitFor();

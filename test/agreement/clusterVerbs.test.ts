@@ -307,8 +307,8 @@ test('hides the values of a Secret in a comparison, but shows which ones differ'
   assert.equal(taken?.outcome.is, 'configured');
   const lines = (text: string | undefined, key: string) =>
     new RegExp(`^ {2}${key}: .*$`, 'm').exec(text ?? '')?.[0];
-  assert.match(lines(taken.live, 'password') ?? '', /^ {2}password: 9 bytes, [0-9a-f]{8}$/);
-  assert.match(lines(taken.after, 'password') ?? '', /^ {2}password: 9 bytes, [0-9a-f]{8}$/);
+  assert.match(lines(taken.live, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
+  assert.match(lines(taken.after, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
   assert.notEqual(lines(taken.live, 'password'), lines(taken.after, 'password'));
   assert.equal(lines(taken.live, 'user'), lines(taken.after, 'user'));
   for (const value of ['first-one', 'other-one', 'root']) {

@@ -45,7 +45,7 @@ journey(
 
     await window.inline(label, 'Open Terminal with Cluster Names', forwards);
     await window.page.locator('.terminal-wrapper.active').waitFor();
-    await eventually(async () => assert.match(await window.terminalText(), /reach Services and pods in/));
+    await eventually(async () => assert.match(await window.terminalText(), /Services and pods in/));
     await window.terminal('curl -s http://web-1.web:8080');
     await eventually(async () => assert.match(await window.terminalText(), /^web-1\.web:8080 answers/m));
     await window.terminal('curl -s http://example.com');

@@ -146,13 +146,13 @@ journey(
     await window.screenshot('all');
 
     // Changes the ports, and saves and restores the port forwards.
-    const [free = 0] = await members();
+    const local = 21_700; // below the ports that the system assigns to other tests
     await window.menu(await forwardTo(window, `web:${taken}`), 'Change Ports', forwards);
     await window.screenshot('change-ports');
-    await window.type(`${free + 100}:${taken}`);
+    await window.type(`${local}:${taken}`);
     const changed = await eventually(async () => {
       const label = await forwardTo(window, `web:${taken}`);
-      assert.match(label, new RegExp(`localhost:${free + 100}–${free + 102}$`));
+      assert.match(label, new RegExp(`localhost:${local}–${local + 2}$`));
       return label;
     });
     await window.palette('Save Port Forwards');
@@ -161,7 +161,7 @@ journey(
     await window.screenshot('saved');
     await window.view(forwards).getByRole('button', { name: 'Restore Port Forwards' }).click();
     await eventually(async () => assert.equal(await forwardTo(window, `web:${taken}`), changed));
-    await eventually(async () => assert.equal(await ask(free + 100, 'ping'), 'ping'));
+    await eventually(async () => assert.equal(await ask(local, 'ping'), 'ping'));
     await window.screenshot('restored');
     assert.deepEqual(await window.toasts(), []);
   },

@@ -88,7 +88,7 @@ describe('names of a manifest', () => {
       Promise.resolve(
         vscode.commands.executeCommand('vscode.prepareRename', document.uri, new vscode.Position(1, 3)),
       ),
-      /no name to rename/,
+      /isn't on a name/,
     );
   });
 });

@@ -102,7 +102,7 @@ function namesText(names: readonly string[]): string {
 }
 
 function retainsText({ object }: PlannedObject): string {
-  return l10n.t('To keep its claims, {0} is first changed to whenDeleted: Retain.', objectLabel(object));
+  return l10n.t('To keep the claims, Kube Sets first sets whenDeleted: Retain on {0}.', objectLabel(object));
 }
 
 function ephemeralText({ claims }: DeletePlan): readonly string[] {

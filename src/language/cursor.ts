@@ -276,7 +276,7 @@ function ownerOf(lines: readonly Line[], from: number, column: number): Up | und
   return { owner: 'none' };
 }
 
-/** Returns the parent of a dash: the line of its list, and the index of its item. */
+/** Finds the list that contains an item. Returns the line of the list's parent and the item's index. */
 function listOf(lines: readonly Line[], from: number, dashes: readonly number[]): Up {
   if (dashes.length > 1) return { owner: from, count: 0, same: true, dashes: dashes.slice(0, -1) };
   const [dash = 0] = dashes;

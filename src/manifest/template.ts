@@ -2,7 +2,7 @@ import type { TextRange } from '../base/text.ts';
 import { closingQuote } from './quotes.ts';
 
 /**
- * Evidence that a document is a template. `line`: the document has a line that can't be YAML. `fault`: only the line with the syntax error
+ * Evidence that a document is a template. `line`: a line or a value starts with `{{`, which only happens in templates. `fault`: only the line with the syntax error
  * contains template code.
  */
 export type TemplateSign = 'line' | 'fault';

@@ -12,7 +12,7 @@ export type LogPods =
 export interface LogRange {
   /** If 0, all lines are requested. By default, only the latest lines are requested. */
   readonly since?: number;
-  /** By default, the log is followed. */
+  /** The end time. If omitted, new lines keep streaming. */
   readonly until?: number;
   /** Requests the log from before the container's last restart. */
   readonly previous?: boolean;

@@ -39,7 +39,7 @@ interface Shown {
   sent?: number;
   /** Whether the editor lacks some lines because too many arrived at once. */
   isBehind?: boolean;
-  /** Whether new lines aren't shown, because the view is paused or its filter has failed. */
+  /** True if the view has stopped showing new lines, because it is paused or its filter has failed. */
   isStopped?: boolean;
 }
 

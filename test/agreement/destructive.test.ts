@@ -86,7 +86,7 @@ function readDialog(
 ): Omit<Outcome, 'interrupted'> {
   const [, ...all] = text.split('\n').filter(Boolean);
   const texts = all.filter((line) =>
-    /^(To keep|Ephemeral|This cluster|Server|"Delete, Keep Pods") /.test(line),
+    /^(To keep|Ephemeral|Skipped objects|Server|"Delete, Keep Pods") /.test(line),
   );
   const lists = all.filter((line) => !texts.includes(line));
   const heading = lists.findIndex((line) => line.endsWith('also deletes:'));

@@ -120,7 +120,7 @@ test('shows all namespaces after the API server restarts', async () => {
       await worker.client.show('sets', true);
     }
     await allShown();
-    // A starting server briefly rejects all requests, which must not hide any namespaces.
+    // A starting server briefly rejects all requests. All namespaces must still be shown afterwards.
     for (let restarts = 0; restarts < 2; restarts++) {
       await cluster.restartApiServer({ downFor: 500 });
       await sleep(3_000);

@@ -18,7 +18,7 @@ export function openLog(of: OpenLog['of'] | PodRef, changes: Partial<Omit<OpenLo
   };
 }
 
-/** Creates a StatefulSet `web` whose simulated pods have a file in `folder` as their log. */
+/** Creates a StatefulSet `web` with simulated pods. Each pod's log is read from its own file in `folder`. */
 export async function loggingPods(
   cluster: Cluster,
   namespace: string,

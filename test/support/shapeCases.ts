@@ -181,8 +181,7 @@ const odd: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Yields changes for all known fields in all parts of the base documents: without the field, with an empty value, and with values at and
- * beyond its limits.
+ * Yields variants of the base documents. In each variant, one field is removed, empty, or set to a value at or beyond its limits.
  */
 export function* shapeCases(): Generator<ShapeCase> {
   const seen = new Set<string>();

@@ -117,7 +117,7 @@ function addTo(text: string, map: MapNode, key: string, item: Json): TextEdit[] 
   return at(map, key) ? putIn(text, map, [key], [item]) : insertKey(text, map, key, [item]);
 }
 
-/** The types that create files in a projected volume, and their fields for paths. */
+/** The types that create files in a projected volume, and the fields that contain the file paths. */
 const parts = [
   'KeyToPath',
   'DownwardAPIVolumeFile',

@@ -64,7 +64,7 @@ function tooLittle(node: Parameters<typeof problemAt>[0], name: string): Problem
   return problemAt(node, l10n.t('Must be at least the total {0} of the containers.', name));
 }
 
-/** Returns the largest total of containers that run at the same time (component-helpers `AggregateContainerRequests`). */
+/** Returns the peak sum of the containers' requests or limits (component-helpers `AggregateContainerRequests`). */
 function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
   const amount = (container: PodParts['all'][number]): Nanos => {
     const resources = mapAt(container.node, 'resources');

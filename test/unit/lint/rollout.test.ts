@@ -22,7 +22,7 @@ function severity(code: string, text: string, others: readonly string[] = []): s
   return find(text, others).find((finding) => finding.code === code)?.severity;
 }
 
-/** Applies a fix of the first finding with this code. Uses the first fix whose title matches. */
+/** Fixes the first finding of the rule `code`. Uses the first fix whose title matches. */
 function fixed(code: string, text: string, title = /./): string {
   const finding = find(text).find((one) => one.code === code);
   const fix = finding && fixesOf(finding).find((one) => title.test(one.title));

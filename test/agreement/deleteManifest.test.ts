@@ -123,7 +123,7 @@ PersistentVolumeClaims in ${ns.name}: data-db-0`,
     assert.equal(Object.keys(before).length, 2);
     const { plan, dialog } = await product.plan(objects.map(written));
     assert.equal(dialog?.buttons[0]?.label, 'Delete, Keep Claims and Namespace');
-    assert.match(textOf(dialog), /StatefulSet .*\/db is first changed to whenDeleted: Retain/);
+    assert.match(textOf(dialog), /first sets whenDeleted: Retain on StatefulSet .*\/db/);
     await product.run(plan, 'keep');
     const changes = product.changes();
     assert.equal(changes[0], `PATCH StatefulSet ${ns.name}/db`);

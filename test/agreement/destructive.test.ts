@@ -121,7 +121,7 @@ function readDialog(
     if (!sent.includes(`DELETE ${label}`) && !namespaces.has(namespace)) sent.push(`DELETE ${label}`);
   }
   const detached = texts.flatMap((text) =>
-    claims === 'keep' ? (/^To keep its claims, (.*) is first/.exec(text)?.[1] ?? []) : [],
+    claims === 'keep' ? (/Retain on (.*)\.$/.exec(text)?.[1] ?? []) : [],
   );
   const owners = new Set(before.filter(({ label }) => detached.includes(label)).map(({ uid }) => uid));
   return {

@@ -6,23 +6,24 @@ import type { TargetRef } from '../model/rows.ts';
 /** The arguments of a kubectl command, without those that select the cluster. `to` redirects its output to a file. */
 export type KubectlCommand = readonly (string | { readonly to: string })[];
 
-/** Formats kubectl commands, one per line, quoted for the user's default shell. */
+/** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
 export function kubectlText(
   commands: readonly KubectlCommand[],
   { context }: TargetRef,
   { kubeconfig }: Pick<ClusterSettings, 'kubeconfig'>,
 ): string {
   const name = /(pwsh|powershell|cmd)(\.exe)?$/i.exec(vscode.env.shell)?.[1]?.toLowerCase();
-  const { quote, files } = name === undefined ? posix : name === 'cmd' ? commandPrompt : powerShell;
+  const { quote, files, chain } = name === undefined ? posix : name === 'cmd' ? commandPrompt : powerShell;
   const prefix = kubeconfig.length === 0 ? '' : files(kubeconfig);
   const argument = (arg: KubectlCommand[number]): string =>
     typeof arg === 'string' ? quote(arg) : `> ${quote(arg.to)}`;
-  return commands
-    .map((args) => `${prefix}${['kubectl', '--context', context, ...args].map(argument).join(' ')}`)
-    .join('\n');
+  return chain(
+    commands.map((args) => `${prefix}${['kubectl', '--context', context, ...args].map(argument).join(' ')}`),
+  );
 }
 
 interface Shell {
+  readonly chain: (commands: readonly string[]) => string;
   readonly quote: (text: string) => string;
   /** Returns a prefix that selects kubeconfig files for the following command. */
   readonly files: (paths: readonly string[]) => string;
@@ -42,9 +43,15 @@ function powerShellFiles(paths: readonly string[]): string {
   return `$env:KUBECONFIG=${files.join("+';'+")}; `;
 }
 
-const posix: Shell = { quote: quoteForPosix, files: posixFiles };
-const powerShell: Shell = { quote: quoteForPowerShell, files: powerShellFiles };
+/** Windows PowerShell has no `&&`. */
+function powerShellChain([first = '', ...rest]: readonly string[]): string {
+  return rest.length === 0 ? first : `${first}; if ($?) {\n${powerShellChain(rest)} }`;
+}
+
+const posix: Shell = { quote: quoteForPosix, files: posixFiles, chain: (all) => all.join(' &&\n') };
+const powerShell: Shell = { quote: quoteForPowerShell, files: powerShellFiles, chain: powerShellChain };
 const commandPrompt: Shell = {
+  chain: (all) => all.join(' && '),
   quote: quoteForCommandPrompt,
   files: (paths) =>
     `set ${quoteForCommandPrompt(`KUBECONFIG=${paths.join(';')}`).replaceAll('~\\', '%USERPROFILE%\\')}&& `,

@@ -71,7 +71,7 @@ test('requires only the permissions of the chosen option', async () => {
 test('copies the kubectl commands for the chosen option', async () => {
   assert.deepEqual(await run(['Copy as kubectl', 'Delete with Claims and Data']), []);
   const prefix = 'kubectl --context prod -n shop delete';
-  assert.deepEqual(fake.clipboard.split('\n'), [
+  assert.deepEqual(fake.clipboard.split(' &&\n'), [
     `${prefix} statefulsets.apps/db --cascade=foreground --ignore-not-found`,
     `${prefix} services/web --ignore-not-found`,
     `${prefix} persistentvolumeclaims/data-db-0 --ignore-not-found`,

@@ -40,8 +40,8 @@ const SCHEMA_TIMEOUT = 3_000;
 
 /**
  * Applies a manifest's documents with server-side apply, in the order of {@link applyOrder}. Returns the outcomes in the order of
- * `objects`. Continues after a rejected object.
- * @throws UserError if the server can't be reached
+ * `objects`. Continues after a rejected object. If the connection is lost halfway, the remaining objects count as failed.
+ * @throws UserError if the server can't be reached for the first object, or in a dry run
  */
 export async function applyAll(
   client: Client,
@@ -52,7 +52,24 @@ export async function applyAll(
   const outcomes = new Map<ManifestObject, ApplyOutcome>();
   for (const object of applyOrder(objects)) {
     const force = typeof options.force === 'boolean' ? options.force : options.force(object);
-    const outcome = await apply(client, object, { ...options, force }, provided);
+    let outcome: ApplyOutcome;
+    try {
+      outcome = await apply(client, object, { ...options, force }, provided);
+    } catch (error) {
+      if (
+        options.dryRun ||
+        outcomes.size === 0 ||
+        !(error instanceof UserError) ||
+        error.code === 'cancelled'
+      )
+        throw error;
+      outcomes.set(object, failure(error));
+      const skipped = new UserError({
+        code: error.code,
+        message: l10n.t('Not applied because of an earlier error.'),
+      });
+      return objects.map((one) => outcomes.get(one) ?? failure(skipped));
+    }
     provided.settle(object, outcome);
     if (isDefinition(object) && !options.dryRun) forgetResources(client);
     outcomes.set(object, outcome);

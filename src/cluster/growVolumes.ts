@@ -18,7 +18,13 @@ interface RawClaim extends RawObject {
   readonly status?: {
     readonly phase?: string;
     readonly capacity?: { readonly storage?: string };
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    readonly conditions?: readonly {
+      readonly type: string;
+      readonly status: string;
+      readonly message?: string;
+    }[];
+    readonly allocatedResources?: { readonly storage?: string };
+    readonly allocatedResourceStatuses?: { readonly storage?: string };
   };
 }
 
@@ -59,12 +65,14 @@ export async function planGrow(
   const claims = (await claimsOf(client, set, template, signal)).filter(
     (claim) => requested(claim) < wanted || !hasGrown(claim, wanted),
   );
-  for (const claim of claims) await resize(dryRun(client), refOf(claim), size, signal);
+  let capacity = size;
+  for (const claim of claims) capacity = await resize(dryRun(client), refOf(claim), size, signal);
   const spec = live['spec'] as { readonly volumeClaimTemplates?: readonly RawTemplate[] };
   const volumeClaimTemplates = templatesIn(live).map((one) =>
     one.metadata.name === template ? { ...one, spec: withSize(one.spec, size) } : one,
   );
   return {
+    capacity,
     claims: claims.map(refOf),
     manifest: JSON.stringify({ ...live, spec: { ...spec, volumeClaimTemplates } }),
     replaces: wanted > current,
@@ -89,19 +97,38 @@ export async function growClaim(
         message: l10n.t('Claim {0} was deleted in the meantime.', claim.name),
       });
     }
+    assertFeasible(live, wanted);
     if (hasGrown(live, wanted)) return;
     await delay(client.clock, POLL, signal);
   }
 }
 
-async function resize(client: Api, claim: ClaimRef, size: string, signal?: AbortSignal): Promise<void> {
-  await client.json({
+/** Throws if the storage driver has rejected this size. The status may still refer to an earlier request. */
+function assertFeasible({ metadata, status = {} }: RawClaim, wanted: bigint): void {
+  const state = status.allocatedResourceStatuses?.storage ?? '';
+  if (
+    !/(Infeasible|Failed)$/.test(state) ||
+    parseQuantity(status.allocatedResources?.storage ?? '') !== wanted
+  )
+    return;
+  const cause = status.conditions?.find(({ type }) => type.endsWith('ResizeError'))?.message ?? state;
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
+    remedy: l10n.t('Check the limits of its storage driver, or try a smaller size.'),
+  });
+}
+
+/** Returns the size as the server writes it. */
+async function resize(client: Api, claim: ClaimRef, size: string, signal?: AbortSignal): Promise<string> {
+  const { spec } = await client.json<RawClaim>({
     method: 'PATCH',
     path: claimPath(claim),
     contentType: 'application/merge-patch+json',
     body: { metadata: { uid: claim.uid }, spec: { resources: { requests: { storage: size } } } },
     ...(signal ? { signal } : {}),
   });
+  return spec.resources?.requests?.storage ?? size;
 }
 
 function requested({ spec }: RawClaim): bigint {
@@ -157,7 +184,7 @@ function withSize(spec: RawClaim['spec'], size: string): RawClaim['spec'] {
 }
 
 /** Returns the tools that manage an object and may revert changes to it. They are recognized by labels and annotations. */
-function otherManagers({ metadata }: RawObject): readonly string[] {
+export function otherManagers({ metadata }: RawObject): readonly string[] {
   const marks = Object.keys({
     ...(metadata?.['labels'] as object),
     ...(metadata?.['annotations'] as object),

@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { load, YAML11_SCHEMA } from 'js-yaml';
+import { parseQuantity } from '../schema/formats/quantity.ts';
+import { FIELD_MANAGER } from './apply.ts';
 import type { Client } from './client.ts';
+import { otherManagers } from './growVolumes.ts';
 import type { RawObject } from './list.ts';
 import { setPath } from './setOperations.ts';
 import type { ManifestObject, ReplacePlan } from './types.ts';
@@ -26,8 +29,10 @@ export async function planReplace(
   const [old, next] = [live['spec'], written['spec']] as [Record<string, unknown>, Record<string, unknown>];
   if (next['selector'] !== undefined && !isDeepStrictEqual(old['selector'], next['selector']))
     return undefined;
+  const [from, to] = [comparable(old), comparable(next)];
   const fields = REPLACEABLE.filter(
-    (field) => next[field] !== undefined && !contains(old[field], next[field]),
+    (field) =>
+      (next[field] !== undefined || isOnlyOurs(live, field)) && !isDeepStrictEqual(from[field], to[field]),
   );
   if (fields.length === 0) return undefined;
   const changed = Object.fromEntries(fields.map((field) => [field, next[field]]));
@@ -35,15 +40,38 @@ export async function planReplace(
     set: { ...ref, uid: live.metadata?.uid ?? '' },
     manifest: JSON.stringify({ ...live, spec: { ...old, ...changed } }),
     fields,
+    managers: otherManagers(live),
   };
 }
 
-/** Returns whether `live` has everything that `written` has. The server may have added defaults. */
-function contains(live: unknown, written: unknown): boolean {
-  if (typeof written !== 'object' || written === null) return String(live) === String(written);
-  if (typeof live !== 'object' || live === null) return false;
-  if (Array.isArray(written) && (live as unknown[]).length !== written.length) return false;
-  return Object.entries(written).every(([key, value]) =>
-    contains((live as Record<string, unknown>)[key], value),
-  );
+/** Server-side apply removes an omitted field only if no other manager owns it. */
+function isOnlyOurs({ metadata }: RawObject, field: string): boolean {
+  const entries = (metadata?.['managedFields'] ?? []) as readonly {
+    readonly manager: string;
+    readonly fieldsV1?: { readonly 'f:spec'?: object };
+  }[];
+  const owners = entries.filter(({ fieldsV1 }) => `f:${field}` in (fieldsV1?.['f:spec'] ?? {}));
+  return owners.length === 1 && owners[0]?.manager === FIELD_MANAGER;
+}
+
+/** Returns the replaceable fields with the server's defaults. */
+function comparable(spec: Record<string, unknown>): Record<(typeof REPLACEABLE)[number], unknown> {
+  return {
+    serviceName: spec['serviceName'] ?? '',
+    podManagementPolicy: spec['podManagementPolicy'] ?? 'OrderedReady',
+    volumeClaimTemplates: ((spec['volumeClaimTemplates'] ?? []) as readonly RawObject[]).map((one) => [
+      one.metadata?.name,
+      one.metadata?.['labels'] ?? {},
+      one.metadata?.['annotations'] ?? {},
+      { volumeMode: 'Filesystem', ...(one['spec'] as object), resources: claimResources(one) },
+    ]),
+  };
+}
+
+/** Returns a claim's request and limit as numbers, because the server rewrites 1.5Gi as 1536Mi. */
+export function claimResources({ spec }: RawObject): unknown {
+  const { resources } = (spec ?? {}) as {
+    readonly resources?: Record<string, { readonly storage?: string | number }>;
+  };
+  return ['requests', 'limits'].map((key) => parseQuantity(String(resources?.[key]?.storage ?? 0)));
 }

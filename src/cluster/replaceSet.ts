@@ -7,6 +7,7 @@ import { dryRun, type Api } from './api.ts';
 import { FIELD_MANAGER } from './apply.ts';
 import type { Client } from './client.ts';
 import type { RawObject } from './list.ts';
+import { claimResources } from './planReplace.ts';
 import { retainClaims } from './retainClaims.ts';
 import { ApiError } from './serverErrors.ts';
 import { orphanPods, readSet, setPath } from './setOperations.ts';
@@ -18,8 +19,8 @@ const PATIENCE = 120_000;
 /**
  * Re-creates a StatefulSet from the manifest, to change fields that are immutable. Its pods and claims are kept, and the new set
  * adopts them. Safe to repeat after any interruption.
- * @throws UserError (`conflict`) if the set was changed since the manifest was read, or if another one has taken its place. The
- * reason is `SetMissing` if the set was deleted but couldn't be created again.
+ * @throws UserError with the reason `SetChanged` if the set was changed or replaced since the manifest was read, `SetMissing` if it
+ * was deleted but couldn't be created again, or `SetUnfinished` if its state is unknown.
  */
 export async function replaceSet(
   client: Client,
@@ -31,12 +32,46 @@ export async function replaceSet(
   const next = toCreate(wanted);
   const path = setPath(set);
   const before = await getObject(client, path, signal);
-  if (before?.metadata?.uid === set.uid) {
-    await checkReplacement(client, set, before, next, signal);
+  if (before?.metadata?.uid !== set.uid) return deleteAndCreate(client, set, wanted);
+  await checkReplacement(client, set, before, next, signal);
+  try {
     const step = { what: `${set.kind} ${set.name}`, path, ...set };
     await retainClaims(client, step, { clock: systemClock, signal });
+    await deleteAndCreate(client, set, wanted);
+  } catch (error) {
+    if (error instanceof UserError && error.reason === 'SetMissing') throw error;
+    const exists = await restorePolicy(client, set, before).catch(() => false);
+    if (exists || !(error instanceof UserError)) throw error;
+    throw new UserError({ ...error.toData(), reason: 'SetUnfinished' }, { cause: error });
   }
-  // From here on, the set must not stay deleted. Ignore an abort, and wait for an unreachable server.
+}
+
+/** Reverts the retention policy that `retainClaims` has set. Returns whether a set with this name still exists. */
+async function restorePolicy(client: Client, set: SetRef, before: RawObject): Promise<boolean> {
+  const live = await getObject(client, setPath(set));
+  if (!live?.metadata || live.metadata['deletionTimestamp'] !== undefined) return false;
+  if (live.metadata.uid !== set.uid || !retainsAll(live) || retainsAll(before)) return true;
+  await client.json({
+    method: 'PATCH',
+    path: setPath(set),
+    contentType: 'application/merge-patch+json',
+    body: { metadata: { uid: set.uid }, spec: { persistentVolumeClaimRetentionPolicy: policyOf(before) } },
+  });
+  return true;
+}
+
+function policyOf({ spec }: RawObject): object {
+  return (spec as Record<string, object>)['persistentVolumeClaimRetentionPolicy'] ?? {};
+}
+
+function retainsAll(set: RawObject): boolean {
+  return !Object.values(policyOf(set)).includes('Delete');
+}
+
+/** Can't be aborted, and waits for an unreachable server, because the set must not stay deleted. */
+async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): Promise<void> {
+  const next = toCreate(wanted);
+  const path = setPath(set);
   const began = client.clock.now();
   const backoff = new Backoff(100, 2_000);
   for (let isMissing = false; ;) {
@@ -53,6 +88,7 @@ export async function replaceSet(
         assertUnchanged(live, next, set);
         const version = { uid: set.uid, resourceVersion: String(resourceVersion) };
         await deleteObject(client, path, { ...version, propagationPolicy: 'Orphan' });
+        isMissing = true;
       }
     } catch (error) {
       if (!isTransient(error)) throw isMissing ? missingError(set, error) : error;
@@ -177,7 +213,11 @@ function assertUnchanged(live: RawObject, next: RawObject, { name }: SetRef): vo
   throw new UserError({
     code: 'conflict',
     message: l10n.t("StatefulSet {0} was changed in the meantime. It wasn't re-created.", name),
-    remedy: l10n.t('Run the command again.'),
+    reason: 'SetChanged',
+    remedy:
+      retainsAll(live) && !retainsAll(next)
+        ? l10n.t('Check its persistentVolumeClaimRetentionPolicy, then run the command again.')
+        : l10n.t('Run the command again.'),
   });
 }
 
@@ -192,7 +232,7 @@ function assertCreated(live: RawObject, next: RawObject, { name }: SetRef): void
     } = spec as Record<string, unknown>;
     const claims = (volumeClaimTemplates as readonly RawObject[]).map((one) => [
       one.metadata?.name,
-      resourcesOf(one),
+      claimResources(one),
     ]);
     return [selector, serviceName ?? '', podManagementPolicy ?? 'OrderedReady', claims];
   };
@@ -200,10 +240,7 @@ function assertCreated(live: RawObject, next: RawObject, { name }: SetRef): void
   throw new UserError({
     code: 'conflict',
     message: l10n.t('StatefulSet {0} was re-created by someone else in the meantime.', name),
+    reason: 'SetChanged',
     remedy: l10n.t('Compare it with your manifest.'),
   });
-}
-
-function resourcesOf({ spec }: RawObject): unknown {
-  return (spec as { readonly resources?: unknown } | undefined)?.resources;
 }

@@ -290,6 +290,8 @@ export interface VolumeTemplate {
 }
 
 export interface GrowPlan {
+  /** The new size as the server writes it in claims, such as 1536Mi for 1.5Gi. */
+  readonly capacity: string;
   /** The claims that don't have the new size yet. */
   readonly claims: readonly ClaimRef[];
   /** The StatefulSet with the new size, as JSON. */
@@ -306,4 +308,6 @@ export interface ReplacePlan {
   /** The new StatefulSet, as JSON. */
   readonly manifest: string;
   readonly fields: readonly string[];
+  /** Other tools that manage the set. */
+  readonly managers: readonly string[];
 }

@@ -2,15 +2,22 @@ import * as vscode from 'vscode';
 import { cancelled, UserError } from '../base/errors.ts';
 import { notify, showDialog, showStatus, withStatus } from '../host/notify.ts';
 import type { SetRef } from '../model/rows.ts';
-import { requests, type ApplyOutcome, type ManifestObject, type Where } from '../protocol/protocol.ts';
+import {
+  requests,
+  type ApplyOutcome,
+  type ManifestObject,
+  type ReplacePlan,
+  type Where,
+} from '../protocol/protocol.ts';
 import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ts';
 import { changeText } from './changeText.ts';
-import { confirm, confirmName } from './confirm.ts';
+import { confirm, confirmChange, confirmName } from './confirm.ts';
 import { showDiff } from './diffManifest.ts';
-import { replacePermissions, replaceSet } from './growVolumes.ts';
+import { replaceCommands, replacePermissions, replaceSet } from './growVolumes.ts';
 import { kubectlText, type KubectlCommand } from './kubectl.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ts';
 import { objectLabel } from './objectLabel.ts';
+import { listNames } from './selection.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
@@ -31,26 +38,41 @@ export const applyManifest: MakeVerb = (deps) => ({
     const manifests = await openManifests(args, worker);
     const objects = manifests.flatMap((manifest) => manifest.objects);
     const where = await worker.request(requests.where);
-    const dryRun = (): Promise<readonly ApplyOutcome[]> =>
+    const dryRun = (force: readonly boolean[]): Promise<readonly ApplyOutcome[]> =>
       Promise.resolve(
         withStatus(vscode.l10n.t('Checking the manifest in {0}…', where.context), () =>
-          worker.request(requests.apply, { objects, where, dryRun: true, force: [] }),
+          worker.request(requests.apply, { objects, where, dryRun: true, force }),
         ),
       );
-    let tried = await dryRun();
-    if (await replaceImmutable(deps, where, objects, tried)) tried = await dryRun();
-    showFindings(deps, manifests, tried);
-    throwIfFailed(objects, tried);
+    let tried = await dryRun([]);
+    let plans = await planReplacements(deps, where, manifests, tried);
     const force = await askAboutConflicts(objects, tried);
+    if (force.includes(true)) {
+      // A conflict hides an object's changes and errors.
+      tried = await dryRun(force);
+      plans = await planReplacements(deps, where, manifests, tried);
+    }
+    if (plans.length > 0) {
+      for (const plan of plans) await offerReplacement(deps, plan);
+      tried = await dryRun(force);
+      showFindings(deps, manifests, tried);
+    }
+    throwIfFailed(objects, tried, 'conflict');
     if (tried.every((outcome) => outcome.is === 'unchanged')) {
       void notify(
         'information',
-        vscode.l10n.t('No changes: {0} already matches the manifest.', where.context),
+        plans.length > 0
+          ? vscode.l10n.t(
+              'Re-created {0}. The manifest has no other changes.',
+              listNames(plans.map(({ set }) => set.name)),
+            )
+          : vscode.l10n.t('No changes: {0} already matches the manifest.', where.context),
       );
       return;
     }
-    await agree(deps, where, manifests, tried);
+    await agree(deps, where, manifests, { tried, force });
     assertUnedited(manifests);
+    assertSameEffect(objects, tried, await dryRun(force));
     const done = await applyUntilDone(deps, where, objects, force);
     showFindings(deps, manifests, done);
     throwIfFailed(objects, done, 'conflict');
@@ -82,46 +104,101 @@ function assertUnedited(manifests: readonly OpenManifest[]): void {
   });
 }
 
+/** Throws if applying would no longer do what the user has confirmed. */
+function assertSameEffect(
+  objects: readonly ManifestObject[],
+  shown: readonly ApplyOutcome[],
+  now: readonly ApplyOutcome[],
+): void {
+  throwIfFailed(objects, now, 'conflict');
+  const effect = (outcome: ApplyOutcome | undefined): string => {
+    const changes = outcome && 'changes' in outcome ? outcome.changes : [];
+    // Ignore new values. A webhook may generate them for each request.
+    return JSON.stringify([
+      outcome?.is,
+      changes?.map((one) => (one.is === 'field' ? [one.path, one.from] : one)),
+    ]);
+  };
+  const changed = objects.find((_, i) => effect(shown[i]) !== effect(now[i]));
+  if (!changed) return;
+  throw new UserError({
+    code: 'conflict',
+    message: vscode.l10n.t(
+      "{0} was changed in the meantime. The manifest wasn't applied.",
+      objectLabel(changed),
+    ),
+    remedy: vscode.l10n.t('Run Apply Manifest again.'),
+  });
+}
+
 function isImmutable(outcome: ApplyOutcome | undefined): boolean {
   return (
     outcome?.is === 'failed' &&
-    outcome.causes.some(({ message }) => /updates to statefulset spec|immutable/i.test(message))
+    outcome.causes.length > 0 &&
+    outcome.causes.every(({ message }) => /updates to statefulset spec|immutable/i.test(message))
   );
 }
 
-/** Offers to re-create StatefulSets if the manifest changes their immutable fields. Returns whether any was re-created. */
-async function replaceImmutable(
+/** Plans to re-create StatefulSets whose immutable fields change. @throws UserError for any other error in the manifests */
+async function planReplacements(
   deps: VerbDeps,
   where: Where,
-  objects: readonly ManifestObject[],
+  manifests: readonly OpenManifest[],
   tried: readonly ApplyOutcome[],
-): Promise<boolean> {
-  let replaced = false;
-  for (const object of objects.filter((_, i) => isImmutable(tried[i]))) {
-    const plan = await deps.worker.request(requests.planReplace, { object, where });
-    if (!plan) continue;
-    const { set, fields } = plan;
-    await confirm(deps, {
-      message: vscode.l10n.t('Re-create StatefulSet {0}? Its pods keep running.', set.name),
-      detail: [
-        vscode.l10n.t("The manifest changes {0}, which can't be changed in place.", fields.join(', ')),
-        vscode.l10n.t(
-          'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. In the next step, you confirm the other changes.',
-        ),
-        ...(fields.includes('volumeClaimTemplates')
-          ? [vscode.l10n.t('Existing claims keep their size. To change it, use Grow Volumes.')]
-          : []),
-        vscode.l10n.t('Context {0}, namespace {1}', set.context, set.namespace),
-      ],
-      actions: [vscode.l10n.t('Re-create')],
-      name: set.name,
-      target: set,
-      needs: replacePermissions(set),
-    });
-    await replaceSet(deps, plan);
-    replaced = true;
-  }
-  return replaced;
+): Promise<readonly ReplacePlan[]> {
+  const objects = manifests.flatMap((manifest) => manifest.objects);
+  const plans = await Promise.all(
+    objects.map(async (object, i) =>
+      isImmutable(tried[i]) ? deps.worker.request(requests.planReplace, { object, where }) : null,
+    ),
+  );
+  const rest = tried.map((outcome, i): ApplyOutcome => (plans[i] ? { is: 'deferred' } : outcome));
+  showFindings(deps, manifests, rest);
+  throwIfFailed(objects, rest);
+  return plans.filter((plan) => plan !== null);
+}
+
+/** @throws UserError (`cancelled`) unless the set was re-created */
+async function offerReplacement(
+  deps: VerbDeps,
+  { set, manifest, fields, managers }: ReplacePlan,
+): Promise<void> {
+  const { spec } = JSON.parse(manifest) as { readonly spec: Record<string, unknown> };
+  const patch = JSON.stringify({
+    spec: Object.fromEntries(fields.map((field) => [field, spec[field] ?? null])),
+  });
+  let replaced: Promise<void> | undefined;
+  await confirmChange(deps, {
+    message: vscode.l10n.t('Re-create StatefulSet {0}? Its pods keep running.', set.name),
+    detail: [
+      vscode.l10n.t("The manifest changes {0}, which can't be changed in place.", fields.join(', ')),
+      vscode.l10n.t(
+        'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. In the next step, you confirm the other changes.',
+      ),
+      ...(fields.includes('volumeClaimTemplates')
+        ? [vscode.l10n.t('Existing claims keep their size. To change it, use Grow Volumes.')]
+        : []),
+      ...(managers.length > 0
+        ? [
+            vscode.l10n.t(
+              '{0} manages this StatefulSet. Make the same change in {0}. Otherwise, the next update from {0} will fail.',
+              managers.join(', '),
+            ),
+          ]
+        : []),
+    ],
+    action: vscode.l10n.t('Re-create'),
+    name: set.name,
+    target: set,
+    namespace: set.namespace,
+    needs: replacePermissions(set),
+    kubectl: replaceCommands({ set, manifest }, ['--type=merge', '-p', patch], `${set.name}-re-created.yaml`),
+    run: (dryRun) =>
+      dryRun
+        ? deps.worker.request(requests.replaceSet, { set, manifest, dryRun })
+        : (replaced = replaceSet(deps, { set, manifest })),
+  });
+  if (replaced === undefined) throw cancelled();
 }
 
 /** Applies the objects. After a failure, shows what was applied, and lets the user try the rest again. */
@@ -156,8 +233,12 @@ async function applyUntilDone(
       detail: [
         failed.map((object) => {
           const outcome = done.get(object);
-          return `${objectLabel(object)}: ${outcome && 'error' in outcome ? outcome.error.message : ''}`;
+          const error = outcome && 'error' in outcome ? outcome.error : undefined;
+          return [`${objectLabel(object)}:`, error?.message, error?.remedy].join(' ').trim();
         }),
+        objects
+          .filter((object) => !failed.includes(object))
+          .map((object) => vscode.l10n.t('{0}: applied', objectLabel(object))),
         vscode.l10n.t('"Try Again" applies only the objects that failed.'),
       ],
       actions: [again],
@@ -191,14 +272,13 @@ async function agree(
   deps: VerbDeps,
   where: Where,
   manifests: readonly OpenManifest[],
-  tried: readonly ApplyOutcome[],
+  { tried, force }: { readonly tried: readonly ApplyOutcome[]; readonly force: readonly boolean[] },
 ): Promise<void> {
   const objects = manifests.flatMap((manifest) => manifest.objects);
   const words: Readonly<Record<string, string>> = {
     created: vscode.l10n.t('new'),
     deferred: vscode.l10n.t('checked when you apply it'),
     configured: vscode.l10n.t('changed'),
-    conflict: vscode.l10n.t('changed'),
     unchanged: vscode.l10n.t('unchanged'),
   };
   const lines = objects.map((object, i) => {
@@ -208,7 +288,7 @@ async function agree(
   });
   const warnings = tried.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : []));
   const named = objects.every((object) => object.namespace !== undefined || CLUSTER_WIDE.has(object.kind));
-  const command = applyCommand(manifests, where);
+  const command = applyCommand(manifests, where, force.includes(true));
   const showChanges = vscode.l10n.t('Show Diff');
   const copy = vscode.l10n.t('Copy as kubectl');
   const question = {
@@ -242,15 +322,24 @@ async function agree(
 }
 
 /** Returns a command that applies the same files, or undefined if some objects aren't in a saved file. */
-function applyCommand(manifests: readonly OpenManifest[], { namespace }: Where): KubectlCommand | undefined {
-  const files = manifests.flatMap(({ document }) =>
-    document?.uri.scheme === 'file' && !document.isDirty ? ['-f', document.uri.fsPath] : [],
-  );
+function applyCommand(
+  manifests: readonly OpenManifest[],
+  { namespace }: Where,
+  force: boolean,
+): KubectlCommand | undefined {
+  // kubectl accepts a kustomization only on its own.
+  const folder = manifests.length === 1 ? manifests[0]?.folder : undefined;
+  const files = folder
+    ? ['-k', folder.fsPath]
+    : manifests.flatMap(({ document }) =>
+        document?.uri.scheme === 'file' && !document.isDirty ? ['-f', document.uri.fsPath] : [],
+      );
   if (files.length < manifests.length * 2) return undefined;
   const objects = manifests.flatMap((manifest) => manifest.objects);
   const others = objects.some((object) => object.namespace !== undefined && object.namespace !== namespace);
   const unnamed = objects.some((object) => object.namespace === undefined && !CLUSTER_WIDE.has(object.kind));
   // With `-n`, kubectl rejects objects of other namespaces.
   if (others && unnamed) return undefined;
-  return [...(others ? [] : ['-n', namespace]), 'apply', '--server-side', ...files];
+  const options = ['--server-side', '--field-manager=kube-sets', ...(force ? ['--force-conflicts'] : [])];
+  return [...(others ? [] : ['-n', namespace]), 'apply', ...options, ...files];
 }

@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import { showError } from '../host/errors.ts';
-import { notify, withProgress } from '../host/notify.ts';
+import { notify, withProgress, withStatus } from '../host/notify.ts';
 import { askText, pick } from '../host/quickInput.ts';
 import type { Replacement } from '../host/replacements.ts';
 import type { SetRef } from '../model/rows.ts';
 import { requests, type GrowPlan, type Permission, type VolumeTemplate } from '../protocol/protocol.ts';
-import { confirmChange, type Change } from './confirm.ts';
+import { confirmChange, confirmName, type Change } from './confirm.ts';
 import type { KubectlCommand } from './kubectl.ts';
 import { listNames } from './selection.ts';
 import { setPermission, setTarget } from './target.ts';
@@ -81,20 +81,25 @@ async function grow(deps: VerbDeps, wanted: Wanted, { claims, replaces }: GrowPl
 /** Re-creates a StatefulSet, but not its pods. Stores the definition until the set exists again. */
 export async function replaceSet(deps: VerbDeps, replacement: Replacement): Promise<void> {
   const { worker, replacements } = deps;
+  const isResumed = replacements.unfinished.some(({ set }) => set.uid === replacement.set.uid);
   await replacements.add(replacement);
   try {
-    await worker.request(requests.replaceSet, replacement);
+    await withStatus(vscode.l10n.t('Re-creating StatefulSet {0}…', replacement.set.name), () =>
+      worker.request(requests.replaceSet, replacement),
+    );
   } catch (error) {
-    if (mayBeMissing(error)) resumeReplacements(deps);
+    if (mayBeMissing(error, isResumed)) resumeReplacements(deps);
     else await replacements.remove(replacement);
     throw error;
   }
   await replacements.remove(replacement);
 }
 
-function mayBeMissing(error: unknown): boolean {
+function mayBeMissing(error: unknown, isResumed: boolean): boolean {
   if (!(error instanceof UserError) || error.code === 'cancelled' || error.code === 'bug') return true;
-  return error.reason === 'SetMissing' || error.reason === 'WorkerStopped';
+  // An earlier attempt may have deleted the set.
+  if (isResumed) return error.reason !== 'SetChanged';
+  return ['SetMissing', 'SetUnfinished', 'WorkerStopped'].includes(error.reason ?? '');
 }
 
 /** Offers to complete replacements that were interrupted, for example because the window was closed. */
@@ -119,8 +124,16 @@ async function resume(deps: VerbDeps, replacement: Replacement): Promise<void> {
     again,
     discard,
   );
-  if (answer === again) await replaceSet(deps, replacement);
   if (answer === discard) await deps.replacements.remove(replacement);
+  if (answer !== again) return;
+  const message = vscode.l10n.t('Re-create StatefulSet {0}? Its pods keep running.', name);
+  try {
+    await confirmName(deps, { message, detail: [], actions: [], name, target: replacement.set });
+  } catch (error) {
+    resumeReplacements(deps);
+    throw error;
+  }
+  await replaceSet(deps, replacement);
 }
 
 async function pickTemplate({ worker }: VerbDeps, set: SetRef): Promise<VolumeTemplate> {
@@ -199,29 +212,52 @@ export function replacePermissions(set: SetRef): readonly Permission[] {
   return [create, setPermission(set, 'patch'), setPermission(set, 'delete')];
 }
 
-function growCommands(
-  { namespace, name }: SetRef,
-  { template, size, plan }: Growth,
-): readonly KubectlCommand[] {
-  const patch = `spec: {resources: {requests: {storage: ${size}}}}`;
-  const { spec } = JSON.parse(plan.manifest) as {
-    readonly spec: { readonly volumeClaimTemplates: readonly { readonly metadata: { name: string } }[] };
+interface Definition {
+  readonly metadata: { readonly generation: number };
+  readonly spec: {
+    readonly replicas: number;
+    readonly ordinals?: { readonly start?: number };
+    readonly persistentVolumeClaimRetentionPolicy?: { readonly whenDeleted?: string };
+    readonly volumeClaimTemplates: readonly { readonly metadata: { name: string } }[];
   };
+}
+
+function growCommands(set: SetRef, { template, size, plan }: Growth): readonly KubectlCommand[] {
+  const { claims, manifest, capacity } = plan;
+  const patch = `spec: {resources: {requests: {storage: ${size}}}}`;
+  const { spec } = JSON.parse(manifest) as Definition;
   const index = spec.volumeClaimTemplates.findIndex(({ metadata }) => metadata.name === template.name);
   const path = `/spec/volumeClaimTemplates/${index}/spec/resources/requests/storage`;
   const grown = ['--type=json', '-p', `[{op: replace, path: ${path}, value: ${size}}]`];
-  // Save the set to a file first. If kubectl deletes the set but can't create it again, the file still has the definition.
-  const file = `${name}-${size}.yaml`;
+  // A claim may not report its new size until a pod uses it.
+  const used = claims.filter(({ name }) => {
+    const offset = Number(name.split('-').at(-1)) - (spec.ordinals?.start ?? 0);
+    return offset >= 0 && offset < spec.replicas;
+  });
+  const until = [`--for=jsonpath={.status.capacity.storage}=${capacity}`, '--timeout=10m'];
   return [
-    ...plan.claims.map((claim) => ['-n', namespace, 'patch', `pvc/${claim.name}`, '-p', patch]),
-    ...(plan.replaces
-      ? [
-          [
-            ...['-n', namespace, 'patch', `statefulset/${name}`, ...grown, '--dry-run=client', '-o', 'yaml'],
-            { to: file },
-          ],
-          ['-n', namespace, 'replace', '--force', '--cascade=orphan', '-f', file],
-        ]
-      : []),
+    ...claims.map(({ name }) => ['-n', set.namespace, 'patch', `pvc/${name}`, '-p', patch]),
+    ...used.map(({ name }) => ['-n', set.namespace, 'wait', `pvc/${name}`, ...until]),
+    ...(plan.replaces ? replaceCommands({ set, manifest }, grown, `${set.name}-${size}.yaml`) : []),
   ];
+}
+
+/** Returns commands that re-create a set with a patch. They save it to `file` first, in case it can't be created again. */
+export function replaceCommands(
+  { set, manifest }: Replacement,
+  patch: readonly string[],
+  file: string,
+): readonly KubectlCommand[] {
+  const { metadata, spec } = JSON.parse(manifest) as Definition;
+  const object = `statefulset/${set.name}`;
+  const policy = 'spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}}';
+  const retain = [
+    ['patch', object, '-p', policy],
+    ['wait', object, `--for=jsonpath={.status.observedGeneration}=${metadata.generation + 1}`],
+  ];
+  return [
+    ['patch', object, ...patch, '--dry-run=client', '-o', 'yaml', { to: file }],
+    ...(spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' ? retain : []),
+    ['replace', '--force', '--cascade=orphan', '-f', file],
+  ].map((args) => ['-n', set.namespace, ...args]);
 }

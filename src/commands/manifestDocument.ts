@@ -10,6 +10,8 @@ import { requests, type ManifestObject } from '../protocol/protocol.ts';
 export interface OpenManifest {
   /** Absent for objects that were built from a kustomization. */
   readonly document?: vscode.TextDocument;
+  /** The folder of the kustomization. */
+  readonly folder?: vscode.Uri;
   readonly manifest: Manifest;
   readonly objects: readonly ManifestObject[];
 }
@@ -79,7 +81,7 @@ async function buildKustomization(
   worker: Pick<WorkerClient, 'request'>,
 ): Promise<OpenManifest> {
   const manifest = parse(await worker.request(requests.kustomize, { folder: folder.fsPath }));
-  return { manifest, objects: objectsOf(manifest) };
+  return { folder, manifest, objects: objectsOf(manifest) };
 }
 
 /** Puts the file's name in front of an error. */

@@ -43,7 +43,7 @@ export interface VerbDeps {
   /** The extension's folder for data of all workspaces. It might not exist yet. */
   readonly storage: vscode.Uri;
   /** Shows the server's errors in the document, unless it was edited after the request. */
-  showServerFindings(open: Required<OpenManifest>, outcomes: readonly ApplyOutcome[]): void;
+  showServerFindings(open: Required<Omit<OpenManifest, 'folder'>>, outcomes: readonly ApplyOutcome[]): void;
 }
 
 /** A command. Its arguments depend on whether it runs from the palette, rows or a quick fix. */

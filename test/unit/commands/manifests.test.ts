@@ -56,6 +56,7 @@ test('Apply Manifest applies all selected files after one confirmation that list
   const names = applied.map(({ dryRun, objects }) => [dryRun, objects.map(({ name }) => name).join()]);
   assert.deepEqual(names, [
     [true, 'a,b,c'],
+    [true, 'a,b,c'],
     [false, 'a,b,c'],
   ]);
   assert.match(
@@ -116,16 +117,16 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
 
 test('reports applied objects after a failure, and retries only the others', async () => {
   fake.files = { '/a.yaml': `${configMap('a')}---\n${configMap('b')}` };
-  const { applied, deps: all } = deps((name, time) => name === 'b' && time === 2);
+  const { applied, deps: all } = deps((name, time) => name === 'b' && time === 3);
   fake.reset('Apply', 'Try Again');
   await applyManifest(all).run(new Uri('/a.yaml'));
   assert.deepEqual(
     applied.map(({ objects }) => objects.map(({ name }) => name)),
-    [['a', 'b'], ['a', 'b'], ['b']],
+    [['a', 'b'], ['a', 'b'], ['a', 'b'], ['b']],
   );
   assert.match(
     fake.texts('dialog')[1] ?? '',
-    /^1 of 2 objects were applied to test\.\nConfigMap b: No quota\n/,
+    /^1 of 2 objects were applied to test\.\nConfigMap b: No quota\n+ConfigMap a: applied/,
   );
 });
 
@@ -149,7 +150,11 @@ test('copies a kubectl command for files instead of applying them', async () => 
   await assert.rejects(applyManifest(all).run(uris[0], uris), { code: 'cancelled' });
   assert.equal(
     fake.clipboard,
-    "kubectl --context test -n shop apply --server-side -f /a.yaml -f '/b b.yaml'",
+    "kubectl --context test -n shop apply --server-side --field-manager=kube-sets -f /a.yaml -f '/b b.yaml'",
   );
   assert.equal(applied.length, 1, 'only a dry run');
+  fake.files = { '/base/kustomization.yaml': 'resources: []' };
+  fake.reset('Copy as kubectl');
+  await assert.rejects(applyManifest(all).run(new Uri('/base')), { code: 'cancelled' });
+  assert.match(fake.clipboard, / -k \/base$/);
 });

@@ -7,11 +7,14 @@ import { requests } from '../../src/protocol/protocol.ts';
 import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
 import { unreadyLabel } from '../cluster/kwok.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
-import { fake } from '../support/fakeVscode.ts';
+import { fake, Uri } from '../support/fakeVscode.ts';
+import type { Change } from '../support/recordingProxy.ts';
 import { eventually } from '../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 import { labelOf, RecordedWorker } from './deleteSupport.ts';
 
+const { applyManifest } = await import('../../src/commands/applyManifest.ts');
+const { continueRollout } = await import('../../src/commands/holdRollout.ts');
 const { deleteRows } = await import('../../src/commands/deleteRows.ts');
 const { failoverDrill } = await import('../../src/commands/failoverDrill.ts');
 const { forceDeletePod } = await import('../../src/commands/forceDeletePod.ts');
@@ -42,6 +45,8 @@ interface Operation {
   readonly make: MakeVerb;
   readonly answers: readonly string[];
   readonly onDelete?: true;
+  /** The fields of the spec that the command's manifest sets. */
+  readonly applies?: object;
   /** The templates to apply before the command, in this order. Pods with a broken template never become ready. */
   readonly before?: readonly ('new' | 'broken' | 'old')[];
   /** The expected requests, in addition to deletions of the listed pods. */
@@ -61,6 +66,24 @@ const operations: Readonly<Record<string, Operation>> = {
   drill: { make: failoverDrill, answers: ['Each pod in turn', 'Dry Run', 'Run Drill'] },
   force: { make: forceDeletePod, answers: ['Force Delete…', 'Dry Run', 'Force Delete'] },
   grow: { make: growVolumes, answers: ['2Mi', 'Dry Run', 'Grow'], sends: ['DELETE StatefulSet'] },
+  continue: {
+    make: continueRollout,
+    answers: ['All pods', 'Dry Run', 'Continue'],
+    before: ['new'],
+    sends: ['PATCH StatefulSet'],
+  },
+  'apply-fewer': {
+    make: applyManifest,
+    answers: ['Take Over These Fields', 'Apply'],
+    applies: { replicas: 1 },
+    sends: ['PATCH StatefulSet'],
+  },
+  'apply-immutable': {
+    make: applyManifest,
+    answers: ['Dry Run', 'Re-create'],
+    applies: { podManagementPolicy: 'Parallel' },
+    sends: ['DELETE StatefulSet'],
+  },
   orphan: {
     make: deleteRows,
     answers: ['Dry Run', 'Delete, Keep Pods', 'Delete, Keep Pods'],
@@ -75,7 +98,9 @@ function manifest(
   template: 'new' | 'broken' | 'old',
 ): object {
   const { onDelete, before = [] } = operations[name] ?? {};
-  const rollingUpdate = { partition: before.includes('broken') ? 0 : partition };
+  const rollingUpdate = {
+    partition: before.includes('broken') ? 0 : name === 'continue' ? replicas : partition,
+  };
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -111,11 +136,25 @@ function listedPods(dialog: string, all: readonly string[]): readonly string[] {
     assert.equal(Number(count), all.length);
     return all;
   }
-  const [, from, to] = /^The pods from (\S+) to (\S+) will be re-created/m.exec(dialog) ?? [];
+  const removed = /replicas \d+ → \d+: (.*) will be deleted/.exec(dialog)?.[1];
+  if (removed !== undefined) return removed.split(', ');
+  const [, from, to] = /^(?:The|Outdated) pods from (\S+) to (\S+) will be re-created/m.exec(dialog) ?? [];
   if (from !== undefined && to !== undefined) return all.slice(all.indexOf(to), all.indexOf(from) + 1);
   const [, one] = /^Force delete pod (\S+)\?/.exec(dialog) ?? /^(\S+) will be re-created/m.exec(dialog) ?? [];
   if (one !== undefined) return [one];
   return [...dialog.matchAll(/^(\S+-\d+): /gm)].map(([, name = '']) => name);
+}
+
+function fileFor({ kind, name, namespace }: SetRef, spec: object): Uri {
+  fake.files = {
+    '/set.yaml': JSON.stringify({ apiVersion: 'apps/v1', kind, metadata: { name, namespace }, spec }),
+  };
+  return new Uri('/set.yaml');
+}
+
+function assertPinned(sent: readonly Change[]): void {
+  for (const { method, path, body } of sent)
+    assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${method} ${path} could hit a successor`);
 }
 
 test(`commands replace exactly the pods that were confirmed (KUBESETS_SEED=${SEED})`, async (t) => {
@@ -164,7 +203,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
 
   const expected = new Map<string, readonly string[]>();
   const [before, claims] = [await uids('pods'), await uids('pvc')];
-  for (const [name, { make, answers, sends = [] }] of Object.entries(operations)) {
+  for (const [name, { make, answers, applies, sends = [] }] of Object.entries(operations)) {
     const sets = await uids('statefulsets');
     const set: SetRef = {
       ...{ kind: 'StatefulSet', context: 'recorded', namespace: namespace.name },
@@ -184,11 +223,10 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
     proxy.changes.splice(0);
     fake.reset(...answers);
     const resizer = name === 'grow' ? fakeResizer(cluster, namespace.name) : undefined;
-    await make(commandDeps(worker)).run({ row });
+    await make(commandDeps(worker)).run(applies ? fileFor(set, applies) : { row });
     await resizer?.[Symbol.asyncDispose]();
     const dialog = fake.texts('dialog').at(-1) ?? '';
-    assert.match(dialog, /^.*\nDry run: the API server accepts (this change|"Delete, Keep Pods")\./, name);
-    const listed = name === 'grow' || name === 'orphan' ? [] : listedPods(dialog, all);
+    const listed = sends.includes('DELETE StatefulSet') ? [] : listedPods(dialog, all);
     expected.set(name, listed);
     const grown = /These claims will grow: (.*)\./.exec(dialog)?.[1]?.split(', ') ?? [];
     const at = (kind: string): string => `${kind} ${namespace.name}/`;
@@ -198,11 +236,16 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
       ...grown.map((claim) => `PATCH ${at('PersistentVolumeClaim')}${claim}`),
     ];
     const sent = proxy.changes.splice(0).filter(({ method }) => method !== 'POST');
-    for (const { method, path, body } of sent)
-      assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${method} ${path} could hit a successor`);
+    // Apply Manifest always does a dry run, and addresses objects by name.
+    if (name !== 'apply-fewer') {
+      assert.match(dialog, /^.*\nDry run: the API server accepts (this change|"Delete, Keep Pods")\./, name);
+      assertPinned(sent);
+    }
     // Ignore the requests that copy the field managers of the old StatefulSet to the new one.
     const labels = sent.map(({ method, path }) => `${method} ${labelOf(path)}`);
-    const own = labels.filter((label) => name !== 'grow' || !label.startsWith('PATCH StatefulSet'));
+    const own = labels.filter(
+      (label) => !['grow', 'apply-immutable'].includes(name) || !label.startsWith('PATCH StatefulSet'),
+    );
     assert.deepEqual(own.toSorted(), requested.toSorted(), dialog);
   }
   const replaced = async (): Promise<string> => {
@@ -214,7 +257,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
   };
   const wanted = [...expected.values()].flat().toSorted().join();
   await eventually(`replaced: ${wanted}`, async () => (await replaced()) === wanted, 60_000);
-  for (const name of names.filter((one) => one !== 'orphan'))
+  for (const name of names.filter((one) => one !== 'orphan' && one !== 'apply-fewer'))
     await eventually(`${name} is ready again`, () => isReady(name), 60_000);
   assert.equal(await replaced(), wanted, 'no others');
   assert.deepEqual(await uids('pvc'), claims);

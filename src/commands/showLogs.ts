@@ -11,10 +11,8 @@ import { rowsOf } from './selection.ts';
 import { isPlace, podTargets, setTarget } from './target.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
-interface Choice {
-  readonly set?: SetRef;
-  readonly pods: readonly PodFacts[];
-}
+type Choice =
+  { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };
 
 /** *Show Pod Logs*: follows the log of a pod, or the merged logs of several pods or of a whole set. */
 export const showLogs: MakeVerb = ({ worker, podLogs }) => ({
@@ -25,10 +23,10 @@ export const showLogs: MakeVerb = ({ worker, podLogs }) => ({
     const rows = rowsOf(args[0], args[1]);
     const pods = rows.flatMap((row) => (isPlace(row) && row.pod ? [row.pod] : []));
     const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
-    for (const set of rows.flatMap(setOf)) choices.push({ set, pods: await podsOf(worker, set) });
+    for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
     if (choices.length === 0) choices.push(await choose(worker, args, title));
     for (const choice of choices) {
-      if (choice.set) await openSet(podLogs, choice.set, await pickContainers(containersOf(choice)));
+      if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice.containers));
       else await openPods(podLogs, choice.pods, pickContainers);
     }
   },
@@ -38,14 +36,16 @@ function setOf(row: Row): readonly SetRef[] {
   return row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [];
 }
 
-function containersOf({ pods }: Choice): readonly string[] {
-  return pods[0]?.containers ?? [];
-}
-
-async function podsOf(worker: VerbDeps['worker'], set: SetRef): Promise<readonly PodFacts[]> {
+async function contentOf(worker: VerbDeps['worker'], set: SetRef) {
   const { kind, namespace, name } = set;
-  const { places } = await worker.request(requests.places, { kind, namespace, name, ...targetRef(set) });
-  return places.flatMap(({ pod }) => pod ?? []);
+  const { places, containers } = await worker.request(requests.places, {
+    kind,
+    namespace,
+    name,
+    ...targetRef(set),
+  });
+  // Unlike the template, a pod also has injected containers.
+  return { places, containers: places.find(({ pod }) => pod)?.pod?.containers ?? containers };
 }
 
 /** Asks for pods if the command doesn't run from rows. */
@@ -55,16 +55,14 @@ async function choose(worker: VerbDeps['worker'], args: readonly unknown[], titl
   if (isOnePod || rowsOf(arg, args[1]).length > 0)
     return { pods: (await podTargets(worker, args, title)).map(({ pod }) => pod) };
   const set = await setTarget(worker, arg, title);
-  const { kind, namespace, name } = set;
-  const { places } = await worker.request(requests.places, { kind, namespace, name, ...targetRef(set) });
+  const { places, containers } = await contentOf(worker, set);
   const choices = places.flatMap((row) => {
     const { label, description } = present(row);
     return row.pod ? [{ label, description, pod: row.pod }] : [];
   });
-  const placeHolder = vscode.l10n.t('Select pods of {0}', name);
+  const placeHolder = vscode.l10n.t('Select pods of {0}', set.name);
   const some = await pickSome(choices, { label: vscode.l10n.t('All pods') }, { title, placeHolder });
-  const pods = (some.length > 0 ? some : choices).map(({ pod }) => pod);
-  return some.length > 0 ? { pods } : { set, pods };
+  return some.length > 0 ? { pods: some.map(({ pod }) => pod) } : { set, containers };
 }
 
 function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): Promise<void> {

@@ -278,7 +278,12 @@ export const requests = {
   /** Returns the pods and nodes of a set. If a target is given, the set must be on that server. */
   places: request<
     NamedSet & Partial<TargetRef>,
-    { set: SetRef; ports: readonly PortFacts[]; places: readonly (SlotRow | PlaceRow)[] }
+    {
+      set: SetRef;
+      ports: readonly PortFacts[];
+      containers: readonly string[];
+      places: readonly (SlotRow | PlaceRow)[];
+    }
   >('places'),
 
   details: request<RowRef, Details>('object/details'),

@@ -114,7 +114,8 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
     if (context !== undefined) sameTarget(session, { ...wanted, context });
     const set = findSet(session, wanted, sessions.defaultNamespace(session));
     const sources = rows.of(session).sources;
-    return { set: setRef(set, session.store), ports: set.ports, places: everyPlaceRow(set, sources) };
+    const { ports, containers } = set;
+    return { set: setRef(set, session.store), ports, containers, places: everyPlaceRow(set, sources) };
   });
   answers.on(requests.replacePod, async ({ pod }, signal) => {
     const session = await sessions.of(pod);

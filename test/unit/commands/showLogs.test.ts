@@ -33,7 +33,9 @@ async function opened(rows: readonly Row[], ...answers: readonly string[]) {
   const logs: { readonly name: string; readonly key: string; readonly of: LogPods }[] = [];
   const podLogs = { open: (log: (typeof logs)[0]) => Promise.resolve(void logs.push(log)) };
   const places = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
-  const worker = { request: () => Promise.resolve({ set, places }) };
+  const request = (_: unknown, { name }: typeof set) =>
+    Promise.resolve({ set, places: name === 'empty' ? [] : places, containers: ['main', 'backup'] });
+  const worker = { request };
   const nodes = rows.map((row) => ({ row }));
   await showLogs({ worker, podLogs } as never).run(nodes[0], nodes);
   keys = logs.map(({ name, key }) => `${name}?${key}`);
@@ -72,4 +74,9 @@ test('opens a separate log for other containers of the same pods', async () => {
   assert.notDeepEqual(keys, agents);
   await opened(pods, 'agent');
   assert.deepEqual(keys, agents);
+});
+
+test("offers the template's containers if a set has no pods", async () => {
+  const [log] = await opened([{ kind: 'statefulset', set: { ...set, name: 'empty' } } as never], 'backup');
+  assert.deepEqual(log?.containers, ['backup']);
 });

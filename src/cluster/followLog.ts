@@ -155,7 +155,7 @@ class LogFollower {
     if (before === run.number) {
       await this.#resume({ follow });
     } else {
-      if (before !== undefined) await this.#readPrevious({ tailLines: TAIL }, 'report');
+      if (before !== undefined) await this.#readPrevious({ ...this.#beginning, tailLines: TAIL }, 'report');
       else if (run.hasPrevious && this.#options.range) await this.#readPrevious(this.#beginning, 'ignore');
       if (run.hasPrevious && run.lastExit !== undefined)
         await this.#report(l10n.t('{0} was restarted: {1}.', this.#name, run.lastExit));
@@ -171,7 +171,17 @@ class LogFollower {
    */
   async #resume(query: Query): Promise<void> {
     const { latest } = this.#lines;
-    if (await this.#stream({ ...query, tailLines: TAIL }, latest === undefined ? 'report' : 'stop')) return;
+    if (latest === undefined && this.#options.range?.since !== undefined) {
+      await this.#stream({ ...query, ...this.#beginning }, 'ignore');
+      return;
+    }
+    if (
+      await this.#stream(
+        { ...query, ...this.#beginning, tailLines: TAIL },
+        latest === undefined ? 'report' : 'stop',
+      )
+    )
+      return;
     await this.#stream({ ...query, sinceTime: seconds(latest ?? 0) }, 'report');
   }
 

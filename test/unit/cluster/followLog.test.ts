@@ -272,3 +272,20 @@ test('continues if a starting API server denies some requests, but ends if permi
   await until('the log ends', () => followed.received.ends.length === 1);
   assert.equal(followed.received.ends[0]?.code, 'forbidden');
 });
+
+test('keeps the time range after a broken connection or a restart', async () => {
+  for (const interrupt of ['disconnect', 'restart'] as const) {
+    for (const received of [[], ['first']]) {
+      const log = new FakeLog();
+      log.write('too old', 10);
+      for (const text of received) log.write(text, 25);
+      await using followed = await follow(log, { range: { since: 20_000 } });
+      await until('the log is followed', () => log.isFollowed && followed.lines().length === received.length);
+      log[interrupt]();
+      log.write('new', 30);
+      await until('the line is shown', () => followed.lines().includes('new'));
+      assert.deepEqual(followed.lines(), [...received, 'new']);
+      assert.doesNotMatch(followed.received.text, /may be missing/);
+    }
+  }
+});

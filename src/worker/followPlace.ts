@@ -19,12 +19,15 @@ interface PodLog {
   readonly range?: LogRange;
   /** The text after the pod's name in merged logs. */
   readonly suffix?: string;
+  /** Called if a pod's log can't be read. Unless it rejects, the log continues with the pod's successor. */
+  readonly onError?: (error: UserError, pod: PodRef) => Promise<void>;
+  readonly onSuccessor?: () => void;
   readonly onLines: (lines: readonly LogLine[]) => void | Promise<void>;
 }
 
 /**
  * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only if `range` ends in the past.
- * Rejects when the signal aborts or the log can't be read.
+ * Rejects when the signal aborts or, without `onError`, the log can't be read.
  */
 export async function followPlace(
   session: Session,
@@ -34,18 +37,27 @@ export async function followPlace(
   const { onLines, range } = log;
   let { pod } = log;
   for (let fromStart = false; ; fromStart = true) {
-    const last = await followPod(session, { ...log, pod, fromStart }, signal);
+    const { last, error } = await followPod(session, { ...log, pod, fromStart }, signal);
+    if (error) {
+      if (!log.onError) throw error;
+      await log.onError(error, pod);
+    }
     if (range?.previous || range?.until !== undefined) return;
-    const ended = l10n.t('Pod {0} has ended. Waiting for its successor…', pod.name);
-    await onLines([noticeLine(ended)]);
+    if (!error)
+      await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its successor…', pod.name))]);
     const next = await successor(session, pod, last, signal);
+    log.onSuccessor?.();
     pod = { ...pod, name: next.meta.name, uid: next.meta.uid };
     await onLines([noticeLine(l10n.t('Pod {0} was re-created.', pod.name))]);
   }
 }
 
-/** Follows one pod until it has finished or no longer exists. Returns its last known state. */
-async function followPod(session: Session, log: PodLog, signal: AbortSignal): Promise<Pod | undefined> {
+/** Follows one pod until it has finished, no longer exists or its log can't be read. Returns its last known state. */
+async function followPod(
+  session: Session,
+  log: PodLog,
+  signal: AbortSignal,
+): Promise<{ last: Pod | undefined; error: UserError | undefined }> {
   const { store } = session;
   const { pod, container, fromStart, tail, range } = log;
   const gone = new AbortController();
@@ -85,8 +97,7 @@ async function followPod(session: Session, log: PodLog, signal: AbortSignal): Pr
     clearInterval(check);
   }
   if (signal.aborted) throw cancelled();
-  if (error && error.code !== 'not-found') throw error;
-  return last;
+  return { last, error: error?.code === 'not-found' ? undefined : error };
 }
 
 /**

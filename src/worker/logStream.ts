@@ -45,7 +45,8 @@ export class LogStream implements Disposable {
   readonly #viewer: LogViewer;
   readonly #merge: LogMerge;
   readonly #places = new Map<string, Place & { readonly own: AbortController }>();
-  #running = 0;
+  /** The places that haven't finished or failed. The log ends when none are left. */
+  readonly #running = new Set<Place>();
   #error: UserError | undefined;
   /** The text of the last line if it was a notice. */
   #notice = '';
@@ -150,24 +151,32 @@ export class LogStream implements Disposable {
     }
   }
 
-  async #run({ pod, container }: Place, tail: number, signal: AbortSignal): Promise<void> {
+  async #run(place: Place, tail: number, signal: AbortSignal): Promise<void> {
+    const { pod, container } = place;
     const { session } = this.#deps;
     const { range, of } = this.#request;
     const source = this.#merge.add();
     const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
-    this.#running++;
-    try {
-      await followPlace(session, { pod, container, tail, range, suffix, onLines: source.write }, signal);
-    } catch (error) {
-      if (signal.aborted) return;
-      if (!(error instanceof UserError)) throw error;
-      if (this.#places.size > 1) await source.write([noticeLine(`${pod.name}${suffix}: ${error.message}`)]);
+    const begin = (): void => void this.#running.add(place);
+    const end = (): void => {
+      if (this.#running.delete(place) && this.#running.size === 0) this.#deps.onEnd(this.#error);
+    };
+    const onError = async (error: UserError, { name }: PodRef): Promise<void> => {
+      if (this.#places.size > 1) await source.write([noticeLine(`${name}${suffix}: ${error.message}`)]);
       else this.#error = error;
+      end();
+    };
+    const listener = { onLines: source.write, onError, onSuccessor: begin };
+    begin();
+    try {
+      await followPlace(session, { pod, container, tail, range, suffix, ...listener }, signal);
+    } catch (error) {
+      this.#running.delete(place);
+      if (!signal.aborted) throw error;
     } finally {
       source.dispose();
-      this.#running--;
     }
-    if (this.#running === 0) this.#deps.onEnd(this.#error);
+    end();
   }
 
   async #store(lines: readonly LogLine[]): Promise<void> {

@@ -54,6 +54,8 @@ async function openSet(range: LogRange = {}) {
       store.apply('sets', 'daemonsets', { type: 'replace', objects: [set] });
       store.apply('pods', 'pods', { type: 'replace', objects: pods });
     },
+    replacePods: (name: string, node: string): void =>
+      store.apply('pods', 'pods', { type: 'replace', objects: [pod(name, set, { uid: name, node })] }),
     async [Symbol.asyncDispose]() {
       abort.abort();
       log.dispose();
@@ -87,4 +89,23 @@ test("names the pods whose log can't be read, and shows the others", async () =>
   assert.match(opened.received.text, /^agent-fine I am agent-fine\.$/m);
   assert.match(opened.received.text, /^\[agent-denied: .*\]$/m);
   assert.deepEqual(opened.received.ends, [undefined], 'the error was already shown');
+});
+
+test("follows the successor of a pod whose log can't be read", async () => {
+  await using opened = await openSet();
+  opened.show(['fine', 'denied']);
+  opened.log.start();
+  await until('the error is shown', () => opened.received.text.includes('[agent-denied: '));
+  opened.replacePods('agent-next', 'denied');
+  await until('the successor is followed', () => opened.received.text.includes('I am agent-next.'));
+  assert.doesNotMatch(opened.received.text, /agent-denied has ended/);
+});
+
+test('ends if no log can be read, so that the command can open it again', async () => {
+  await using opened = await openSet();
+  opened.show(['denied-1', 'denied-2']);
+  opened.log.start();
+  await until('the log has ended', () => opened.received.ends.length === 1);
+  await opened.log.flush();
+  assert.equal(opened.received.text.match(/^\[agent-denied-/gm)?.length, 2);
 });

@@ -46,7 +46,8 @@ export function groupLabels(nodes: readonly Node[]): readonly string[] {
 export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile {
   const { name } = node.meta;
   const pods = sources.view.podsOn(name);
-  const tile = { name, ...groupOf(node, groupBy), pods: pods.length };
+  const unlisted = sources.unlisted?.('pods');
+  const tile = { name, ...groupOf(node, groupBy), ...(unlisted ? {} : { pods: pods.length }) };
   if (!isNodeReady(node)) return { ...tile, state: 'nodeNotReady', ...nodeProblem(node) };
   let worst: { readonly pod: Pod; readonly facts: StateFacts } | undefined;
   for (const pod of pods) {
@@ -60,7 +61,7 @@ export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile
     const { pod, facts } = worst;
     return { ...tile, state: 'podsNotReady', pod: pod.meta.name, since: failedAt(pod), ...reasonOf(facts) };
   }
-  return { ...tile, state: node.unschedulable ? 'cordoned' : 'ready' };
+  return { ...tile, state: node.unschedulable ? 'cordoned' : (unlisted ?? 'ready') };
 }
 
 function rank({ state }: StateFacts): number {

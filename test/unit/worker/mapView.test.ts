@@ -70,6 +70,17 @@ const crashed = {
 };
 
 describe('the map of all nodes', () => {
+  test("doesn't show nodes as healthy until their pods are listed", () => {
+    const cluster = new Cluster({ nodes: [node('n1'), node('n2', { ready: false })] });
+    cluster.loading.add('pods');
+    const { tiles } = cluster.map().content();
+    assert.deepEqual(
+      tiles.map(({ state }) => state),
+      ['loading', 'nodeNotReady'],
+    );
+    assert.ok(tiles.every(({ pods }) => pods === undefined));
+  });
+
   test('groups nodes by zone, and shows the problem of each node or of its pods', () => {
     const cluster = new Cluster({
       nodes: [node('n1', zone('a')), node('n2', { ...zone('b'), ready: false }), node('n3', zone('b'))],

@@ -20,5 +20,10 @@ test('shows the context, and offers to refresh after the kubeconfig has changed'
     'kubesets.refresh',
   ]);
   assert.deepEqual(shown({ readOnly: true }), ['$(lock) kind · shop (read-only)', 'kubesets.selectContext']);
+  const watch = { is: 'retrying' } as ConnectionState['watch'];
+  assert.deepEqual(shown({ watch, isOutdated: true, isProtected: true }), [
+    '$(refresh) kind · shop (kubeconfig changed) (protected)',
+    'kubesets.refresh',
+  ]);
   item.dispose();
 });

@@ -78,13 +78,13 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
         view: this.#view,
         key,
       });
-      if (!node) this.#loaded(rows.length);
-      if (!node && rows.length === 0) return [...this.#actions];
       this.#setChildKeys(
         key,
         rows.map((row) => row.key),
       );
       const nodes = rows.map((row) => this.#node(row, node));
+      if (!node) this.#loaded(rows.length);
+      if (!node && rows.length === 0) return [...this.#actions];
       return this.#onlyProblems ? [...onlyProblems(nodes)] : nodes;
     } catch (error) {
       if (!node) this.#loaded(0);

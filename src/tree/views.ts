@@ -181,6 +181,7 @@ export class Views implements Disposable {
   #visible(name: ViewName, visible: boolean): void {
     if (!vscode.workspace.isTrusted) return;
     const { worker, log } = this.#deps;
+    this.#updateProblems();
     const started = worker.running;
     void worker.show(name, visible).then(
       () => {
@@ -242,7 +243,8 @@ export class Views implements Disposable {
     if (!entry) return;
     const { tree, view } = entry;
     const isLive = this.#connection?.watch.is === 'live' && !this.#connection.error;
-    view.badge = isLive && tree.problems > 0 ? badge(tree.problems) : undefined;
+    // The rows of a hidden view aren't updated.
+    view.badge = isLive && view.visible && tree.problems > 0 ? badge(tree.problems) : undefined;
   }
 
   #setProblem(problem: Problem): void {

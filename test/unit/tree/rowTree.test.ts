@@ -50,3 +50,20 @@ test('sends updates at least 200 ms apart, because VS Code delays updates that f
   for (const [i, at] of updates.slice(1).entries()) assert.ok(at - (updates[i] ?? 0) > 200, String(at));
   tree.dispose();
 });
+
+test('reports the current number of problems when the root is loaded', async () => {
+  const never = () => ({ dispose: () => undefined });
+  const lists = [[{ kind: 'namespace', key: 'shop', notReady: 2 }], []];
+  const worker = {
+    running: true,
+    request: () => Promise.resolve(lists.shift()),
+    onRowsChanged: never,
+    onDidDie: never,
+  };
+  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const counts: number[] = [];
+  tree.onDidLoadRoot(() => void counts.push(tree.problems));
+  await tree.getChildren();
+  await tree.getChildren();
+  assert.deepEqual(counts, [2, 0]);
+});

@@ -204,7 +204,10 @@ export class Session implements Disposable {
     const subscriptions = new DisposableStore();
     const source: Source = { resource, namespace, watched, subscriptions, listed: false };
     subscriptions.add(
-      watched.onPage((objects) => this.store.apply(key, resource, { type: 'page', objects })),
+      watched.onPage((objects) => {
+        // Later lists apply at once. Otherwise, a re-created pod would exist next to its predecessor.
+        if (!source.listed) this.store.apply(key, resource, { type: 'page', objects });
+      }),
     );
     subscriptions.add(
       watched.onDelta((delta) => {

@@ -24,6 +24,7 @@ class Bench implements AsyncDisposable {
   answer: (resource: string, response: ServerResponse, namespaced: boolean) => boolean = () => false;
   /** The result of SelfSubjectAccessReviews. */
   allowed = false;
+  podWatch: ServerResponse | undefined;
 
   async start(): Promise<this> {
     await this.server.start();
@@ -31,6 +32,7 @@ class Bench implements AsyncDisposable {
       if (url.pathname.endsWith('selfsubjectaccessreviews')) {
         return response.end(JSON.stringify({ status: { allowed: this.allowed } }));
       }
+      if (url.searchParams.has('watch') && url.pathname.endsWith('/pods')) this.podWatch = response;
       if (url.searchParams.has('watch')) return response.writeHead(200).flushHeaders();
       const resource = url.pathname.split('/').at(-1) ?? '';
       if (this.answer(resource, response, url.pathname.includes('/namespaces/'))) return undefined;
@@ -85,7 +87,7 @@ test('shows pods as loading, not as missing, until the pod list is complete', as
   assert.deepEqual(bench.states(), ['missing', 'waiting']);
 });
 
-test('shows the first pods of a long list, and the others as loading', async () => {
+test('shows the first pods of a long list, and applies later lists at once', async () => {
   await using bench = new Bench();
   const pages: ServerResponse[] = [];
   bench.answer = (resource, response) => {
@@ -93,8 +95,8 @@ test('shows the first pods of a long list, and the others as loading', async () 
     return resource === 'pods';
   };
   const ownerReferences = [{ kind: 'StatefulSet', name: 'web', uid: 's', controller: true }];
-  const pod = (name: string): object => ({
-    metadata: { uid: name, name, namespace: 'shop', resourceVersion: '1', ownerReferences },
+  const pod = (name: string, uid = name): object => ({
+    metadata: { uid, name, namespace: 'shop', resourceVersion: '1', ownerReferences },
     status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
   });
   await bench.start();
@@ -105,6 +107,29 @@ test('shows the first pods of a long list, and the others as loading', async () 
   pages[1]?.end(JSON.stringify({ metadata: { resourceVersion: '1' }, items: [] }));
   await until('the pods are listed', () => bench.session.listed(['pods'], 'shop'));
   assert.deepEqual(bench.states(), ['ready', 'missing']);
+
+  await until('the pods are watched', () => bench.podWatch !== undefined);
+  bench.podWatch?.end(
+    `${JSON.stringify({ type: 'ERROR', object: { kind: 'Status', code: 410, reason: 'Expired' } })}\n`,
+  );
+  await until('the pods are listed again', () => pages.length === 3);
+  const seen: string[] = [];
+  const { store } = bench.session;
+  store.onDidChange(() =>
+    seen.push(
+      store
+        .podsOf('s')
+        .map(({ meta }) => meta.uid)
+        .join(),
+    ),
+  );
+  pages[2]?.end(
+    JSON.stringify({ metadata: { resourceVersion: '2', continue: 'x' }, items: [pod('web-0', 'new')] }),
+  );
+  await until('the last page is requested', () => pages.length === 4);
+  pages[3]?.end(JSON.stringify({ metadata: { resourceVersion: '2' }, items: [] }));
+  await until('the old pod is gone', () => !store.pod('web-0'));
+  assert.deepEqual(seen, ['new']);
 });
 
 test('shows pods as unknown if the user has no permission to list them', async () => {

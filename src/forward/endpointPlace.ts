@@ -9,8 +9,8 @@ export class EndpointPlace implements PlaceWatch {
   readonly #name: string;
   readonly #endpoints: () => readonly Endpoint[];
   readonly #namespace: ServiceEndpoints;
-  /** UIDs of the pods that were chosen. An open connection keeps its pod, even if the Service no longer selects it. */
-  readonly #chosen = new Set<string>();
+  /** The pods that were chosen, by UID. An open connection keeps its pod, even if the Service no longer selects it. */
+  readonly #chosen = new Map<string, { readonly name: string; isEndpoint: boolean }>();
   readonly #changed = new Emitter<Occupant>();
   readonly #subscription: Disposable;
   readonly onDidChange = this.#changed.event;
@@ -22,12 +22,28 @@ export class EndpointPlace implements PlaceWatch {
     this.#namespace = namespace;
     this.occupant = this.#choose(undefined);
     this.#subscription = namespace.onDidChange(() => {
-      const { occupant } = this;
-      const next = this.#choose(occupant.is === 'absent' ? undefined : occupant.uid);
-      if (JSON.stringify(next) === JSON.stringify(occupant)) return;
-      this.occupant = next;
-      this.#changed.fire(next);
+      for (const [uid, pod] of this.#chosen) {
+        const wasEndpoint = pod.isEndpoint;
+        pod.isEndpoint = namespace.hasPod(uid);
+        if (wasEndpoint && !pod.isEndpoint) void this.#forgetIfDeleted(pod.name, uid);
+      }
+      this.#update();
     });
+  }
+
+  /** EndpointSlices don't show whether a pod was deleted or only lost a label. */
+  async #forgetIfDeleted(name: string, uid: string): Promise<void> {
+    if (await this.#namespace.isAlive(name, uid)) return;
+    this.#chosen.delete(uid);
+    this.#update();
+  }
+
+  #update(): void {
+    const { occupant } = this;
+    const next = this.#choose(occupant.is === 'absent' ? undefined : occupant.uid);
+    if (JSON.stringify(next) === JSON.stringify(occupant)) return;
+    this.occupant = next;
+    this.#changed.fire(next);
   }
 
   #choose(current: string | undefined): Occupant {
@@ -35,9 +51,9 @@ export class EndpointPlace implements PlaceWatch {
     const ready = staying.filter(({ isReady }) => isReady);
     const chosen =
       staying.find(({ uid }) => uid === current) ?? ready[Math.floor(Math.random() * ready.length)];
-    const leaving = [...this.#chosen].filter((uid) => uid !== chosen?.uid && this.#namespace.hasPod(uid));
+    const leaving = [...this.#chosen.keys()].filter((uid) => uid !== chosen?.uid);
     if (chosen) {
-      this.#chosen.add(chosen.uid);
+      this.#chosen.set(chosen.uid, { name: chosen.pod, isEndpoint: true });
       return { is: 'ready', name: chosen.pod, uid: chosen.uid, ports: chosen.ports, leaving };
     }
     const [first] = staying;

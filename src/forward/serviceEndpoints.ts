@@ -1,9 +1,10 @@
 import type { Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
-import type { ErrorData } from '../base/errors.ts';
+import { UserError, type ErrorData } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import type { Client } from '../cluster/client.ts';
 import type { Log, Watched } from '../cluster/types.ts';
+import { getObject, podPath } from '../cluster/verbs.ts';
 import { watchResource } from '../cluster/watch.ts';
 import type { PortFacts } from '../model/objects.ts';
 
@@ -109,6 +110,8 @@ function trimSlice(raw: unknown): Slice {
 
 /** Watches the Services of a namespace and their endpoints. */
 export class ServiceEndpoints implements Disposable {
+  readonly #namespace: string;
+  #client: Client | undefined;
   readonly #services: Collection<Service>;
   readonly #slices: Collection<Slice>;
   readonly #changed = new Emitter<void>();
@@ -119,6 +122,7 @@ export class ServiceEndpoints implements Disposable {
   readonly onDidChange = this.#changed.event;
 
   constructor(namespace: string, options: { readonly clock: Clock; readonly log: Log }) {
+    this.#namespace = namespace;
     const inNamespace = `namespaces/${encodeURIComponent(namespace)}`;
     const onChange = (): void => this.#changed.fire();
     this.#services = new Collection({
@@ -142,6 +146,7 @@ export class ServiceEndpoints implements Disposable {
 
   /** Starts watching, or continues with another client of the same server and user. */
   watch(client: Client): void {
+    this.#client = client;
     this.#services.watch(client);
     this.#slices.watch(client);
   }
@@ -165,6 +170,18 @@ export class ServiceEndpoints implements Disposable {
   /** Returns whether the pod is an endpoint of any Service. Terminating pods count, too. */
   hasPod(uid: string): boolean {
     return this.#slices.objects.some(({ endpoints }) => endpoints.some((endpoint) => endpoint.uid === uid));
+  }
+
+  /** Asks the server whether a pod exists and isn't being deleted. Returns false if the pod can't be read. */
+  async isAlive(name: string, uid: string): Promise<boolean> {
+    try {
+      const pod =
+        this.#client && (await getObject(this.#client, podPath({ namespace: this.#namespace, name })));
+      return pod?.metadata?.uid === uid && !('deletionTimestamp' in pod.metadata);
+    } catch (error) {
+      if (error instanceof UserError) return false;
+      throw error;
+    }
   }
 
   /** Returns the pods of a Service, or only those with this host name. */

@@ -158,9 +158,10 @@ describe('Connect by Name', { concurrency: false }, () => {
     }
   });
 
-  test('keeps a connection whose Service no longer selects the pod', async () => {
+  test('keeps a connection to a pod that leaves its only Service, but not to a deleted pod', async () => {
     const label = (role: string): Promise<string> =>
-      cluster.must(['-n', space.name, 'label', 'pod', 'cache-0', role]);
+      cluster.must(['-n', space.name, 'label', 'pod', 'single', role]);
+    await cluster.must(['-n', space.name, 'run', 'single', '--image=web:1']);
     await create(service('primary', { clusterIP: 'None', selector: { role: 'primary' } }));
     await label('role=primary');
     const row = await start();
@@ -170,7 +171,12 @@ describe('Connect by Name', { concurrency: false }, () => {
     await label('role-');
     await setTimeout(3_000); // connections to a deleted pod would be closed by now
     assert.equal(await ask(socket, 'after'), 'after');
-    socket.destroy();
+    await label('role=primary');
+    const second = await connected(row, credentials, 'primary', 8080);
+    assert.equal(await ask(second, 'again'), 'again');
+    for (const one of [socket, second]) one.on('error', () => undefined);
+    await cluster.must(['-n', space.name, 'delete', 'pod', 'single', '--force']);
+    await eventually('the connections are closed', () => socket.destroyed && second.destroyed);
   });
 
   test('reports why there is no connection string for a set', async () => {

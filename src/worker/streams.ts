@@ -87,7 +87,10 @@ export function serveStreams(
       if (own.isDisposed) throw cancelled();
       for (const namespace of namespaces) own.add(sessions.pin(session, namespace));
       own.add(
-        sessions.onDidReplace(() => sessions.get(session.store) === session || void end(stream, replaced())),
+        sessions.onDidReplace(() => {
+          const now = sessions.get(session.store);
+          if (now !== session) void end(stream, now ? renewed() : replaced());
+        }),
       );
       return session;
     } catch (error) {
@@ -157,4 +160,12 @@ export function serveStreams(
 
 function replaced(): ErrorData {
   return { code: 'unreachable', message: l10n.t('The context now points to another server or user.') };
+}
+
+function renewed(): ErrorData {
+  return {
+    code: 'unreachable',
+    message: l10n.t("Disconnected because the context's credentials were renewed."),
+    remedy: l10n.t('Run the command again to reconnect.'),
+  };
 }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,5 +48,37 @@ test('watches the namespaces of all pods whose log is open, even if the views sh
   } finally {
     worker.dispose();
     await rm(folder, { recursive: true });
+  }
+});
+
+test('distinguishes renewed credentials from another user when a refresh ends a log', async (t) => {
+  await using server = await new FakeApiServer().start();
+  server.handle = (_request, response) => response.writeHead(200).flushHeaders();
+  const folder = await mkdtemp(join(tmpdir(), 'kubesets-streams-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const kubeconfig = join(folder, 'config');
+  const logIn = (name: string, token: string): Promise<void> =>
+    writeFile(
+      kubeconfig,
+      JSON.stringify({
+        'current-context': 'ctx',
+        clusters: [{ name: 'c', cluster: { server: server.url } }],
+        users: [{ name, user: { 'auth-provider': { name: 'oidc', config: { 'id-token': token } } } }],
+        contexts: [{ name: 'ctx', context: { cluster: 'c', user: name } }],
+      }),
+    );
+  await logIn('ann', 'old');
+  const worker = new TestWorker({ kubeconfig: [kubeconfig] });
+  t.after(() => worker.dispose());
+  const set = { context: 'ctx', kind: 'StatefulSet', namespace: 'shop', name: 'web', uid: 's' } as const;
+  for (const [user, expected] of [
+    ['ann', /credentials were renewed/],
+    ['bob', /another server or user/],
+  ] as const) {
+    await worker.client.request(requests.openLog, openLog({ set, containers: [] }));
+    const ended = new Promise((resolve) => worker.client.onStreamEnd(({ error }) => resolve(error?.message)));
+    await logIn(user, 'new');
+    await worker.client.request(requests.refresh);
+    assert.match(String(await ended), expected);
   }
 });

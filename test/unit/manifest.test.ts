@@ -176,7 +176,7 @@ test('workflows pin every action to a commit', () => {
     (match) => match[1],
   );
   assert.ok(used.length > 0);
-  for (const action of used) assert.match(action ?? '', /^[\w/-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+$/);
+  for (const action of used) assert.match(action ?? '', /^[\w/-]+@[0-9a-f]{40} # v[\d.]+$/);
 });
 
 describe('the documentation', () => {

@@ -173,6 +173,12 @@ export class Views implements Disposable {
     this.#trees.set(name, { tree, view });
     this.#store.add(tree.onDidLoadRoot(() => this.#update()));
     this.#store.add(view.onDidChangeVisibility((e) => this.#visible(name, e.visible)));
+    this.#store.add(
+      worker.onRowsChanged((e) => {
+        // VS Code doesn't reload a hidden view, but the badge needs the current namespaces.
+        if (name === 'sets' && e.view === name && !view.visible) void tree.getChildren();
+      }),
+    );
     this.#store.add(view.onDidCollapseElement((e) => 'row' in e.element && tree.collapsed(e.element)));
     this.#store.add(view.onDidExpandElement((e) => 'row' in e.element && tree.expanded(e.element)));
     if (view.visible) this.#visible(name, true);
@@ -181,7 +187,6 @@ export class Views implements Disposable {
   #visible(name: ViewName, visible: boolean): void {
     if (!vscode.workspace.isTrusted) return;
     const { worker, log } = this.#deps;
-    this.#updateProblems();
     const started = worker.running;
     void worker.show(name, visible).then(
       () => {
@@ -243,8 +248,7 @@ export class Views implements Disposable {
     if (!entry) return;
     const { tree, view } = entry;
     const isLive = this.#connection?.watch.is === 'live' && !this.#connection.error;
-    // The rows of a hidden view aren't updated.
-    view.badge = isLive && view.visible && tree.problems > 0 ? badge(tree.problems) : undefined;
+    view.badge = isLive && tree.problems > 0 ? badge(tree.problems) : undefined;
   }
 
   #setProblem(problem: Problem): void {

@@ -120,7 +120,7 @@ export class RowService implements Disposable {
     for (const child of shown?.rows.keys() ?? []) this.forget(view, child);
   }
 
-  /** Sets whether a view is visible. Rows of hidden views aren't computed. */
+  /** Sets whether a view is visible. For hidden views, only the rows that the badge needs are computed. */
   show(view: TreeName, visible: boolean): void {
     if (!visible) this.#hidden.add(view);
     else if (this.#hidden.delete(view)) this.#push.request();
@@ -230,14 +230,14 @@ export class RowService implements Disposable {
       const due = [...this.#shown[view]].filter(
         ([key, { until }]) => this.#stale.has(view) || until <= now || affects(view, key),
       );
-      if (this.#hidden.has(view)) {
-        if (due.length > 0) this.#stale.add(view);
-        continue;
-      }
-      this.#stale.delete(view);
-      const changes = due.flatMap(([key, before]) => this.#update(view, key, before));
+      // The badge needs the top rows of the Sets view, even while the view is hidden.
+      const isNeeded = ([key]: [string, Shown]): boolean =>
+        !this.#hidden.has(view) || (view === 'sets' && key === '');
+      if (due.every(isNeeded)) this.#stale.delete(view);
+      else this.#stale.add(view);
+      const changes = due.filter(isNeeded).flatMap(([key, before]) => this.#update(view, key, before));
       if (changes.length > 0) this.#changed.fire({ view, changes });
-      for (const { until } of this.#shown[view].values()) this.#alarm.request(until);
+      for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#alarm.request(until);
     }
     this.#places = undefined;
     this.#requestDetails();

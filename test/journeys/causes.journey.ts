@@ -55,7 +55,7 @@ journey(
     await window.until('web-3', 'Ready');
     await window.screenshot('opened-again');
 
-    await showProblems(window);
+    await showProblems(window, namespace.name);
     await showDetails(window, namespace.name);
 
     // No scheduler handles these pods, so they are cheap. They are listed before the pods of web.
@@ -92,7 +92,7 @@ async function expandUntilReady(window: JourneyWindow, pod: string): Promise<voi
   });
 }
 
-async function showProblems(window: JourneyWindow): Promise<void> {
+async function showProblems(window: JourneyWindow, namespace: string): Promise<void> {
   const badge = window.page
     .locator('.activitybar')
     .getByRole('tab', { name: 'Kube Sets' })
@@ -104,9 +104,11 @@ async function showProblems(window: JourneyWindow): Promise<void> {
   await window.screenshot('only-problems');
   await window.palette('Show All');
   await window.openView('Explorer');
-  await badge.waitFor({ state: 'hidden', timeout: 30_000 });
+  await cluster.must(['-n', namespace, 'delete', 'statefulset/cart']);
+  await badge.filter({ hasText: /^1$/ }).waitFor();
   await window.openView('Kube Sets');
-  await badge.filter({ hasText: /^2$/ }).waitFor();
+  await window.row('search').waitFor();
+  await window.row('cart').waitFor({ state: 'detached' });
 }
 
 async function showDetails(window: JourneyWindow, namespace: string): Promise<void> {

@@ -39,7 +39,8 @@ function powerShellFiles(paths: readonly string[]): string {
   const files = paths.map((path) =>
     /^~[\\/]/.test(path) ? `$HOME+${powerShellLiteral(path.slice(1))}` : powerShellLiteral(path),
   );
-  return `$env:KUBECONFIG=${files.join("+';'+")}; `;
+  const separator = vscode.env.shell.startsWith('/') ? ':' : ';';
+  return `$env:KUBECONFIG=${files.join(`+'${separator}'+`)}; `;
 }
 
 const posix: Shell = { quote: quoteForPosix, files: posixFiles };
@@ -53,8 +54,9 @@ const commandPrompt: Shell = {
 /** Characters that no shell interprets at any position. */
 const PLAIN = /^[\w./:=-]+$/;
 
+/** Puts backslashes outside the quotes, because fish interprets them even within quotes. */
 export function quoteForPosix(text: string): string {
-  return PLAIN.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  return PLAIN.test(text) ? text : `'${text.replace(/['\\]/g, "'\\$&'")}'`;
 }
 
 /** Also quotes options with a dot or colon. PowerShell would split them there. */

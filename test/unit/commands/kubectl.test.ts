@@ -16,6 +16,8 @@ test('quotes any text for POSIX shells', () => {
   const text = hostile.map(quoteForPosix).join(' ');
   const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${text}`]).toString();
   assert.deepEqual(printed.split('\0').slice(0, -1), hostile);
+  // In fish, a backslash within quotes would escape the closing quote.
+  assert.equal(quoteForPosix('a\\'), String.raw`'a'\\''`);
 });
 
 test('quotes for PowerShell, where typographic quotes also end a string', () => {
@@ -38,6 +40,8 @@ test('uses the context, and the kubeconfig files from the settings', () => {
   assert.equal(shown.trim(), `${homedir()}/.kube/my config:/etc/k8s`);
   env.shell = 'C:\\Program Files\\PowerShell\\7\\pwsh.exe';
   assert.equal(text(['~/a', 'C:\\b']), `$env:KUBECONFIG=$HOME+'/a'+';'+'C:\\b'; ${rest}`);
+  env.shell = '/usr/bin/pwsh';
+  assert.equal(text(['/a', '/b']), `$env:KUBECONFIG='/a'+':'+'/b'; ${rest}`);
 });
 
 test('quotes for cmd.exe, and rejects text that cmd.exe would interpret', () => {

@@ -79,6 +79,8 @@ export interface StatefulSet {
   readonly podManagementPolicy: string;
   readonly updateStrategy: string;
   readonly partition: number;
+  /** A number or a percentage. Set only if the feature gate MaxUnavailableStatefulSet is on. */
+  readonly maxUnavailable?: number | string;
   readonly minReadySeconds: number;
   readonly claimTemplates: readonly ClaimTemplate[];
   readonly whenScaled: string;

@@ -23,10 +23,10 @@ export function blockedRollout(
   slots: readonly Slot[],
   now: number,
 ): BlockedRollout | undefined {
-  const { status, meta, generation, updateStrategy, podManagementPolicy } = set;
-  if (updateStrategy !== 'RollingUpdate' || podManagementPolicy === 'Parallel') return undefined;
+  const { status, meta, generation, updateStrategy } = set;
+  if (updateStrategy !== 'RollingUpdate') return undefined;
   if (meta.deleting !== undefined || status.observedGeneration < generation) return undefined;
-  const first = slots.find(({ state }) => state !== 'ready');
+  const first = firstAwaited(set, slots);
   if (!first || !isAwaited(first)) return undefined;
   const isOutdated = ({ pod, ordinal }: Slot): boolean => pod?.revision !== targetRevision(set, ordinal);
   const starting = isStarting(first, now);
@@ -36,6 +36,20 @@ export function blockedRollout(
     status.updateRevision !== status.currentRevision && first.pod?.revision === status.updateRevision;
   if (!isNew || (starting && now < firstFailedProbe(first))) return undefined;
   return { by: 'template', starting, pods: [first] };
+}
+
+/**
+ * Returns the pod that the controller waits for. With Parallel, that is an updated pod. With maxUnavailable, outdated pods can
+ * also use up the budget, so that they are never replaced (kubernetes/kubernetes#137409).
+ */
+function firstAwaited(set: StatefulSet, slots: readonly Slot[]): Slot | undefined {
+  const unready = slots.filter(({ state }) => state !== 'ready');
+  if (set.podManagementPolicy !== 'Parallel') return unready[0];
+  const { maxUnavailable: most = 1, replicas, status } = set;
+  const budget = typeof most === 'number' ? most : Math.floor((parseInt(most) * replicas) / 100);
+  if (unready.length < budget || !unready.every(isAwaited)) return undefined;
+  const updated = unready.findLast(({ pod }) => pod?.revision === status.updateRevision);
+  return updated ?? (set.maxUnavailable === undefined ? undefined : unready.at(-1));
 }
 
 /** Returns the revision that the controller gives to a new pod at this ordinal. */

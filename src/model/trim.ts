@@ -36,6 +36,7 @@ import {
 export function trimStatefulSet(raw: unknown): StatefulSet {
   const set = raw as Json<V1StatefulSet>;
   const { spec, status } = set;
+  const { partition = 0, maxUnavailable } = spec?.updateStrategy?.rollingUpdate ?? {};
   return {
     kind: 'StatefulSet',
     meta: trimMeta(set.metadata),
@@ -45,7 +46,8 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
     serviceName: spec?.serviceName ?? '',
     podManagementPolicy: spec?.podManagementPolicy ?? 'OrderedReady',
     updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
-    partition: spec?.updateStrategy?.rollingUpdate?.partition ?? 0,
+    partition,
+    ...(maxUnavailable === undefined ? {} : { maxUnavailable }),
     minReadySeconds: spec?.minReadySeconds ?? 0,
     claimTemplates: (spec?.volumeClaimTemplates ?? []).map(trimClaimTemplate),
     whenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain',

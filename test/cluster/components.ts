@@ -93,7 +93,7 @@ export function apiServer({ dir, ports, binaries, apiServerFlags }: ComponentOpt
   };
 }
 
-export function controllerManager({ dir, ports, binaries }: ComponentOptions): Component {
+export function controllerManager({ dir, ports, binaries, apiServerFlags }: ComponentOptions): Component {
   const pki = pkiFolder(dir);
   return {
     name: 'kube-controller-manager',
@@ -103,6 +103,7 @@ export function controllerManager({ dir, ports, binaries }: ComponentOptions): C
       ...['--bind-address', '127.0.0.1', '--secure-port', String(ports.controllerManager)],
       ...['--service-account-private-key-file', join(pki, 'sa.key'), '--root-ca-file', join(pki, 'ca.crt')],
       ...['--use-service-account-credentials=true', '--enable-hostpath-provisioner=true'],
+      ...apiServerFlags.filter((flag) => flag.startsWith('--feature-gates=')),
       ...['--kube-api-qps', '500', '--kube-api-burst', '1000'],
     ],
   };

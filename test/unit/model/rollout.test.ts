@@ -103,7 +103,7 @@ describe('blockedRollout', () => {
     assert.equal(blocked(set(), ready, creating), undefined, 'a normal start');
   });
 
-  test("doesn't report sets without an ordered rolling update", () => {
+  test("doesn't report pods that the controller isn't waiting for", () => {
     const stuck = running('web-1', 'r0', 60);
     assert.equal(blocked(set({ podManagementPolicy: 'Parallel' }), ready, stuck), undefined);
     assert.equal(blocked(set({ updateStrategy: { type: 'OnDelete' } }), ready, stuck), undefined);

@@ -7,8 +7,9 @@ import { trimNode, trimPod } from '../model/trim.ts';
 import { dryRun, type Api } from './api.ts';
 import { type Client } from './client.ts';
 import { listAll, type RawObject } from './list.ts';
+import { selectorOf } from './podsLeft.ts';
 import { ApiError } from './serverErrors.ts';
-import { assertSame } from './setOperations.ts';
+import { assertSame, isReady } from './setOperations.ts';
 import type { Eviction, PodNode } from './types.ts';
 import { getObject, podPath } from './verbs.ts';
 
@@ -78,29 +79,83 @@ export async function drainPreview(
     const owner = pod.meta.owner?.uid;
     if (!remainders.has(owner)) remainders.set(owner, remainingPods(client, pod, evicted, signal));
   }
+  const budgets = new Map<string, ReturnType<typeof overBudget>>();
+  for (const namespace of new Set(evicted.map(({ meta }) => meta.namespace))) {
+    const ready = evicted.filter(
+      (pod) => pod.meta.namespace === namespace && pod.meta.deleting === undefined && isReady(pod),
+    );
+    if (ready.length > 1) budgets.set(namespace, overBudget(client, name, namespace, ready, signal));
+  }
   return Promise.all(
     evicted.map(async (pod) => {
       const { namespace, name: podName, owner } = pod.meta;
-      const [blocked, remaining] = await Promise.all([
+      const [problem, over, remaining] = await Promise.all([
         evictionProblem(client, pod, signal),
+        budgets.get(namespace),
         remainders.get(owner?.uid),
       ]);
       return {
         namespace,
         name: podName,
         ...(owner ? { owner: { kind: owner.kind, name: owner.name } } : {}),
-        ...(blocked === undefined ? {} : { blocked }),
+        ...(problem ?? over?.get(podName)),
         ...(remaining ? { remaining } : {}),
       };
     }),
   );
 }
 
+type Problem = Pick<Eviction, 'blocked' | 'unchecked'>;
+
+/** Finds the pods for which no disruption budget is left after the others were evicted. Dry runs don't use up a budget. */
+async function overBudget(
+  client: Client,
+  node: string,
+  namespace: string,
+  ready: readonly Pod[],
+  signal?: AbortSignal,
+): Promise<ReadonlyMap<string, Problem>> {
+  const list = async (api: string, plural: string, query = {}): Promise<readonly RawObject[]> => {
+    const path = `/${api}/namespaces/${encodeURIComponent(namespace)}/${plural}`;
+    const trim = (object: unknown): RawObject => object as RawObject;
+    return (await listAll({ client, path, query, trim, ...(signal ? { signal } : {}) })).objects;
+  };
+  const problems = new Map<string, Problem>();
+  try {
+    for (const budget of await list('apis/policy/v1', 'poddisruptionbudgets')) {
+      const { selector } = budget['spec'] as { readonly selector?: object };
+      const { disruptionsAllowed: allowed } = budget['status'] as { readonly disruptionsAllowed: number };
+      if (!selector || allowed === 0 || allowed >= ready.length) continue;
+      const query = { labelSelector: selectorOf(budget), fieldSelector: `spec.nodeName=${node}` };
+      const selected = await list('api/v1', 'pods', query);
+      const pods = ready.filter(({ meta }) => selected.some(({ metadata }) => metadata?.uid === meta.uid));
+      const blocked = l10n.t(
+        'The disruption budget {0} allows evicting only {1} of its {2} pods on this node.',
+        budget.metadata?.name ?? '',
+        allowed,
+        pods.length,
+      );
+      for (const { meta } of pods.slice(allowed)) problems.set(meta.name, { blocked });
+    }
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    for (const { meta } of ready) problems.set(meta.name, { unchecked: true });
+  }
+  return problems;
+}
+
+/** Admission control also responds with 403, but it blocks the drain for every user. */
+function isDenied(error: unknown): boolean {
+  if (error instanceof ApiError)
+    return error.status === 403 && !/denied (the )?request/.test(error.body?.message ?? '');
+  return error instanceof UserError && error.code === 'forbidden';
+}
+
 async function evictionProblem(
   client: Client,
   { meta: { namespace, name } }: Pod,
   signal?: AbortSignal,
-): Promise<string | undefined> {
+): Promise<Problem | undefined> {
   try {
     await dryRun(client).json({
       method: 'POST',
@@ -110,9 +165,12 @@ async function evictionProblem(
     });
     return undefined;
   } catch (error) {
-    if (!(error instanceof ApiError) || error.status === 404) return undefined;
+    if (isDenied(error)) return { unchecked: true };
+    // A pod with several budgets is blocked with status 500.
+    if (!(error instanceof ApiError) || error.status === 401 || error.status > 500) throw error;
+    if (error.status === 404) return undefined;
     const causes = error.body?.details?.causes?.flatMap(({ message }) => message ?? []) ?? [];
-    return causes.join('; ') || error.message;
+    return { blocked: causes.join('; ') || error.message };
   }
 }
 
@@ -130,10 +188,6 @@ async function remainingPods(
   if (set?.metadata?.uid !== owner.uid) return undefined;
   const { replicas = 1 } = set['spec'] as { readonly replicas?: number };
   const { readyReplicas = 0 } = (set['status'] ?? {}) as { readonly readyReplicas?: number };
-  const leaving = evicted.filter(
-    (pod) =>
-      pod.meta.owner?.uid === owner.uid &&
-      pod.conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
-  );
+  const leaving = evicted.filter((pod) => pod.meta.owner?.uid === owner.uid && isReady(pod));
   return { ready: Math.max(0, readyReplicas - leaving.length), replicas };
 }

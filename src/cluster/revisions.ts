@@ -5,7 +5,7 @@ import type { SetRef } from '../model/rows.ts';
 import type { Api } from './api.ts';
 import { explainChange } from './explainChange.ts';
 import type { RawObject } from './list.ts';
-import { ownedBy, patchSet, readSet } from './setOperations.ts';
+import { ownedBy, patchSet, readSet, type ConfirmedSet } from './setOperations.ts';
 import type { Revision } from './types.ts';
 
 interface RawRevision extends RawObject {
@@ -54,7 +54,7 @@ export async function listRevisions(
  */
 export async function rollBack(
   client: Api,
-  set: SetRef,
+  set: ConfirmedSet,
   { from, to }: { readonly from: string; readonly to: string },
   signal?: AbortSignal,
 ): Promise<void> {

@@ -13,14 +13,15 @@ import { ApiError } from './serverErrors.ts';
 import type { RevisionPod, SetSpec } from './types.ts';
 import { deleteObject, deletePod, getObject, podPath } from './verbs.ts';
 
-/** The number of attempts if other clients change the set between reading and writing. */
-const ATTEMPTS = 5;
+/** The number of attempts if other clients change an object between reading and writing. */
+const ATTEMPTS = 10;
 /** ms that the controller may take to see a change. */
 const OBSERVED_WITHIN = 10_000;
 const MERGE = 'application/merge-patch+json';
 
 interface RawSpec {
   readonly replicas?: number;
+  readonly podManagementPolicy?: string;
   readonly ordinals?: { readonly start?: number };
   readonly updateStrategy?: {
     readonly type?: string;
@@ -33,8 +34,9 @@ interface RawStatus {
   readonly desiredNumberScheduled?: number;
 }
 
-interface Scale extends RawObject {
-  readonly spec: { readonly replicas?: number };
+/** A set as a dialog described it. A change is canceled if the set has another generation by then. */
+export interface ConfirmedSet extends SetRef {
+  readonly generation?: number | undefined;
 }
 
 /**
@@ -51,6 +53,8 @@ export async function readSetSpec(client: Api, set: SetRef, signal?: AbortSignal
   const { desiredNumberScheduled = 0 } = (live['status'] ?? {}) as RawStatus;
   const { type, rollingUpdate: { partition = 0, maxUnavailable = 1 } = {} } = spec.updateStrategy ?? {};
   return {
+    generation: Number(live.metadata?.['generation']),
+    parallel: spec.podManagementPolicy === 'Parallel',
     pods: set.kind === 'StatefulSet' ? replicas : desiredNumberScheduled,
     firstOrdinal: spec.ordinals?.start ?? 0,
     updatesOnDelete: type === 'OnDelete',
@@ -106,14 +110,14 @@ export async function ownedBy(
 /** @throws UserError (`conflict`) if the current number of pods isn't `from`, or if the set was replaced */
 export async function scaleSet(
   client: Api,
-  set: SetRef,
+  set: ConfirmedSet,
   { from, to }: { readonly from: number; readonly to: number },
   signal?: AbortSignal,
 ): Promise<void> {
   const path = `${setPath(set)}/scale`;
-  for (let attempt = 1; ; attempt++) {
-    const scale = assertSame(await getObject(client, path, signal), set) as Scale;
-    const { replicas = 0 } = scale.spec;
+  await retryOnConflict(async () => {
+    const live = await readSet(client, set, signal);
+    const { replicas = 1 } = live['spec'] as RawSpec;
     if (replicas !== from) {
       throw new UserError({
         code: 'conflict',
@@ -124,20 +128,29 @@ export async function scaleSet(
         ),
       });
     }
-    const { uid, resourceVersion } = scale.metadata ?? {};
+    await patch(client, path, { metadata: preconditions(live, set), spec: { replicas: to } }, MERGE, signal);
+  });
+}
+
+async function retryOnConflict(change: () => Promise<void>): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
     try {
-      await patch(
-        client,
-        path,
-        { metadata: { uid, resourceVersion }, spec: { replicas: to } },
-        MERGE,
-        signal,
-      );
-      return;
+      return await change();
     } catch (error) {
       if (!(error instanceof ApiError) || error.status !== 409 || attempt === ATTEMPTS) throw error;
     }
   }
+}
+
+/** Returns metadata that makes the server reject a patch if the set changes after `live` was read. */
+function preconditions({ metadata }: RawObject, { kind, name, uid, generation }: ConfirmedSet): object {
+  if (generation === undefined || generation === metadata?.['generation'])
+    return { uid, resourceVersion: metadata?.resourceVersion };
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t('{0} {1} was changed in the meantime. Your change was canceled.', kind, name),
+    remedy: l10n.t('Run the command again.'),
+  });
 }
 
 /**
@@ -146,7 +159,7 @@ export async function scaleSet(
  */
 export async function setPartition(
   client: Api,
-  set: SetRef,
+  set: ConfirmedSet,
   { from, to }: { readonly from: number; readonly to: number },
   signal?: AbortSignal,
 ): Promise<void> {
@@ -175,13 +188,31 @@ export async function deleteUnready(
   if (pods.length === 0) return;
   await untilObserved(client, set, signal);
   for (const pod of pods) {
-    const live = await getObject(client, podPath(pod), signal);
-    if (live?.metadata?.uid !== pod.uid || isReady(trimPod(live))) continue;
     try {
-      await deletePod(client, pod, signal ? { signal } : {});
+      await deleteIfUnready(client, pod, signal);
     } catch (error) {
       if (!(error instanceof UserError) || (error.code !== 'conflict' && error.code !== 'not-found'))
         throw error;
+    }
+  }
+}
+
+/** Deletes a pod unless it is ready. Returns whether it was deleted. @throws UserError like {@link deletePod} */
+export async function deleteIfUnready(client: Api, pod: PodRef, signal?: AbortSignal): Promise<boolean> {
+  for (let attempt = 1; ; attempt++) {
+    const live = await getObject(client, podPath(pod), signal);
+    const isSame = live?.metadata?.uid === pod.uid;
+    if (isSame && isReady(trimPod(live))) return false;
+    const resourceVersion = live?.metadata?.resourceVersion;
+    try {
+      await deletePod(client, pod, {
+        ...(resourceVersion && { resourceVersion }),
+        ...(signal && { signal }),
+      });
+      return true;
+    } catch (error) {
+      const isChanged = isSame && error instanceof UserError && error.code === 'conflict';
+      if (!isChanged || attempt === ATTEMPTS) throw error;
     }
   }
 }
@@ -197,7 +228,7 @@ async function untilObserved(client: Api, set: SetRef, signal?: AbortSignal): Pr
   }
 }
 
-function isReady({ conditions }: Pod): boolean {
+export function isReady({ conditions }: Pod): boolean {
   return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
 }
 
@@ -207,24 +238,24 @@ export async function orphanPods(client: Api, set: SetRef, signal?: AbortSignal)
   await deleteObject(client, setPath(set), { ...options, ...(signal ? { signal } : {}) });
 }
 
-export async function restartSet(client: Api, set: SetRef, signal?: AbortSignal): Promise<void> {
+export async function restartSet(client: Api, set: ConfirmedSet, signal?: AbortSignal): Promise<void> {
   const restartedAt = client.clock.date();
   const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date(restartedAt).toISOString() };
   await patchSet(client, set, { spec: { template: { metadata: { annotations } } } }, MERGE, signal);
 }
 
-/** Changes exactly this set. @throws UserError (`conflict`) if it was replaced or deleted */
+/** Changes exactly this set. @throws UserError (`conflict`) if it was changed, replaced or deleted */
 export async function patchSet(
   client: Api,
-  set: SetRef,
+  set: ConfirmedSet,
   body: object,
   contentType: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  const path = setPath(set);
-  assertSame(await getObject(client, path, signal), set);
-  // If the set is replaced in the meantime, the UID makes the server reject the change.
-  await patch(client, path, { ...body, metadata: { uid: set.uid } }, contentType, signal);
+  await retryOnConflict(async () => {
+    const metadata = preconditions(await readSet(client, set, signal), set);
+    await patch(client, setPath(set), { ...body, metadata }, contentType, signal);
+  });
 }
 
 async function patch(

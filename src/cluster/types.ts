@@ -223,6 +223,9 @@ export interface RevisionPod extends PodRef {
 
 /** The parts of a StatefulSet or DaemonSet that determine the effect of scaling or restarting it. */
 export interface SetSpec {
+  readonly generation: number;
+  /** Whether the pod management policy is Parallel. */
+  readonly parallel: boolean;
   /** `spec.replicas` of a StatefulSet, or the number of eligible nodes of a DaemonSet. */
   readonly pods: number;
   readonly firstOrdinal: number;
@@ -279,6 +282,8 @@ export interface Eviction {
   readonly owner?: { readonly kind: string; readonly name: string };
   /** Why the server wouldn't allow the eviction now, for example because of a PodDisruptionBudget. */
   readonly blocked?: string;
+  /** Set if the user isn't allowed to check the eviction. */
+  readonly unchecked?: true;
   /** For a pod of a StatefulSet: how many ready pods would remain, and how many there should be. */
   readonly remaining?: { readonly ready: number; readonly replicas: number };
 }

@@ -20,7 +20,7 @@ export function podPath(pod: { namespace: string; name: string }, subresource?: 
 export async function deletePod(
   client: Api,
   pod: PodRef,
-  options: { readonly gracePeriodSeconds?: number; readonly signal?: AbortSignal } = {},
+  options: Pick<DeleteOptions, 'gracePeriodSeconds' | 'resourceVersion' | 'signal'> = {},
 ): Promise<void> {
   try {
     await deleteObject(client, podPath(pod), { uid: pod.uid, ...options });

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../base/errors.ts';
-import { showDialog, showStatus, withStatus, type Dialog } from '../host/notify.ts';
+import { notify, showDialog, showStatus, withStatus, type Dialog } from '../host/notify.ts';
 import { askText, pick } from '../host/quickInput.ts';
 import type { TargetRef } from '../model/rows.ts';
 import { requests, type Permission } from '../protocol/protocol.ts';
@@ -46,6 +46,8 @@ export interface Change extends ChangeAction, Omit<Confirmation, 'actions' | 'ne
   readonly others?: readonly ChangeAction[];
   /** False if Enter must not make the change. */
   readonly isDefault?: boolean;
+  /** True if the editor behind the dialog shows the change. */
+  readonly hasDiff?: boolean;
   readonly namespace?: string;
   /** Shown instead of the context and namespace. */
   readonly where?: string;
@@ -68,7 +70,11 @@ export async function confirmChange(deps: Deps, change: Change): Promise<void> {
   let passed: readonly string[] = [];
   for (;;) {
     const detail = [...passed, ...change.detail, change.where ?? context];
-    const answer = await showDialog({ message: change.message, detail, actions });
+    const answer = await (change.hasDiff ? showAboveDiff : showDialog)({
+      message: change.message,
+      detail,
+      actions,
+    });
     if (answer === undefined) throw cancelled();
     if (answer === copy) return copyCommands(deps, change, choices);
     const chosen = choices.find(({ action }) => action === answer);
@@ -85,6 +91,16 @@ export async function confirmChange(deps: Deps, change: Change): Promise<void> {
         ? vscode.l10n.t('Dry run: the API server accepts this change.')
         : vscode.l10n.t('Dry run: the API server accepts "{0}".', tried.action),
     ];
+  }
+}
+
+/** Shows a dialog that the user can put aside, because it covers the diff and prevents scrolling. */
+async function showAboveDiff(dialog: Dialog): Promise<string | undefined> {
+  const showDiff = vscode.l10n.t('Show Diff');
+  for (;;) {
+    const answer = await showDialog({ ...dialog, actions: [...dialog.actions, showDiff] });
+    if (answer !== showDiff) return answer;
+    if (!(await notify('information', dialog.message, vscode.l10n.t('Continue')))) return undefined;
   }
 }
 

@@ -1,30 +1,33 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import { showDialog, showStatus, withStatus } from '../host/notify.ts';
+import { showDialog, showStatus, withStatus, type Dialog } from '../host/notify.ts';
+import { pick } from '../host/quickInput.ts';
+import { targetRef } from '../model/refs.ts';
 import type { NodeRow } from '../model/rows.ts';
 import { requests, type Eviction } from '../protocol/protocol.ts';
 import { confirmChange } from './confirm.ts';
 import { kubectlText } from './kubectl.ts';
-import { rowOf } from './selection.ts';
+import { forEachTarget, rowsOf } from './selection.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
 export const cordonNode: MakeVerb = (deps) => ({
   id: 'kubesets.cordon',
-  async run(arg) {
-    const node = nodeOf(arg);
-    await change(deps, node, true, await preview(deps, node));
+  async run(...args) {
+    const nodes = await nodeTargets(deps, args, vscode.l10n.t('Cordon'), false);
+    await change(deps, nodes, true, nodes.length === 1 ? await preview(deps, nodes[0]) : []);
   },
 });
 
 export const uncordonNode: MakeVerb = (deps) => ({
   id: 'kubesets.uncordon',
-  run: (arg) => change(deps, nodeOf(arg), false, []),
+  run: async (...args) =>
+    change(deps, await nodeTargets(deps, args, vscode.l10n.t('Uncordon'), true), false, []),
 });
 
 export const previewDrain: MakeVerb = (deps) => ({
   id: 'kubesets.previewDrain',
   async run(arg) {
-    const node = nodeOf(arg);
+    const [node] = await nodeTargets(deps, [arg], vscode.l10n.t('Preview Drain'));
     const copy = vscode.l10n.t('Copy as kubectl');
     const answer = await showDialog({
       message: vscode.l10n.t('Draining node {0}', node.name),
@@ -38,42 +41,82 @@ export const previewDrain: MakeVerb = (deps) => ({
   },
 });
 
-function nodeOf(arg: unknown): NodeRow {
-  const row = rowOf(arg);
-  if (row?.kind === 'node') return row;
-  throw new UserError({
-    code: 'no-such-place',
-    message: vscode.l10n.t('No node selected.'),
-    remedy: vscode.l10n.t('Choose this command from the context menu of a node in the Nodes view.'),
+type Nodes = readonly [NodeRow, ...NodeRow[]];
+
+/** Returns the selected nodes, or else asks for one. `cordoned` limits the choice to nodes in this state. */
+async function nodeTargets(
+  { worker }: VerbDeps,
+  [clicked, selected]: readonly unknown[],
+  title: string,
+  cordoned?: boolean,
+): Promise<Nodes> {
+  const [first, ...more] = rowsOf(clicked, selected).filter((row) => row.kind === 'node');
+  if (first) return [first, ...more];
+  const choices = worker.request(requests.nodes).then((all) => {
+    const nodes = all.filter(({ unschedulable }) => cordoned === undefined || unschedulable === cordoned);
+    if (nodes.length > 0) return nodes.map((node) => ({ label: node.name, node }));
+    throw new UserError({
+      code: 'no-such-place',
+      message: cordoned
+        ? vscode.l10n.t('No nodes are cordoned.')
+        : vscode.l10n.t('No nodes are schedulable.'),
+    });
   });
+  return [(await pick(choices, { title, placeHolder: vscode.l10n.t('Select a node') })).node];
 }
 
 function change(
   deps: VerbDeps,
-  { context, targetId, name, uid }: NodeRow,
+  nodes: Nodes,
   unschedulable: boolean,
-  drain: readonly (string | readonly string[])[],
+  drain: Dialog['detail'],
 ): Promise<void> {
-  const target = { context, ...(targetId === undefined ? {} : { targetId }) };
+  const target = targetRef(nodes[0]);
+  const names = nodes.map(({ name }) => name);
+  const [message, ...detail] = question(names, unschedulable);
   return confirmChange(deps, {
-    message: unschedulable
-      ? vscode.l10n.t('Cordon node {0}?', name)
-      : vscode.l10n.t('Uncordon node {0}?', name),
-    detail: [
-      unschedulable
-        ? vscode.l10n.t(
-            'No new pods will be scheduled on it, except those of DaemonSets. Its pods keep running.',
-          )
-        : vscode.l10n.t('New pods can be scheduled on it again.'),
-      ...drain,
-    ],
+    message,
+    detail: [...detail, ...drain],
     action: unschedulable ? vscode.l10n.t('Cordon') : vscode.l10n.t('Uncordon'),
-    name,
+    name: nodes.length === 1 ? nodes[0].name : target.context,
     target,
-    needs: [{ verb: 'patch', resource: 'nodes', name }],
-    kubectl: [[unschedulable ? 'cordon' : 'uncordon', name]],
-    run: (dryRun) => deps.worker.request(requests.cordon, { ...target, name, uid, unschedulable, dryRun }),
+    needs: names.map((name) => ({ verb: 'patch', resource: 'nodes', name })),
+    kubectl: [[unschedulable ? 'cordon' : 'uncordon', ...names]],
+    run: (dryRun) =>
+      forEachTarget(
+        nodes,
+        ({ name }) => name,
+        ({ name, uid }) =>
+          deps.worker.request(requests.cordon, { ...target, name, uid, unschedulable, dryRun }),
+      ),
   });
+}
+
+function question(names: readonly string[], unschedulable: boolean): readonly [string, ...string[]] {
+  const list = names.join(', ');
+  if (names.length === 1) {
+    return unschedulable
+      ? [
+          vscode.l10n.t('Cordon node {0}?', list),
+          vscode.l10n.t(
+            'No new pods will be scheduled on it, except those of DaemonSets. Its pods keep running.',
+          ),
+        ]
+      : [vscode.l10n.t('Uncordon node {0}?', list), vscode.l10n.t('New pods can be scheduled on it again.')];
+  }
+  return unschedulable
+    ? [
+        vscode.l10n.t('Cordon {0} nodes?', names.length),
+        list,
+        vscode.l10n.t(
+          'No new pods will be scheduled on them, except those of DaemonSets. Their pods keep running.',
+        ),
+      ]
+    : [
+        vscode.l10n.t('Uncordon {0} nodes?', names.length),
+        list,
+        vscode.l10n.t('New pods can be scheduled on them again.'),
+      ];
 }
 
 async function preview(
@@ -93,6 +136,7 @@ async function preview(
   const blocked = evictions.flatMap((one) =>
     one.blocked === undefined ? [] : [`${label(one)}: ${one.blocked}`],
   );
+  const unchecked = evictions.filter((one) => one.unchecked).map(label);
   const minorities = new Set(evictions.flatMap(minorityText));
   return [
     evictions.length === 1
@@ -104,6 +148,14 @@ async function preview(
         ),
     ...(blocked.length > 0
       ? [[vscode.l10n.t("These pods can't be evicted at the moment:"), ...blocked.slice(0, MOST_LINES)]]
+      : []),
+    ...(unchecked.length > 0
+      ? [
+          vscode.l10n.t(
+            "You don't have permission to check whether these pods can be evicted: {0}.",
+            shorten(unchecked),
+          ),
+        ]
       : []),
     ...(minorities.size > 0 ? [[...minorities].slice(0, MOST_LINES)] : []),
   ];

@@ -90,10 +90,16 @@ export async function replaceInTurn(
   onRecovery: (recovery: Recovery) => void = () => undefined,
 ): Promise<void> {
   await withProgress(title, async (report, token) => {
-    for (const pod of pods) {
-      await untilReady(deps, set, report, token);
-      report(pod.name, 100 / pods.length);
-      onRecovery(await deps.worker.request(requests.replacePod, { pod }, token));
+    for (const [done, pod] of pods.entries()) {
+      try {
+        await untilReady(deps, set, report, token);
+        report(pod.name, 100 / pods.length);
+        onRecovery(await deps.worker.request(requests.replacePod, { pod }, token));
+      } catch (error) {
+        if (done === 0 || !(error instanceof UserError) || error.code !== 'conflict') throw error;
+        const remedy = vscode.l10n.t('Stopped after re-creating {0} of {1} pods.', done, pods.length);
+        throw new UserError({ code: error.code, message: error.message, remedy }, { cause: error });
+      }
     }
   });
 }
@@ -108,8 +114,7 @@ async function untilReady(
   token: vscode.CancellationToken,
 ): Promise<void> {
   for (;;) {
-    const { places } = await worker.request(requests.places, set, token);
-    const unready = places.find(({ state }) => state !== 'ready');
+    const unready = await worker.request(requests.firstUnready, { set }, token);
     if (!unready) return;
     report(vscode.l10n.t('Waiting for {0}', present(unready).label));
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
@@ -174,18 +179,24 @@ export function report(set: SetRef, recoveries: readonly Recovery[], date: Date)
     row(columns.map(() => '---')),
     ...recoveries.map((one) => row(cells(one))),
     '',
+    vscode.l10n.t(
+      "Volumes are the same as before if the new pod has the same claims, bound to the same volumes. The drill doesn't read their data.",
+    ),
+    '',
   ].join('\n');
 }
 
 function cells({ pod, readyAfter, withoutEndpoints, forward, nodes, volumes }: Recovery): readonly string[] {
   const [before, after] = nodes;
-  const services = Object.entries(withoutEndpoints);
+  const services = Object.entries(withoutEndpoints ?? {});
   const lost = volumes.filter(({ isKept }) => !isKept);
   return [
     pod,
     seconds(readyAfter),
     services.length === 0
-      ? vscode.l10n.t('no Service')
+      ? withoutEndpoints
+        ? vscode.l10n.t('no Service')
+        : vscode.l10n.t('unknown: no permission to read EndpointSlices')
       : services
           .map(([name, ms]) => `${name}: ${ms === 0 ? vscode.l10n.t('never') : seconds(ms)}`)
           .join(', '),

@@ -78,9 +78,10 @@ export const continueRollout: MakeVerb = (deps) => ({
         to === held - 1
           ? vscode.l10n.t('If {0} is outdated, it will be re-created with the same name and volumes.', next)
           : vscode.l10n.t(
-              'Outdated pods from {0} to {1} will be re-created one after the other, with the same names and volumes.',
+              'Outdated pods from {0} to {1} will be re-created with the same names and volumes. At most {2} will be unavailable at a time.',
               next,
               podName(set, spec, to),
+              spec.maxUnavailable,
             ),
     });
   },
@@ -117,7 +118,7 @@ function podName({ name }: SetRef, { firstOrdinal }: SetSpec, offset: number): s
 function change(
   deps: VerbDeps,
   set: SetRef,
-  { partition: from }: SetSpec,
+  { partition: from, generation }: SetSpec,
   to: number,
   { message, action, detail }: { readonly message: string; readonly action: string; readonly detail: string },
 ): Promise<void> {
@@ -131,6 +132,6 @@ function change(
     namespace: set.namespace,
     needs: [setPermission(set, 'patch')],
     kubectl: [['-n', set.namespace, 'patch', `statefulset/${set.name}`, '-p', patch]],
-    run: (dryRun) => deps.worker.request(requests.setPartition, { set, from, to, dryRun }),
+    run: (dryRun) => deps.worker.request(requests.setPartition, { set, generation, from, to, dryRun }),
   });
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import type { SetRef } from '../model/rows.ts';
+import type { PodRef, SetRef } from '../model/rows.ts';
 import { requests } from '../protocol/protocol.ts';
 import { confirmChange } from './confirm.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from './failoverDrill.ts';
@@ -52,7 +52,8 @@ export const restartSet: MakeVerb = (deps) => ({
         forEachTarget(
           found,
           ({ set }) => set.name,
-          ({ set, spec }) => worker.request(requests.restartSet, { set, unready: spec.unready, dryRun }),
+          ({ set, spec: { generation, unready } }) =>
+            worker.request(requests.restartSet, { set, generation, unready, dryRun }),
         ),
     });
   },
@@ -106,8 +107,11 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
     ],
     run: async (dryRun) => {
       if (dryRun) return tryDeletion(deps, pods);
-      for (const pod of unready) await worker.request(requests.deletePod, { pod });
-      if (ready.length > 0) await replaceInTurn(deps, vscode.l10n.t('Restarting {0}', set.name), set, ready);
+      const deleted = new Set<PodRef>();
+      for (const pod of unready)
+        if (await worker.request(requests.deletePod, { pod, unlessReady: true })) deleted.add(pod);
+      const rest = pods.filter((pod) => !deleted.has(pod)).reverse();
+      if (rest.length > 0) await replaceInTurn(deps, vscode.l10n.t('Restarting {0}', set.name), set, rest);
     },
   });
 }

@@ -20,7 +20,8 @@ export const showRevisions: MakeVerb = (deps) => ({
     const first = await pickRevision(revisions, `${title}: ${set.name}`, vscode.l10n.t('Select a revision'));
     const others = revisions.filter((revision) => revision !== first);
     const placeHolder = vscode.l10n.t('Select a revision to compare with revision {0}', first.number);
-    const second = await pickRevision(others, `${title}: ${set.name}`, placeHolder);
+    const second =
+      others.length === 0 ? first : await pickRevision(others, `${title}: ${set.name}`, placeHolder);
     const [older, newer] = first.number < second.number ? [first, second] : [second, first];
     await compare(deps, set, older, newer);
   },
@@ -32,6 +33,7 @@ export const rollBack: MakeVerb = (deps) => ({
     const title = vscode.l10n.t('Roll Back');
     const { set, revisions } = await read(deps, arg, title);
     const [current, ...earlier] = revisions;
+    if (earlier.length === 0) throw noRevisions(set);
     const placeHolder = vscode.l10n.t('Select a revision to roll back to');
     const revision = await pickRevision(earlier, `${title}: ${set.name}`, placeHolder);
     await compare(deps, set, current, revision);
@@ -47,6 +49,7 @@ export const rollBack: MakeVerb = (deps) => ({
         ...rolloutText(set, spec, unready),
       ],
       action: vscode.l10n.t('Roll Back'),
+      hasDiff: true,
       name: set.name,
       target: set,
       namespace: set.namespace,
@@ -58,6 +61,7 @@ export const rollBack: MakeVerb = (deps) => ({
       run: (dryRun) =>
         deps.worker.request(requests.rollBack, {
           set,
+          generation: spec.generation,
           from: current.name,
           to: revision.name,
           unready,
@@ -67,7 +71,7 @@ export const rollBack: MakeVerb = (deps) => ({
   },
 });
 
-/** Returns the revisions of a set, the current one first. @throws UserError if there is only one */
+/** Returns the revisions of a set, the current one first. @throws UserError if there are none */
 async function read(
   { worker }: VerbDeps,
   arg: unknown,
@@ -75,8 +79,12 @@ async function read(
 ): Promise<{ readonly set: SetRef; readonly revisions: readonly [Revision, ...Revision[]] }> {
   const set = await setTarget(worker, arg, title);
   const [current, ...earlier] = await worker.request(requests.revisions, { set });
-  if (current && earlier.length > 0) return { set, revisions: [current, ...earlier] };
-  throw new UserError({
+  if (current) return { set, revisions: [current, ...earlier] };
+  throw noRevisions(set);
+}
+
+function noRevisions(set: SetRef): UserError {
+  return new UserError({
     code: 'not-found',
     message: vscode.l10n.t('{0} has no earlier revisions.', set.name),
     remedy: vscode.l10n.t('Kubernetes adds a revision each time the pod template changes.'),
@@ -107,6 +115,9 @@ async function compare(
 ): Promise<void> {
   const object = { apiVersion: 'apps/v1', kind, namespace, name, text: '' };
   const comparison = { live: before.template, after: after.template };
-  const title = vscode.l10n.t('{0}: revision {1} ↔ revision {2}', name, before.number, after.number);
+  const title =
+    before === after
+      ? vscode.l10n.t('{0}: revision {1}', name, after.number)
+      : vscode.l10n.t('{0}: revision {1} ↔ revision {2}', name, before.number, after.number);
   await differences.show(title, [{ object, comparison }]);
 }

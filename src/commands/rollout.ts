@@ -51,7 +51,13 @@ export function rolloutText(
   return [
     first === last ? range : `${range} ${pace}`,
     ...(partition > 0
-      ? [vscode.l10n.t("Pods with ordinals below {0} (the partition) won't be updated.", partition)]
+      ? [
+          vscode.l10n.t(
+            "Pods with ordinals below {0} won't be updated: the partition is {1}.",
+            first,
+            partition,
+          ),
+        ]
       : []),
     ...(unready.length > 0
       ? [

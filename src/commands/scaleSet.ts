@@ -32,7 +32,8 @@ export const scaleSet: MakeVerb = ({ worker, settings }) => ({
         namespace: set.namespace,
         needs: [setPermission(set, 'patch', 'scale')],
         kubectl: [['-n', set.namespace, 'scale', `statefulset/${set.name}`, `--replicas=${to}`]],
-        run: (dryRun) => worker.request(requests.scaleSet, { set, from, to, dryRun }),
+        run: (dryRun) =>
+          worker.request(requests.scaleSet, { set, generation: spec.generation, from, to, dryRun }),
       },
     );
   },
@@ -43,19 +44,27 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
   if (to > from) yield vscode.l10n.t('{0} more pods will be created.', to - from);
   else {
     const removed = Array.from({ length: from - to }, (_, i) => `${set.name}-${first + from - 1 - i}`);
-    const names =
-      removed.length < 4
-        ? removed.join(', ')
-        : vscode.l10n.t('{0} to {1}', removed[0] ?? '', removed.at(-1) ?? '');
-    yield vscode.l10n.t('These pods will be deleted: {0}.', names);
+    yield vscode.l10n.t('These pods will be deleted: {0}.', range(removed));
+    if (removed.length > 1) {
+      yield spec.parallel
+        ? vscode.l10n.t('They are deleted all at once (podManagementPolicy: Parallel).')
+        : vscode.l10n.t('They are deleted one at a time, in this order.');
+    }
     if (spec.claimTemplates.length > 0) {
+      const claims = spec.claimTemplates
+        .map((name) => range(removed.map((pod) => `${name}-${pod}`)))
+        .join(', ');
       yield spec.deletesClaims
-        ? vscode.l10n.t('Their volume claims will be deleted, too (whenScaled: Delete). Their data is lost.')
-        : vscode.l10n.t('Their volume claims are kept and used again when you scale up.');
+        ? vscode.l10n.t(
+            'Their volume claims will be deleted, too (whenScaled: Delete): {0}. Their data is lost.',
+            claims,
+          )
+        : vscode.l10n.t('Their volume claims are kept and used again when you scale up: {0}.', claims);
     }
     if (to > 0 && to * 2 <= from) {
       yield vscode.l10n.t(
-        'Half or fewer of the {0} pods will remain. A database that needs a quorum will stop working.',
+        'A system that needs a quorum loses its majority and stops working: {0} is not a majority of {1}.',
+        to,
         from,
       );
     }
@@ -63,4 +72,10 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
   if (spec.autoscaler !== undefined) {
     yield vscode.l10n.t('HorizontalPodAutoscaler {0} may revert this change.', spec.autoscaler);
   }
+}
+
+function range(names: readonly string[]): string {
+  return names.length < 4
+    ? names.join(', ')
+    : vscode.l10n.t('{0} to {1}', names[0] ?? '', names.at(-1) ?? '');
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../base/errors.ts';
-import { showDialog } from '../host/notify.ts';
+import { notify, showDialog } from '../host/notify.ts';
 import { requests } from '../protocol/protocol.ts';
 import { present } from '../wording/present.ts';
 import { confirmChange } from './confirm.ts';
@@ -65,7 +65,10 @@ export const unblockRollout: MakeVerb = (deps) => ({
         forEachTarget(
           pods,
           ({ name }) => name,
-          (pod) => worker.request(requests.deletePod, { pod, dryRun }),
+          async (pod) => {
+            if (await worker.request(requests.deletePod, { pod, unlessReady: true, dryRun })) return;
+            void notify('information', vscode.l10n.t("Pod {0} is ready now and wasn't deleted.", pod.name));
+          },
         ),
     });
   },

@@ -41,6 +41,7 @@ import { showLog } from './showLog.ts';
 import { showLogs } from './showLogs.ts';
 import { showMap } from './showMap.ts';
 import { showAll, showOnlyProblems } from './showOnlyProblems.ts';
+import { showSetCommands } from './showSetCommands.ts';
 import { stopAllForwards, stopForward } from './stopForward.ts';
 import { unblockRollout } from './unblockRollout.ts';
 import type { MakeVerb, Verb, Wiring } from './verb.ts';
@@ -63,6 +64,7 @@ const verbs: readonly MakeVerb[] = [
   restoreForwards,
   revealSet,
   showLanding,
+  showSetCommands,
   connectByName,
   openNamesTerminal,
   stopForward,

@@ -7,7 +7,9 @@ import type { Landing } from '../model/known.ts';
 import type { FollowedSet, NamedSet } from '../protocol/protocol.ts';
 import type { Documents } from './documents.ts';
 import { podSpecOf, type SetLens } from './landingLens.ts';
+import { actionsFor } from './setActions.ts';
 import { fileLenses, lensesOf, setsIn } from './setLenses.ts';
+import { verbsOf } from './setVerbs.ts';
 
 /** The time (ms) that CodeLenses wait for the nodes of a DaemonSet. */
 const TIMEOUT = 300;
@@ -53,7 +55,9 @@ export class SetLenses implements Disposable {
       ...fileLenses(document.uri, live).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...sets.flatMap((set, i) => {
         const at = document.positionAt(set.offset);
-        const facts = { row: this.rowOf(set.target), landing: landings[i], live };
+        const row = this.rowOf(set.target);
+        const actions = actionsFor(verbsOf(set.object, set.target), { cluster: { live }, rowOf: () => row });
+        const facts = { row, landing: landings[i], live, more: actions.map(({ command }) => command) };
         return lensesOf(set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];

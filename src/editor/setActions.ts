@@ -24,17 +24,25 @@ export function registerSetActions({ documents, cluster, rowOf }: SetActionsDeps
       if (context.only && !context.only.contains(kind)) return undefined;
       const manifest = documents.get(document);
       if (!manifest) return undefined;
-      return setVerbsAt(manifest, document.offsetAt(range.start))
-        .filter(({ verb, target }) => {
-          const command = commandOf(verb);
-          return isAllowed(command, cluster.live, target) && isUseful(command, rowOf(target));
-        })
-        .map(toAction);
+      return actionsFor(setVerbsAt(manifest, document.offsetAt(range.start)), { cluster, rowOf });
     },
   };
   return vscode.languages.registerCodeActionsProvider({ language: 'yaml' }, provider, {
     providedCodeActionKinds: [kind],
   });
+}
+
+/** Returns the actions that are allowed and useful at the moment. */
+export function actionsFor(
+  verbs: readonly SetVerb[],
+  { cluster, rowOf }: Omit<SetActionsDeps, 'documents'>,
+): vscode.CodeAction[] {
+  return verbs
+    .filter(({ verb, target }) => {
+      const command = commandOf(verb);
+      return isAllowed(command, cluster.live, target) && isUseful(command, rowOf(target));
+    })
+    .map(toAction);
 }
 
 function commandOf(verb: SetVerb['verb']): CommandId {
@@ -79,6 +87,8 @@ function titleOf({ verb, target: { kind: set, name, ordinal, port } }: SetVerb):
       return vscode.l10n.t('Run Failover Drill on {0}…', name);
     case 'deletePod':
       return vscode.l10n.t('Delete Pod of {0}…', name);
+    case 'forceDeletePod':
+      return vscode.l10n.t('Force Delete Pod of {0}…', name);
     case 'delete':
       return vscode.l10n.t('Delete {0} {1}…', set, name);
   }

@@ -3,20 +3,21 @@ import type { LiveContext } from '../host/liveCluster.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../model/rows.ts';
 import type { Operation } from '../protocol/protocol.ts';
 
-/** The permission that a command requires: an operation, `update` to update the set, or `change` for any other change. */
-const needs: Readonly<Partial<Record<CommandId, Operation | 'update' | 'change'>>> = {
+/** The permission that a command requires: an operation, `update` or `delete` for the set, or `change` for any other change. */
+const needs: Readonly<Partial<Record<CommandId, Operation | 'update' | 'delete' | 'change'>>> = {
   'kubesets.applyManifest': 'change',
-  'kubesets.delete': 'change',
+  'kubesets.delete': 'delete',
   'kubesets.showLogs': 'logs',
   'kubesets.scaleSet': 'scale',
   'kubesets.restartSet': 'update',
   'kubesets.rollBack': 'update',
   'kubesets.holdRollout': 'update',
   'kubesets.continueRollout': 'update',
-  'kubesets.growVolumes': 'update',
+  'kubesets.growVolumes': 'grow',
   'kubesets.unblockRollout': 'deletePod',
   'kubesets.failoverDrill': 'deletePod',
   'kubesets.deletePod': 'deletePod',
+  'kubesets.forceDeletePod': 'deletePod',
 };
 
 /** Returns whether the user may run a command, as far as known. Without a connected cluster, everything is offered. */
@@ -30,9 +31,8 @@ export function isAllowed(
   if (live.readOnly && need !== 'logs') return false;
   if (live.isProtected && command === 'kubesets.failoverDrill') return false;
   if (!set || need === 'change') return true;
-  const update = set.kind === 'StatefulSet' ? 'updateStatefulSet' : 'updateDaemonSet';
   const denied = live.denied?.[set.namespace ?? live.namespace] ?? [];
-  return !denied.includes(need === 'update' ? update : need);
+  return !denied.includes(need === 'update' || need === 'delete' ? `${need}${set.kind}` : need);
 }
 
 /** Returns whether a command makes sense in the current state of the set. Without a row, the state is unknown. */

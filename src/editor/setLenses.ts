@@ -23,6 +23,8 @@ export interface SetFacts {
   readonly row?: StatefulSetRow | DaemonSetRow | undefined;
   /** The nodes on which the DaemonSet in the editor would run. */
   readonly landing?: Landing | undefined;
+  /** All commands for the set. */
+  readonly more?: readonly unknown[];
   readonly live?: LiveContext | undefined;
 }
 
@@ -61,7 +63,7 @@ export function fileLenses(file: unknown, live: LiveContext | undefined): readon
  */
 export function lensesOf(
   { object, target }: SetInText,
-  { row, landing, live }: SetFacts,
+  { row, landing, live, more }: SetFacts,
 ): readonly SetLens[] {
   const nodes = row?.kind === 'daemonset' ? row.eligible : undefined;
   return [
@@ -70,6 +72,7 @@ export function lensesOf(
       .map((command) =>
         commandLens(command, command === 'kubesets.portForward' ? firstPlace(object, target) : target),
       ),
+    ...(row && more ? [moreLens(target.name, more)] : []),
     ...(row ? [stateLens(row)] : []),
     ...(landing && landing.reaches !== nodes ? [landingLens(target.name, landing)] : []),
   ];
@@ -88,6 +91,15 @@ function commandsFor(row: SetFacts['row']): readonly LensCommand[] {
   if (row.blocked?.starting === false) return ['kubesets.unblockRollout', ...always];
   if (row.held) return ['kubesets.continueRollout', ...always];
   return [...always, 'kubesets.scaleSet', 'kubesets.restartSet'];
+}
+
+function moreLens(name: string, commands: readonly unknown[]): SetLens {
+  return {
+    title: l10n.t('More…'),
+    tooltip: l10n.t('Show all commands for {0}', name),
+    command: 'kubesets.showSetCommands',
+    arguments: [commands],
+  };
 }
 
 function stateLens(row: StatefulSetRow | DaemonSetRow): SetLens {

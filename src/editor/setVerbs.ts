@@ -20,6 +20,7 @@ export interface SetVerb {
     | 'growVolumes'
     | 'failoverDrill'
     | 'deletePod'
+    | 'forceDeletePod'
     | 'delete';
   readonly target: ManifestTarget['manifest'];
 }
@@ -38,17 +39,20 @@ export function setVerbsAt(manifest: Manifest, offset: number): readonly SetVerb
     const port = portAt(manifest, object, offset) ?? portAt(manifest, object, line.start);
     const forward: SetVerb = { verb: 'portForward', target: first };
     if (port !== undefined) return [{ verb: 'forwardPort', target: { ...first, port } }, forward];
-    if (!head.some((path) => isWritten(object.node, path, line))) continue;
-    const verbs = set.kind === 'StatefulSet' ? statefulSetVerbs : daemonSetVerbs;
-    const grows = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
-    return [
-      forward,
-      ...verbs
-        .filter((verb) => verb !== 'growVolumes' || grows)
-        .map((verb): SetVerb => ({ verb, target: set })),
-    ];
+    if (head.some((path) => isWritten(object.node, path, line))) return verbsOf(object, set);
   }
   return [];
+}
+
+export function verbsOf(object: KubeObject, set: SetTarget): readonly SetVerb[] {
+  const verbs = set.kind === 'StatefulSet' ? statefulSetVerbs : daemonSetVerbs;
+  const grows = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
+  return [
+    { verb: 'portForward', target: firstPlace(object, set) },
+    ...verbs
+      .filter((verb) => verb !== 'growVolumes' || grows)
+      .map((verb): SetVerb => ({ verb, target: set })),
+  ];
 }
 
 const statefulSetVerbs: readonly SetVerb['verb'][] = [
@@ -63,6 +67,7 @@ const statefulSetVerbs: readonly SetVerb['verb'][] = [
   'growVolumes',
   'failoverDrill',
   'deletePod',
+  'forceDeletePod',
   'delete',
 ];
 
@@ -73,6 +78,7 @@ const daemonSetVerbs: readonly SetVerb['verb'][] = [
   'rollBack',
   'failoverDrill',
   'deletePod',
+  'forceDeletePod',
   'delete',
 ];
 

@@ -18,6 +18,7 @@ export const commandIds = [
   'kubesets.restoreForwards',
   'kubesets.revealSet',
   'kubesets.showLanding',
+  'kubesets.showSetCommands',
   'kubesets.connectByName',
   'kubesets.openNamesTerminal',
   'kubesets.stopForward',

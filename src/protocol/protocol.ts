@@ -29,6 +29,7 @@ import type {
   ForwardSetRow,
   NamesRow,
   NodeRef,
+  NodeRow,
   PlaceRow,
   PodRef,
   RolloutBlocker,
@@ -87,6 +88,11 @@ export const OPERATIONS = [
   'scale',
   'updateStatefulSet',
   'updateDaemonSet',
+  'deleteStatefulSet',
+  'deleteDaemonSet',
+  'deleteClaim',
+  'grow',
+  'cordon',
   'deletePod',
   'shell',
   'logs',
@@ -162,12 +168,15 @@ export interface ConnectionString {
   readonly unread: readonly string[];
 }
 
+/** The change is canceled if the set no longer has this generation. */
+type SetChange = { set: SetRef; generation?: number } & DryRun;
+
 /** How a set recovered from the deletion of a pod. Times in ms. */
 export interface Recovery {
   readonly pod: string;
   readonly readyAfter: number;
-  /** For each Service that had the pod as an endpoint, the time during which it had no ready endpoint. */
-  readonly withoutEndpoints: Readonly<Record<string, number>>;
+  /** For each Service that had the pod as an endpoint, the time during which it had no ready endpoint. Null without permission. */
+  readonly withoutEndpoints: Readonly<Record<string, number>> | null;
   /** The effect on port forwards to the pod: how long clients waited (ms), and how many connections were interrupted. */
   readonly forward?: { readonly waited: number; readonly cut: number };
   readonly nodes: readonly [before: string, after: string];
@@ -296,9 +305,13 @@ export const requests = {
 
   /** Checks whether an operation can be offered. Returns whether its context is protected. @throws UserError (`forbidden`) */
   checkChange: request<{ target: TargetRef; needs: readonly Permission[] }, boolean>('change/check'),
-  deletePod: request<{ pod: PodRef; force?: boolean } & DryRun, void>('pod/delete'),
+  /** Returns false if the pod was kept because of `unlessReady`. */
+  deletePod: request<{ pod: PodRef; force?: boolean; unlessReady?: boolean } & DryRun, boolean>('pod/delete'),
   /** Deletes a pod and waits until its successor is ready. */
   replacePod: request<{ pod: PodRef }, Recovery>('pod/replace'),
+  /** Returns the first pod or node of a set that isn't ready, whichever context the window shows. */
+  firstUnready: request<{ set: SetRef }, SlotRow | PlaceRow | null>('set/firstUnready'),
+  nodes: request<void, readonly NodeRow[]>('nodes'),
   podNode: request<{ pod: PodRef }, PodNode>('pod/node'),
   cordon: request<NodeRef & { uid: string; unschedulable: boolean } & DryRun, void>('node/cordon'),
   /** Uses dry runs to find the pods that a drain would evict. */
@@ -316,15 +329,15 @@ export const requests = {
   /** Deletes a set and keeps its pods. */
   orphanPods: request<{ set: SetRef } & DryRun, void>('set/orphanPods'),
   setSpec: request<{ set: SetRef }, SetSpec>('set/spec'),
-  scaleSet: request<{ set: SetRef; from: number; to: number } & DryRun, void>('set/scale'),
-  restartSet: request<{ set: SetRef; unready: readonly PodRef[] } & DryRun, void>('set/restart'),
+  scaleSet: request<SetChange & { from: number; to: number }, void>('set/scale'),
+  restartSet: request<SetChange & { unready: readonly PodRef[] }, void>('set/restart'),
   revisions: request<{ set: SetRef }, readonly Revision[]>('set/revisions'),
-  rollBack: request<{ set: SetRef; from: string; to: string; unready: readonly PodRef[] } & DryRun, void>(
+  rollBack: request<SetChange & { from: string; to: string; unready: readonly PodRef[] }, void>(
     'set/rollBack',
   ),
   /** Returns why a rolling update can't continue, or null if it can. */
   blockedRollout: request<{ set: SetRef }, Blocked | null>('set/blockedRollout'),
-  setPartition: request<{ set: SetRef; from: number; to: number } & DryRun, void>('set/partition'),
+  setPartition: request<SetChange & { from: number; to: number }, void>('set/partition'),
   apply: request<ApplyRequest, readonly ApplyOutcome[]>('apply'),
   /** Returns what an apply would change, without changing it. */
   diff: request<DiffRequest, readonly Comparison[]>('diff'),

@@ -125,6 +125,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   #deniedFor(row: Row): readonly string[] {
+    if (row.kind === 'node') return this.#denied[''] ?? [];
+    if (row.kind === 'claim') return this.#denied[row.namespace] ?? [];
     const namespace = 'set' in row ? row.set?.namespace : undefined;
     return (namespace === undefined ? undefined : this.#denied[namespace]) ?? [];
   }

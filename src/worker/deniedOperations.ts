@@ -7,13 +7,24 @@ import type { Session } from './session.ts';
 /** ms for which an answer is cached. */
 const REMEMBERED = 60_000;
 
-const needs: Readonly<Record<Operation, Permission>> = {
-  scale: { verb: 'patch', group: 'apps', resource: 'statefulsets', subresource: 'scale' },
-  updateStatefulSet: { verb: 'patch', group: 'apps', resource: 'statefulsets' },
-  updateDaemonSet: { verb: 'patch', group: 'apps', resource: 'daemonsets' },
-  deletePod: { verb: 'delete', resource: 'pods' },
-  shell: { verb: 'create', resource: 'pods', subresource: 'exec' },
-  logs: { verb: 'get', resource: 'pods', subresource: 'log' },
+const statefulSets = { group: 'apps', resource: 'statefulsets' };
+const daemonSets = { group: 'apps', resource: 'daemonsets' };
+
+const needs: Readonly<Record<Operation, readonly Permission[]>> = {
+  scale: [{ verb: 'patch', ...statefulSets, subresource: 'scale' }],
+  updateStatefulSet: [{ verb: 'patch', ...statefulSets }],
+  updateDaemonSet: [{ verb: 'patch', ...daemonSets }],
+  deleteStatefulSet: [{ verb: 'delete', ...statefulSets }],
+  deleteDaemonSet: [{ verb: 'delete', ...daemonSets }],
+  deleteClaim: [{ verb: 'delete', resource: 'persistentvolumeclaims' }],
+  grow: [
+    { verb: 'patch', resource: 'persistentvolumeclaims' },
+    ...['create', 'patch', 'delete'].map((verb) => ({ verb, ...statefulSets })),
+  ],
+  cordon: [{ verb: 'patch', resource: 'nodes' }],
+  deletePod: [{ verb: 'delete', resource: 'pods' }],
+  shell: [{ verb: 'create', resource: 'pods', subresource: 'exec' }],
+  logs: [{ verb: 'get', resource: 'pods', subresource: 'log' }],
 };
 
 interface ResourceRule {
@@ -36,7 +47,7 @@ export class DeniedOperations implements Disposable {
     this.#onChange = onChange;
   }
 
-  /** Returns the denied operations by namespace. Omits namespaces in which everything is allowed. */
+  /** Returns the denied operations by namespace, and those on nodes under ''. Omits namespaces in which everything is allowed. */
   of(session: Session): Readonly<Record<string, readonly Operation[]>> {
     const known = [...(this.#known.get(session) ?? [])];
     return Object.fromEntries(
@@ -74,14 +85,19 @@ async function deniedIn(
     body: {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SelfSubjectRulesReview',
-      spec: { namespace },
+      // The rules of any namespace include the cluster-wide rules.
+      spec: { namespace: namespace || 'default' },
     },
     signal,
   });
   // Authorizers other than RBAC may allow more than they list.
   if (!status || status.incomplete) return [];
   const rules = status.resourceRules ?? [];
-  return OPERATIONS.filter((operation) => !rules.some((rule) => allows(rule, needs[operation])));
+  return OPERATIONS.filter(
+    (operation) =>
+      (operation === 'cordon') === (namespace === '') &&
+      !needs[operation].every((need) => rules.some((rule) => allows(rule, need))),
+  );
 }
 
 /** Returns whether a rule allows an operation, at least for objects with certain names. */

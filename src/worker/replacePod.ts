@@ -143,7 +143,7 @@ async function watchEndpoints(
   { client }: Session,
   { meta }: Pod,
   signal: AbortSignal,
-): Promise<{ total(now: number): Readonly<Record<string, number>>; dispose(): void }> {
+): Promise<{ total(now: number): Recovery['withoutEndpoints']; dispose(): void }> {
   const slices = new Map<string, Slice>();
   const services = new Map<string, Interruption>();
   const serviceOf = (slice: Slice): string =>
@@ -179,14 +179,16 @@ async function watchEndpoints(
       look();
       resolve();
     });
-    // Without permission to read the endpoints, there is nothing to report.
     watched.onState(({ is }) => is === 'denied' && resolve());
     signal.addEventListener('abort', () => resolve(), { once: true });
   });
   watched.start();
   await listed;
   return {
-    total: (now) => Object.fromEntries([...services].map(([name, one]) => [name, one.total(now)])),
+    total: (now) =>
+      watched.state.is === 'denied'
+        ? null
+        : Object.fromEntries([...services].map(([name, one]) => [name, one.total(now)])),
     dispose: () => watched.stop(),
   };
 }

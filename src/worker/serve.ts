@@ -8,8 +8,10 @@ import type { Env, Log } from '../cluster/types.ts';
 import { matchesContext } from '../model/contexts.ts';
 import { parseKey } from '../model/keys.ts';
 import { compareNames } from '../model/names.ts';
+import { nodeRows } from '../model/nodeRows.ts';
 import { everyPlaceRow } from '../model/placeRows.ts';
 import { setRef } from '../model/refs.ts';
+import type { PodRef, SetRef } from '../model/rows.ts';
 import { blockedRollout } from '../model/rollout.ts';
 import { slotsOf } from '../model/setRows.ts';
 import type { TreeName } from '../model/rowTree.ts';
@@ -41,6 +43,9 @@ import { Sessions } from './sessions.ts';
 import { SetForwards } from './setForwards.ts';
 import { serveStreams } from './streams.ts';
 import { serveVerbs } from './verbs.ts';
+
+/** ms */
+const BETWEEN_STEPS = 3_000;
 
 export interface Surroundings {
   readonly env: Env;
@@ -101,13 +106,20 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
     if (sessions.current) {
       void loadPodWarnings(sessions.current, key, log);
       const parsed = parseKey(key);
-      if (parsed?.kind === 'namespace') {
-        operations.load(sessions.current, parsed.name).catch((error: unknown) => log('debug', String(error)));
+      const namespace = parsed?.kind === 'namespace' ? parsed.name : '';
+      if (namespace !== '' || view === 'nodes') {
+        operations.load(sessions.current, namespace).catch((error: unknown) => log('debug', String(error)));
       }
     }
     return service.children(view, key);
   });
   answers.on(requests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
+  answers.on(requests.nodes, async (_, signal) => {
+    const session = await sessions.live(['nodes'], signal);
+    const failure = session.failure('nodes');
+    if (failure) throw new UserError(failure);
+    return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
+  });
   answers.on(requests.places, async (wanted, signal) => {
     const session = await sessions.live([...setResources, 'pods'], signal);
     const { context } = wanted;
@@ -116,16 +128,30 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
     const sources = rows.of(session).sources;
     return { set: setRef(set, session.store), ports: set.ports, places: everyPlaceRow(set, sources) };
   });
-  answers.on(requests.replacePod, async ({ pod }, signal) => {
-    const session = await sessions.of(pod);
-    const pin = sessions.pin(session, pod.namespace);
+  /** Runs one step of a restart or drill. Keeps its namespace watched until the next step, even if the window shows another context. */
+  const step = async <T>(
+    ref: PodRef | SetRef,
+    signal: AbortSignal,
+    work: (session: Session) => T | Promise<T>,
+  ): Promise<T> => {
+    const session = await sessions.of(ref);
+    const pin = sessions.pin(session, ref.namespace);
     try {
-      await sessions.listed(session, pod.namespace, signal);
-      return await replacePod(session, forwards, pod, signal);
+      await sessions.listed(session, ref.namespace, signal);
+      return await work(session);
     } finally {
-      pin.dispose();
+      clock.after(BETWEEN_STEPS, () => pin.dispose());
     }
-  });
+  };
+  answers.on(requests.firstUnready, ({ set }, signal) =>
+    step(set, signal, (session) => {
+      const places = everyPlaceRow(findSet(session, set, set.namespace), rows.of(session).sources);
+      return places.find(({ state }) => state !== 'ready') ?? null;
+    }),
+  );
+  answers.on(requests.replacePod, ({ pod }, signal) =>
+    step(pod, signal, (session) => replacePod(session, forwards, pod, signal)),
+  );
   answers.on(requests.blockedRollout, async ({ set }, signal) => {
     const session = await sessions.live([...setResources, 'pods'], signal);
     const live = sameTarget(session, set).store.set(set.uid);

@@ -12,6 +12,7 @@ import { planReplace } from '../cluster/planReplace.ts';
 import { replaceSet, tryReplacement } from '../cluster/replaceSet.ts';
 import { cordon, drainPreview, nodeOfPod } from '../cluster/nodes.ts';
 import {
+  deleteIfUnready,
   deleteUnready,
   orphanPods,
   readSet,
@@ -36,10 +37,13 @@ export function serveVerbs(
   env: Env,
 ): void {
   answers.on(requests.where, () => where(sessions));
-  answers.on(requests.deletePod, ({ pod, force, dryRun }, signal) =>
-    confirmed(sessions, pod, (client) =>
-      deletePod(only(client, dryRun), pod, { signal, ...(force ? { gracePeriodSeconds: 0 } : {}) }),
-    ),
+  answers.on(requests.deletePod, ({ pod, force, unlessReady, dryRun }, signal) =>
+    confirmed(sessions, pod, async (client) => {
+      const api = only(client, dryRun);
+      if (unlessReady) return deleteIfUnready(api, pod, signal);
+      await deletePod(api, pod, { signal, ...(force ? { gracePeriodSeconds: 0 } : {}) });
+      return true;
+    }),
   );
   answers.on(requests.podNode, async ({ pod }, signal) =>
     nodeOfPod((await sessions.of(pod)).client, pod, signal),
@@ -82,26 +86,30 @@ export function serveVerbs(
   answers.on(requests.setSpec, async ({ set }, signal) =>
     readSetSpec((await sessions.of(set)).client, set, signal),
   );
-  answers.on(requests.scaleSet, ({ set, from, to, dryRun }, signal) =>
-    confirmed(sessions, set, (client) => scaleSet(only(client, dryRun), set, { from, to }, signal)),
+  answers.on(requests.scaleSet, ({ set, generation, from, to, dryRun }, signal) =>
+    confirmed(sessions, set, (client) =>
+      scaleSet(only(client, dryRun), { ...set, generation }, { from, to }, signal),
+    ),
   );
-  answers.on(requests.restartSet, ({ set, unready, dryRun }, signal) =>
+  answers.on(requests.restartSet, ({ set, generation, unready, dryRun }, signal) =>
     confirmed(sessions, set, async (client) => {
       const api = only(client, dryRun);
-      await restartSet(api, set, signal);
+      await restartSet(api, { ...set, generation }, signal);
       await deleteUnready(api, set, unready, signal);
     }),
   );
-  answers.on(requests.setPartition, ({ set, from, to, dryRun }, signal) =>
-    confirmed(sessions, set, (client) => setPartition(only(client, dryRun), set, { from, to }, signal)),
+  answers.on(requests.setPartition, ({ set, generation, from, to, dryRun }, signal) =>
+    confirmed(sessions, set, (client) =>
+      setPartition(only(client, dryRun), { ...set, generation }, { from, to }, signal),
+    ),
   );
   answers.on(requests.revisions, async ({ set }, signal) =>
     listRevisions((await sessions.of(set)).client, set, signal),
   );
-  answers.on(requests.rollBack, ({ set, from, to, unready, dryRun }, signal) =>
+  answers.on(requests.rollBack, ({ set, generation, from, to, unready, dryRun }, signal) =>
     confirmed(sessions, set, async (client) => {
       const api = only(client, dryRun);
-      await rollBack(api, set, { from, to }, signal);
+      await rollBack(api, { ...set, generation }, { from, to }, signal);
       await deleteUnready(api, set, unready, signal);
     }),
   );

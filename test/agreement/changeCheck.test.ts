@@ -45,6 +45,7 @@ test('a read-only context rejects every change, and allows reading', async () =>
       restart: client.request(requests.restartSet, { set, unready: [] }),
       shell: client.request(requests.openShell, shell),
     };
+    await Promise.allSettled(Object.values(rejected));
     for (const [name, change] of Object.entries(rejected))
       await assert.rejects(change, { code: 'forbidden', reason: 'ReadOnlyContext' }, name);
     const apply = { objects: [{ ...object, text }], where, dryRun: false, force: [] };
@@ -90,7 +91,21 @@ test('reports a missing permission, and lists the commands that menus must hide'
       message: `You don't have permission to patch statefulsets/scale in namespace ${namespace.name}.`,
     });
     const denied = await eventually('menus are updated', () => worker.state?.denied?.[namespace.name]);
-    assert.deepEqual(denied, ['scale', 'updateStatefulSet', 'updateDaemonSet', 'deletePod', 'shell']);
+    assert.deepEqual(denied, [
+      'scale',
+      'updateStatefulSet',
+      'updateDaemonSet',
+      'deleteStatefulSet',
+      'deleteDaemonSet',
+      'deleteClaim',
+      'grow',
+      'deletePod',
+      'shell',
+    ]);
+    await worker.all('nodes');
+    assert.deepEqual(await eventually('node menus are updated', () => worker.state?.denied?.['']), [
+      'cordon',
+    ]);
 
     await cluster.must(bind.map((arg) => arg.replace('view', 'edit')));
     await eventually('edit is allowed', async () => {

@@ -79,13 +79,17 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const recovery = await client.request(requests.replacePod, { pod });
     assert.equal(recovery.pod, 'db-0');
     assert.ok(recovery.readyAfter > 0 && recovery.readyAfter < 20_000, String(recovery.readyAfter));
-    const { db: gap = -1 } = recovery.withoutEndpoints;
+    const { db: gap = -1 } = recovery.withoutEndpoints ?? {};
     assert.ok(gap > 0 && gap <= recovery.readyAfter + 1000, `${gap} of ${recovery.readyAfter}`);
     assert.ok((recovery.forward?.waited ?? 0) > 0);
     assert.deepEqual(recovery.volumes, [{ claim: 'data-db-0', isKept: true }]);
 
     await assert.rejects(client.request(requests.replacePod, { pod }), { code: 'conflict' });
     fake.reset();
+    assert.match(
+      report(set, [{ ...recovery, withoutEndpoints: null }], new Date(0)),
+      /unknown: no permission/,
+    );
     const text = report({ ...set, context: 'a`b' }, [recovery], new Date(0));
     assert.match(text, /^# Failover drill: StatefulSet db\n\n- Context: `a'b`\n/);
     assert.match(

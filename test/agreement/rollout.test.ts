@@ -2,18 +2,22 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { StatefulSetRow } from '../../src/model/rows.ts';
 import { requests, type Blocked } from '../../src/protocol/protocol.ts';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
+import { sharedCluster, startCluster, testNamespace } from '../cluster/cluster.ts';
 import { unreadyLabel } from '../cluster/kwok.ts';
 import { fake } from '../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 
 const { restartSet } = await import('../../src/commands/restartSet.ts');
+const { holdRollout } = await import('../../src/commands/holdRollout.ts');
+const { rollBack } = await import('../../src/commands/revisions.ts');
+const { scaleSet } = await import('../../src/commands/scaleSet.ts');
+const { unblockRollout } = await import('../../src/commands/unblockRollout.ts');
 
 // Tests rolling updates that are stuck (kubernetes/kubernetes#67250) or on hold, with the real controller.
 
-const cluster = await sharedCluster();
-after(() => cluster.stop());
+const shared = await sharedCluster();
+after(() => shared.stop());
 
 interface Options {
   readonly replicas?: number;
@@ -24,6 +28,7 @@ interface Options {
   readonly partition?: number;
   readonly start?: number;
   readonly onDelete?: boolean;
+  readonly parallel?: boolean;
 }
 
 function manifest(namespace: string, options: Options = {}): object {
@@ -36,6 +41,7 @@ function manifest(namespace: string, options: Options = {}): object {
     spec: {
       replicas,
       serviceName: 'db',
+      podManagementPolicy: options.parallel ? 'Parallel' : 'OrderedReady',
       ordinals: { start },
       updateStrategy: onDelete
         ? { type: 'OnDelete' }
@@ -68,7 +74,7 @@ interface World extends AsyncDisposable {
   ready(): Promise<string>;
 }
 
-async function world(name: string): Promise<World> {
+async function world(name: string, cluster = shared): Promise<World> {
   const namespace = await testNamespace(cluster, name);
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
   await worker.client.request(requests.show, { view: 'sets', visible: true });
@@ -207,7 +213,7 @@ test('shows a failing readiness probe at once, but a blocked rollout only after 
   await isBlocked(it, 'outdated', 'db-2');
 });
 
-test('with the update strategy OnDelete, a restart repairs an unready pod', async () => {
+test('with the update strategy OnDelete, a restart repairs an unready pod, even after the window leaves the context', async () => {
   await using it = await world('on-delete');
   await it.apply({ onDelete: true });
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
@@ -220,7 +226,12 @@ test('with the update strategy OnDelete, a restart repairs an unready pod', asyn
   await eventually('db-1 is broken', async () => (await it.ready()) === 'db-0:1 db-2:1');
   await it.apply({ onDelete: true, version: '3' });
   fake.reset('Restart');
-  await restartSet(commandDeps(it.worker)).run({ row: { kind: 'statefulset', set } });
+  const deps = commandDeps(it.worker, async (method) => {
+    if (method !== requests.replacePod.method) return;
+    await it.worker.client.request(requests.show, { view: 'sets', visible: false });
+    await it.worker.client.request(requests.configure, { ...it.worker.settings, context: 'other' });
+  });
+  await restartSet(deps).run({ row: { kind: 'statefulset', set } });
   assert.match(fake.texts('dialog')[0] ?? '', /aren't ready and will be deleted first: db-1\./);
   await isReady(it, 'db-0:3 db-1:3 db-2:3');
 });
@@ -248,4 +259,115 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
   );
   await client.request(requests.setPartition, { set, from: 2, to: 0 });
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
+});
+
+test('cancels a change if the spec was changed while its dialog was open', async () => {
+  await using it = await world('changed');
+  await it.apply({ replicas: 1 });
+  await isReady(it, 'db-0:1');
+  await it.apply({ replicas: 1, version: '2' });
+  await isReady(it, 'db-0:2');
+  const row = (await it.row()) ?? assert.fail();
+  for (const [make, request, answers, spec] of [
+    [
+      scaleSet,
+      requests.scaleSet,
+      ['0', 'Scale'],
+      { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } },
+    ],
+    [restartSet, requests.restartSet, ['Restart'], { updateStrategy: { rollingUpdate: { partition: 1 } } }],
+    [
+      rollBack,
+      requests.rollBack,
+      ['Revision 1', 'Roll Back'],
+      { updateStrategy: { rollingUpdate: { partition: 0 } } },
+    ],
+    [
+      holdRollout,
+      requests.setPartition,
+      ['Hold'],
+      { updateStrategy: { type: 'OnDelete', rollingUpdate: null } },
+    ],
+  ] as const) {
+    const deps = commandDeps(it.worker, async (method) => {
+      if (method === request.method)
+        await shared.must(['-n', row.set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
+    });
+    fake.reset(...answers);
+    await assert.rejects(make(deps).run({ row }), /db was changed in the meantime/, request.method);
+  }
+});
+
+test('Unblock Rollout keeps a pod that is ready by now', async () => {
+  await using it = await world('recovered');
+  await it.apply({ replicas: 1 });
+  const slot = await eventually('db-0 is ready', async () =>
+    (await it.worker.all('sets')).find((row) => row.kind === 'slot' && row.state === 'ready'),
+  );
+  const deps = commandDeps(it.worker);
+  const request = (type: typeof requests.blockedRollout, params: never): Promise<unknown> =>
+    type === requests.blockedRollout
+      ? Promise.resolve({ by: 'outdated', pods: [slot] })
+      : deps.worker.request(type, params);
+  fake.reset('Delete');
+  await unblockRollout({ ...deps, worker: { request } } as never).run({ row: await it.row() });
+  assert.deepEqual(fake.texts('information'), ["Pod db-0 is ready now and wasn't deleted."]);
+  assert.equal(await it.ready(), 'db-0:1');
+});
+
+test('with Parallel, a broken template blocks its rollout until it is reverted', async () => {
+  await using it = await world('parallel');
+  const options = { parallel: true, replicas: 2 };
+  await it.apply(options);
+  await isReady(it, 'db-0:1 db-1:1');
+  await it.apply({ ...options, version: '2', broken: true });
+  await isBlocked(it, 'template', 'db-1');
+  await it.apply(options);
+  await isReady(it, 'db-0:1 db-1:1');
+  await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
+});
+
+test('a drain preview counts the pods of a node against their budget', async () => {
+  await using it = await world('budget');
+  await it.apply({ replicas: 0, parallel: true });
+  const { set } = await eventually('db has a row', () => it.row());
+  const kubectl = (...args: readonly string[]): Promise<string> =>
+    shared.must(['-n', set.namespace, ...args]);
+  const nodeName = await kubectl('get', 'nodes', '-o', 'jsonpath={.items[0].metadata.name}');
+  await kubectl(
+    'patch',
+    'sts/db',
+    '-p',
+    JSON.stringify({ spec: { replicas: 2, template: { spec: { nodeName } } } }),
+  );
+  await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
+  await isReady(it, 'db-0:1 db-1:1');
+  await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
+  const evictions = await it.worker.client.request(requests.drainPreview, {
+    context: set.context,
+    name: nodeName,
+  });
+  assert.deepEqual(
+    evictions.filter(({ namespace }) => namespace === set.namespace).map(({ blocked }) => blocked),
+    [undefined, 'The disruption budget db allows evicting only 1 of its 2 pods on this node.'],
+  );
+});
+
+test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
+  const version = await shared.must(['get', '--raw', '/version']);
+  if (!/"gitVersion": "v1\.3[56]\./.test(version)) return t.skip('only in Kubernetes 1.35 and 1.36');
+  await using cluster = await startCluster({
+    apiServerFlags: ['--feature-gates=MaxUnavailableStatefulSet=true'],
+  });
+  await using it = await world('unavailable', cluster);
+  const options = { parallel: true, replicas: 2 };
+  await it.apply(options);
+  await isReady(it, 'db-0:1 db-1:1');
+  await it.apply({ ...options, version: '2', broken: true });
+  await isBlocked(it, 'template', 'db-1');
+  await it.apply(options);
+  await isBlocked(it, 'outdated', 'db-1');
+  fake.reset('Delete');
+  await unblockRollout(commandDeps(it.worker)).run({ row: await it.row() });
+  await isReady(it, 'db-0:1 db-1:1');
 });

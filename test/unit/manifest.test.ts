@@ -33,12 +33,9 @@ const rowOnly = [
   'kubesets.copyForwardAddress',
   'kubesets.changeForwardPorts',
   'kubesets.copyForwardConnection',
-  'kubesets.cordon',
-  'kubesets.uncordon',
-  'kubesets.previewDrain',
 ];
 /** Commands that only CodeLenses run, because they need arguments. */
-const lensOnly = ['kubesets.revealSet', 'kubesets.showLanding'];
+const lensOnly = ['kubesets.revealSet', 'kubesets.showLanding', 'kubesets.showSetCommands'];
 
 const source = (pattern: string): string =>
   globSync(pattern, { cwd: root })

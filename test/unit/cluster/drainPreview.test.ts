@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { UserError } from '../../../src/base/errors.ts';
 import type { ApiRequest } from '../../../src/cluster/api.ts';
 import { drainPreview } from '../../../src/cluster/nodes.ts';
 
@@ -16,6 +17,7 @@ test('a drain preview reads each StatefulSet once', async () => {
   const read: string[] = [];
   const json = ({ path, method }: ApiRequest): Promise<object> => {
     if (method === 'POST') return Promise.resolve({});
+    if (path.endsWith('/poddisruptionbudgets')) return Promise.resolve({ items: [] });
     if (path === '/api/v1/pods')
       return Promise.resolve({ items: [pod('db', 0), pod('db', 1), pod('web', 0)] });
     const name = path.slice(path.lastIndexOf('/') + 1);
@@ -32,4 +34,16 @@ test('a drain preview reads each StatefulSet once', async () => {
     ],
   );
   assert.deepEqual(read, ['db', 'web']);
+});
+
+test("a drain preview doesn't treat a failed check as a result", async () => {
+  const preview = (code: 'timeout' | 'forbidden'): ReturnType<typeof drainPreview> => {
+    const json = ({ method }: ApiRequest): Promise<object> =>
+      method === 'POST'
+        ? Promise.reject(new UserError({ code, message: code }))
+        : Promise.resolve({ items: [{ metadata: { namespace: 'shop', name: 'db-0' } }] });
+    return drainPreview({ json } as never, { context: 'ctx', name: 'n1' });
+  };
+  await assert.rejects(preview('timeout'), { code: 'timeout' });
+  assert.deepEqual(await preview('forbidden'), [{ namespace: 'shop', name: 'db-0', unchecked: true }]);
 });

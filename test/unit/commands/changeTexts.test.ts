@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { requests } from '../../../src/protocol/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
 
-const { previewDrain } = await import('../../../src/commands/cordon.ts');
+const { previewDrain, uncordonNode } = await import('../../../src/commands/cordon.ts');
 const { showRevisions } = await import('../../../src/commands/revisions.ts');
+const { rolloutText } = await import('../../../src/commands/rollout.ts');
 const { scaleSet } = await import('../../../src/commands/scaleSet.ts');
 
 const set = { kind: 'StatefulSet', context: 'ctx', namespace: 'shop', name: 'db', uid: '1' };
@@ -37,10 +38,18 @@ test('Scale lists the pods that will be deleted, and warns of the consequences',
   assert.match(down, /^Scale StatefulSet db from 9 to 4\?/);
   assert.match(down, /These pods will be deleted: db-9 to db-5\./);
   assert.match(down, /Their volume claims will be deleted, too/);
-  assert.match(down, /Half or fewer of the 9 pods will remain/);
+  assert.match(down, /loses its majority.*4 is not a majority of 9/);
+  assert.match(down, /one at a time[^]*data-db-9 to data-db-5/);
   assert.match(down, /HorizontalPodAutoscaler load may revert this change/);
-  const little = await run(scaleSet, { [requests.setSpec.method]: { ...spec, deletesClaims: false } }, ['7']);
-  assert.match(little, /will be deleted: db-9, db-8\.[^]*volume claims are kept/);
+  const little = await run(
+    scaleSet,
+    { [requests.setSpec.method]: { ...spec, deletesClaims: false, parallel: true } },
+    ['7'],
+  );
+  assert.match(
+    little,
+    /will be deleted: db-9, db-8\.[^]*all at once[^]*volume claims are kept.*data-db-9, data-db-8/,
+  );
 });
 
 test('Show Revisions lists the changes and pods of each revision, and compares two selected revisions', async () => {
@@ -62,6 +71,8 @@ test('Show Revisions lists the changes and pods of each revision, and compares t
   });
   assert.deepEqual(compared, ['db: revision 1 ↔ revision 3: v1 v3']);
   assert.match(fake.texts('pick')[0] ?? '', /Revision 3\nRevision 2\nRevision 1/);
+  await run(showRevisions, { [requests.revisions.method]: [revision(1)] }, ['Revision 1'], { differences });
+  assert.equal(compared[1], 'db: revision 1: v1 v1');
 });
 
 test('Preview Drain lists disruption budgets that block the drain, and sets that lose their majority', async () => {
@@ -71,4 +82,30 @@ test('Preview Drain lists disruption budgets that block the drain, and sets that
   const drain = await run(previewDrain, { [requests.drainPreview.method]: [eviction] }, []);
   assert.match(drain, /at the moment:\nshop\/db-0: The disruption budget db/);
   assert.match(drain, /StatefulSet db would have 1 of 3 pods ready, which isn't a majority\./);
+});
+
+test('the partition counts from the first ordinal', () => {
+  const spec = { pods: 3, firstOrdinal: 5, partition: 1, maxUnavailable: '1', unready: [] };
+  assert.match(rolloutText(set as never, spec as never).join(), /ordinals below 6 /);
+});
+
+test('Uncordon changes all selected nodes, or asks for a cordoned node', async () => {
+  const nodes = ['n1', 'n2', 'n3'].map((name, i) => ({
+    kind: 'node',
+    context: 'ctx',
+    name,
+    unschedulable: i > 0,
+  }));
+  const changed: string[] = [];
+  const request = ({ method }: { method: string }, node: { name: string }): Promise<unknown> => {
+    if (method === requests.cordon.method) changed.push(node.name);
+    return Promise.resolve(method === requests.nodes.method && nodes);
+  };
+  const verb = uncordonNode({ worker: { request } } as never);
+  const rows = nodes.slice(1).map((row) => ({ row }));
+  fake.reset('Uncordon', 'n3', 'Uncordon');
+  await verb.run(rows[0], rows);
+  await verb.run();
+  assert.deepEqual(changed, ['n2', 'n3', 'n3']);
+  assert.doesNotMatch(fake.texts('pick').join(), /n1/);
 });

@@ -21,14 +21,19 @@ async function restart(...states: readonly string[]): Promise<readonly string[]>
     }));
   const request = ({ method }: { method: string }, params: { pod: { name: string } }): Promise<unknown> => {
     if (method === requests.setSpec.method) return Promise.resolve({ updatesOnDelete: true });
-    if (method === requests.places.method) {
-      const result = { places: places() };
+    if (method === requests.places.method) return Promise.resolve({ places: places() });
+    if (method === requests.firstUnready.method) {
+      const result = places().find((_, i) => current[i] !== 'ready');
       // Simulate the controller, which makes all pods ready.
       if (sent.length > 0) current.fill('ready');
       return Promise.resolve(result);
     }
     if (method === requests.checkChange.method) return Promise.resolve(false);
     const { name } = params.pod;
+    if (current[Number(name.slice(3))] === 'starting') {
+      current.fill('ready');
+      return Promise.resolve(false);
+    }
     sent.push(`${method} ${name} (${current.join()})`);
     if (method === requests.deletePod.method) current[Number(name.slice(3))] = 'missing';
     return Promise.resolve({});
@@ -54,4 +59,11 @@ test("restarts the only pod although it isn't ready", async () => {
 
 test('says that there is nothing to restart', async () => {
   await assert.rejects(restart('waiting'), { message: 'db currently has no pod.' });
+});
+
+test('restarts a pod in turn if it has become ready since the confirmation', async () => {
+  assert.deepEqual(await restart('ready', 'starting'), [
+    'pod/replace db-1 (ready,ready)',
+    'pod/replace db-0 (ready,ready)',
+  ]);
 });

@@ -104,6 +104,8 @@ describe('lensesOf', () => {
     const usual = ['Port Forward', 'Show Pod Logs'];
     const state = '$(warning)\u00a02/3 ready';
     assert.deepEqual(titles(0, { row }), [...usual, 'Scale', 'Restart', state]);
+    const more = [{ title: 'Roll Back mongodb…', command: 'kubesets.rollBack' }];
+    assert.deepEqual(lenses(0, { row, more }).at(-2), ['More…', 'kubesets.showSetCommands', more]);
     const blocked = { by: 'outdated', pod: 'mongodb-2', starting: false } as const;
     assert.deepEqual(titles(0, { row: { ...row, blocked } }), ['Unblock Rollout', ...usual, state]);
     assert.deepEqual(titles(0, { row: { ...row, held: true } }), ['Continue Rollout', ...usual, state]);

@@ -60,6 +60,7 @@ const ofMongodb = [
     'rollBack',
     'failoverDrill',
     'deletePod',
+    'forceDeletePod',
     'delete',
   ].map((verb) => `${verb} StatefulSet db mongodb - -`),
 ];
@@ -71,6 +72,7 @@ const ofFluentd = [
   'rollBack',
   'failoverDrill',
   'deletePod',
+  'forceDeletePod',
   'delete',
 ].map((verb) => `${verb} DaemonSet - fluentd - -`);
 

@@ -52,7 +52,23 @@ test('commands for a single row are hidden if several rows are selected', () => 
   const items = contributes.menus['view/item/context'] ?? [];
   const single = items.filter(({ when }) => when.includes('!listMultiSelection'));
   assert.deepEqual(single.map(({ command }) => command.replace('kubesets.', '')).toSorted(), [
-    ...['continueRollout', 'cordon', 'failoverDrill', 'growVolumes', 'holdRollout', 'previewDrain'],
-    ...['rollBack', 'scaleSet', 'showRevisions', 'unblockRollout', 'uncordon'],
+    ...['continueRollout', 'failoverDrill', 'growVolumes', 'holdRollout', 'previewDrain'],
+    ...['rollBack', 'scaleSet', 'showRevisions', 'unblockRollout'],
   ]);
+});
+
+test('Delete, Grow Volumes, Cordon and Uncordon are hidden without permission', () => {
+  for (const [command, value, denied] of [
+    ['delete', 'statefulset+no-deleteDaemonSet', 'deleteStatefulSet'],
+    ['delete', 'daemonset', 'deleteDaemonSet'],
+    ['delete', 'claim+retained', 'deleteClaim'],
+    ['growVolumes', 'statefulset+claims', 'grow'],
+    ['cordon', 'node', 'cordon'],
+    ['uncordon', 'node+cordoned', 'cordon'],
+  ] as const) {
+    const item = contributes.menus['view/item/context']?.find((one) => one.command === `kubesets.${command}`);
+    const [, pattern, exact] = /viewItem (?:=~ \/(\S+)\/|== (\S+))/.exec(item?.when ?? '') ?? [];
+    const matches = (text: string): boolean => (pattern ? new RegExp(pattern).test(text) : text === exact);
+    assert.deepEqual([value, `${value}+no-${denied}`].map(matches), [true, false], command);
+  }
 });

@@ -1,0 +1,14 @@
+import * as vscode from 'vscode';
+import { pick } from '../host/quickInput.ts';
+import type { MakeVerb } from './verb.ts';
+
+/** The CodeLens *More…*: offers all commands for a set. */
+export const showSetCommands: MakeVerb = () => ({
+  id: 'kubesets.showSetCommands',
+  async run(commands) {
+    if (!Array.isArray(commands)) return;
+    const choices = (commands as readonly vscode.Command[]).map((one) => ({ label: one.title, one }));
+    const { one } = await pick(choices, { placeHolder: vscode.l10n.t('Select a command') });
+    await vscode.commands.executeCommand(one.command, one.arguments?.[0]);
+  },
+});

@@ -72,9 +72,11 @@ journey(
     await window.screenshot('delete');
     await button('Copy as kubectl').click();
     await window.choose('Delete, Keep Claims');
-    assert.match(
-      await window.page.evaluate<string>('navigator.clipboard.readText()'),
-      /delete statefulsets\.apps\/db --cascade=foreground/,
+    await eventually(async () =>
+      assert.match(
+        await window.page.evaluate<string>('navigator.clipboard.readText()'),
+        /delete statefulsets\.apps\/db --cascade=foreground/,
+      ),
     );
     await window.menu('db', 'Delete');
     await window.dialog('Delete, Keep Claims');
@@ -86,6 +88,6 @@ journey(
     assert.match((await window.dialog('Delete with Claims and Data')).message, /data-db-1/);
     await window.row('data-db-1').waitFor({ state: 'detached' });
     assert.equal(await get('pvc', '{.items[*].metadata.name}'), 'data-db-0');
-    assert.deepEqual(await window.toasts(), []);
+    await eventually(async () => assert.deepEqual(await window.toasts(), []));
   },
 );

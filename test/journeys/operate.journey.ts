@@ -56,6 +56,8 @@ journey(
     await window.page
       .locator('.tabs-container .tab.active', { hasText: 'revision 1 ↔ revision 2' })
       .waitFor();
+    // The diff takes the focus when it has loaded, which would close a menu.
+    await window.page.locator('.monaco-diff-editor .line-insert').first().waitFor();
     await window.screenshot('compare');
 
     await window.openView('Kube Sets');
@@ -65,6 +67,9 @@ journey(
     await window.accept();
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.screenshot('roll-back');
+    await window.dialog('Show Diff');
+    await window.screenshot('roll-back-diff');
+    await window.toast('Roll back StatefulSet db', 'Continue');
     assert.match((await window.dialog('Roll Back')).message, /^Roll back StatefulSet db to revision 1\?$/);
     await eventually(async () => {
       const path = 'jsonpath={.spec.template.metadata.annotations}';

@@ -48,6 +48,8 @@ journey(
     await window.until('db-1', 'Ready');
 
     await window.menu('db', 'Hold Rollout');
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.screenshot('hold');
     assert.match(
       (await window.dialog('Hold')).detail,
       /won't affect any pods until you choose Continue Rollout/,
@@ -71,6 +73,8 @@ journey(
     await window.until('db', /rollout blocked/i, 90_000);
     await window.screenshot('blocked');
     await window.menu('db', 'Unblock Rollout');
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.screenshot('unblock-template');
     assert.match((await window.dialog('Cancel')).message, /aren't becoming ready/);
     await cluster.apply(database(namespace.name, 2));
     await eventually(async () => {
@@ -78,6 +82,8 @@ journey(
       assert.equal(new Set(status.split(' ')).size, 1, 'the controller has seen the old template');
     });
     await window.menu('db', 'Unblock Rollout');
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.screenshot('unblock');
     const { message } = await window.dialog('Delete');
     assert.match(message, /Delete pods of StatefulSet db that block its rollout/);
     await window.until('db', /2\/2 ready/);

@@ -13,8 +13,8 @@ import { atEnd, end, endOnSignals } from './lib/endings.ts';
 import { root } from './lib/paths.ts';
 import { ensurePackages } from './lib/systemPackages.ts';
 
-// `npm run animation` records the animation and the pictures of the README. It opens VS Code with a cluster of its
-// own. Each frame is a screenshot that is taken when the window is ready, so the result doesn't depend on the speed of the machine.
+// `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated cluster. Each frame is captured
+// when the window is ready, so the result doesn't depend on the speed of the machine.
 
 const images = join(root, 'docs/images');
 const budget = 3 * 1024 * 1024;
@@ -194,7 +194,7 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
   await page.keyboard.press('Escape');
 
   await writeFile(join(window.folder, 'web.yaml'), misspelled);
-  // In a narrow window, the hover would be moved to the left.
+  // Widen the window. Otherwise, VS Code shifts the hover to the left.
   await page.setViewportSize({ width: 1400, height: 620 });
   await window.openFile('web.yaml');
   await window.cursorAt('replica:');

@@ -4,7 +4,7 @@ import type { Constraint, Format, Others, Values } from '../src/schema/constrain
 import { constraints } from '../src/schema/constraints/constraints.ts';
 import { versionText } from '../src/schema/versions.ts';
 
-/** Maps each form of constraint to its rule. Each key is a property that only this form has. */
+/** Maps each type of constraint to the rule that reports it. The key is a property that is unique to that type. */
 const forms = {
   oneOf: 'one-of-fields',
   requires: 'required-with-field',

@@ -42,7 +42,7 @@ const releases = known
   .concat(added ?? [])
   .sort((a, b) => minorOf(a) - minorOf(b));
 
-/** Returns the folder with a Go module's source, which is downloaded if necessary. */
+/** Downloads a Go module if necessary, and returns its source folder. */
 function moduleFolder(module: string): string {
   // A release may need a newer Go, which `auto` downloads.
   const env = { ...process.env, GOTOOLCHAIN: 'auto' };
@@ -65,7 +65,7 @@ const scalars: Readonly<Record<string, string>> = {
   'object|': 'any',
 };
 
-/** Returns the types that the kinds in `kinds.ts` use, by name. `definitions` comes from one release's OpenAPI document. */
+/** Collects the types used by the kinds in `kinds.ts`, keyed by name. `definitions` comes from one release's OpenAPI document. */
 function typesOf(definitions: Readonly<Record<string, Schema>>): ReadonlyMap<string, Schema> {
   const types = new Map<string, Schema>();
   const open = Object.keys(definitions).filter((id) =>
@@ -211,7 +211,7 @@ function enablingVersions(folder: string): ReadonlyMap<string, number | undefine
   return gates;
 }
 
-// Feature gates that are missing or wrong in the comments in k8s.io/api.
+// The comments in k8s.io/api omit these feature gates or get them wrong.
 const corrections: readonly (readonly [string, string])[] = [
   ['Lifecycle.stopSignal', 'ContainerStopSignals'],
   ['Volume.image', 'ImageVolume'],

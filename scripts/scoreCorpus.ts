@@ -1,6 +1,6 @@
-// Compares the linter with a real API server: `npm run --silent score -- <folder> [flags for score.mjs]`. The folder contains manifests
-// (`mutants.tar.xz` and `real/`), the server's results for them (`mutant-verdicts.json` and `real-verdicts.json`), and `score.mjs`, which
-// prints the scores.
+// Compares the linter with a real API server: `npm run --silent score -- <folder> [flags for score.mjs]`. In the folder, `mutants.tar.xz`
+// and `real/` contain the manifests. `mutant-verdicts.json` and `real-verdicts.json` contain the server's results. `score.mjs` prints the
+// scores.
 import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';

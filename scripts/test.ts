@@ -43,7 +43,7 @@ const names = [
 ] as const;
 type LayerName = (typeof names)[number];
 
-/** The order in which layers start: first those that other layers wait for, then the slowest ones. */
+/** The start order. Layers that others depend on come first, followed by the slowest layers. */
 const order: readonly LayerName[] = [
   ...(['package', 'journeys', 'agreement', 'lint', 'real-node', 'integration', 'unit', 'types'] as const),
 ];
@@ -142,7 +142,7 @@ async function lint({ output }: Stage): Promise<Outcome> {
   return check(all.every(Boolean));
 }
 
-// Integration tests and journeys use the shipped build, which the package layer creates if it runs.
+// Integration tests and journeys use the production build. If the package layer is selected, they reuse its build.
 const builds = begin(() => {
   const output = new BufferedOutput();
   const run = wants('package')
@@ -153,7 +153,7 @@ const builds = begin(() => {
   return run.then((built) => ({ built, output }));
 });
 
-/** Returns whether a build exists, even if the package layer rejected its size. */
+/** Returns whether a build exists. A build that exceeds the size budget still counts. */
 async function built({ output }: Stage): Promise<boolean> {
   await builds();
   const there = existsSync(join(root, 'dist/extension.js'));

@@ -112,9 +112,9 @@ function report(name: string, meta: Metafile): BundleReport {
 }
 
 /**
- * Writes the bundles to `dist`: the extension, the worker, the map's page, and the command-line linter, which isn't packaged. `meta.json`
- * describes their contents. With `production`, minifies them, omits source maps, and adds the licenses of the bundled packages. With
- * `watch`, updates them after each change.
+ * Bundles the extension, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
+ * command-line linter isn't packaged. `production` minifies the code, omits source maps, and adds third-party licenses. `watch` rebuilds
+ * after each change.
  */
 export async function bundles(mode: {
   production: boolean;

@@ -13,9 +13,9 @@ export function endChildren(signal: NodeJS.Signals): void {
 export interface ChildOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
-  /** Stops the child after this time in ms. Its exit code is then undefined. */
+  /** The time limit in ms. A child that exceeds it is stopped, and its exit code is undefined. */
   readonly limit?: number;
-  /** Runs with a lower priority, so that it doesn't disturb tests that measure time. */
+  /** Runs the child at a lower priority, so that it doesn't disturb timing-sensitive tests. */
   readonly patient?: boolean;
   /**
    * Receives the whole output after the child has exited. If this is set, the child can't read any input. By default, the child inherits

@@ -35,7 +35,7 @@ function counted(event: TestEvent): Counted | undefined {
 
 /**
  * A reporter for node:test. Writes a line of JSON ({@link Counted}) after each test, so that the results survive if the process is killed.
- * Counts a failed suite only if all of its tests have passed.
+ * A suite counts as a failure only if the error is in the suite itself rather than in one of its tests.
  */
 async function* count(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   for await (const event of source) {

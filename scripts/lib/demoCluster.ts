@@ -11,16 +11,16 @@ import { atEnd } from './endings.ts';
 
 export interface DemoCluster {
   /**
-   * The path of a kubeconfig that is available immediately. Until the cluster runs, it points to a server that responds with the
-   * progress.
+   * The path of a kubeconfig that can be used immediately. While the cluster is starting, the kubeconfig points to a placeholder server
+   * that reports progress.
    */
   readonly kubeconfig: string;
   readonly ready: Promise<Cluster>;
 }
 
 /**
- * Starts the demo's cluster in the background. If Kubernetes must be built first, this slows down everything else. To delay it, pass a
- * promise as `begin`.
+ * Starts the demo cluster in the background once `begin` resolves. Use `begin` to let other work finish first, because building Kubernetes
+ * slows down the whole machine.
  */
 export async function startDemoCluster(
   temp: string,

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cache } from './paths.ts';
 
-// The last duration of each test file on this machine. Slow files start first, so that the run ends sooner.
+// Records how long each test file last took on this machine. Slow files start first, so that the run ends sooner.
 
 const path = join(cache, 'durations.json');
 

@@ -17,8 +17,8 @@ export function startFiles(name: string, meta: Metafile): ReadonlySet<string> {
 }
 
 /**
- * Merges the files that are read at startup into one, because VS Code takes longer to resolve an import than to run the code. Code that is
- * loaded on demand still imports the original files, so they re-export the merged code.
+ * Merges the files that load at startup into one file, because VS Code takes longer to resolve an import than to run the code. The original
+ * files become re-exports, because lazily loaded code still imports them.
  */
 export async function mergeStart(name: string, meta: Metafile, options: BuildOptions): Promise<void> {
   const merged = `${name}-start.js`;

@@ -17,7 +17,7 @@ const testLimit = 6 * 60_000;
 export interface NodeTestOptions {
   readonly grep?: string | undefined;
   /**
-   * The environments of parallel processes. Each process runs one file at a time. With `one process`, a single process runs all files,
+   * One environment for each parallel process. Each process runs one file at a time. With `one process`, a single process runs all files,
    * which is faster for short tests.
    */
   readonly slots: readonly NodeJS.ProcessEnv[] | 'one process';
@@ -32,8 +32,8 @@ type Run = Required<Omit<Counts, 'flaky'>> & {
 };
 
 /**
- * Runs test files, given by their paths relative to the root. If a file has failures, runs it again, because a busy machine can cause
- * timeouts. Tests that pass the second time are reported as flaky.
+ * Runs test files. Paths are relative to the repository root. A file that fails is retried once, because a busy machine can cause timeouts.
+ * Tests that pass the second time are reported as flaky.
  */
 export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Outcome> {
   if (files.length === 0) return skip('it has no tests.', 'Write one.');

@@ -4,7 +4,7 @@ export interface Counts {
   readonly skipped: number;
   /** The name and error of each failed test, repeated at the end of a run. */
   readonly failures?: readonly string[];
-  /** The name and error of each test that only passed when its file ran again. */
+  /** The name and error of each test that passed only on retry. */
   readonly flaky?: readonly string[];
 }
 

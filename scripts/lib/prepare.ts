@@ -40,7 +40,7 @@ export function prepareBinaries(log: (line: string) => void): Promise<Need<unkno
   return need(() => ensureBinaries(log, true));
 }
 
-/** Creates the images of the real node, which contain databases. If this machine can't run one, installs MongoDB instead. */
+/** Builds the database images for the real node. If this machine can't run a real node, installs MongoDB instead. */
 export function prepareDatabases(log: (line: string) => void): Promise<Need<unknown>> {
   return need(async () => ((await realNodeSupport()).ok ? prepareRealNode(log) : hasMongo(log)));
 }

@@ -7,7 +7,7 @@ export interface RuleDocs {
   /** The page's file name. */
   readonly page: string;
   readonly title: string;
-  /** A manifest with findings of this rule only. The first fix resolves all of them. */
+  /** A manifest that violates only this rule. The first quick fix resolves all of its findings. */
   readonly incorrect: string;
   readonly correct: string;
   /** The earlier version of the manifest, for rules about changes. */
@@ -20,7 +20,7 @@ export function readRuleDocs(): ReadonlyMap<string, RuleDocs> {
   return new Map(readdirSync(folder).flatMap((page) => readSections(join(folder, page))));
 }
 
-/** Returns the sections of a page, each with the code in its title. */
+/** Returns the sections of a page as pairs of rule code and documentation. */
 export function readSections(file: string): readonly (readonly [string, RuleDocs])[] {
   const [, ...sections] = readFileSync(file, 'utf8')
     .replaceAll('\r\n', '\n')
@@ -39,7 +39,7 @@ function parseSection(page: string, section: string): readonly [string, RuleDocs
   return [code, { page, title, incorrect, correct, ...(before === undefined ? {} : { before }) }];
 }
 
-/** Returns an example. In it, three equal letters and `…`, such as `xxx…`, stand for a very long text. */
+/** Returns an example from a section. A placeholder such as `xxx…` (one letter three times, then `…`) stands for a very long string. */
 function example(section: string, name: string): string | undefined {
   const start = section.indexOf(`\n${name}:\n\n\`\`\`yaml\n`);
   if (start < 0) return undefined;

@@ -21,7 +21,7 @@ function missingPackages(packages: readonly string[]): string[] {
 export const aptCommand = (packages: readonly string[]): string =>
   `sudo apt-get install --no-install-recommends ${packages.join(' ')}`;
 
-/** The latest installation. The next one must wait for it, because apt-get fails while another apt-get is running. */
+/** The most recent installation. Installations run in sequence, because apt-get fails while another apt-get is running. */
 let latest: Promise<unknown> = Promise.resolve();
 
 /** Installs missing packages if this process runs as root on Debian or Ubuntu. Returns the packages that are still missing. */

@@ -15,7 +15,7 @@ export function toDisposable(release: () => void): Disposable {
   };
 }
 
-/** Owns disposables and releases them in reverse order. Immediately releases what is added after `dispose()`. */
+/** Owns disposables and releases them in reverse order. Anything added after `dispose()` is released immediately. */
 export class DisposableStore implements Disposable {
   readonly #items = new Set<Disposable>();
   #disposed = false;

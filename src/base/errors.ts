@@ -29,7 +29,7 @@ export type ErrorCode =
   | 'untrusted' // Restricted Mode
   | 'bug'; // unexpected: logged with its stack
 
-/** An error for the user. All other errors are bugs. */
+/** An expected error that is shown to the user. All other errors are bugs. */
 export class UserError extends Error {
   readonly code: ErrorCode;
   readonly remedy: string | undefined;

@@ -65,7 +65,7 @@ export class Coalescer implements Disposable {
   }
 }
 
-/** Delays between retries, which double from `first` to `most` ms. Each is randomly shortened by up to half. */
+/** Computes retry delays that double from `first` up to `most` ms. Each delay is randomly shortened by up to half. */
 export class Backoff {
   readonly #first: number;
   readonly #most: number;

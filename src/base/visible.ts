@@ -1,6 +1,6 @@
 /**
- * Makes names and messages from a cluster or a file safe to show as text: replaces control and bidirectional formatting characters
- * with visible ones, removes invisible ones, and puts everything on one line.
+ * Makes text from a cluster or a file safe to display on one line. Replaces control characters and bidirectional formatting characters with
+ * visible symbols, and removes invisible characters.
  */
 export function visible(text: string): string {
   return oneLine(text)
@@ -20,8 +20,8 @@ function oneLine(text: string): string {
 }
 
 /**
- * The maximum number of characters in a line of a notification or dialog. VS Code shortens notifications to this length, but not
- * dialogs or prompts.
+ * The maximum number of characters in a line of a notification or dialog. VS Code truncates notifications to this length, but it doesn't
+ * truncate dialogs or prompts.
  */
 const LONGEST_LINE = 1000;
 
@@ -44,7 +44,7 @@ export function withoutIcons(text: string): string {
   return visibleLine(text).replace(/\$\((?=[\w~-]+\))/g, '\\$(');
 }
 
-/** Removes escape sequences for terminals, such as colors, and replaces other control characters except tabs. */
+/** Removes terminal escape sequences, such as colors. Replaces all other control characters except tabs. */
 export function withoutControls(text: string): string {
   if (!/[\u0000-\u0008\u000a-\u001f\u007f-\u009f\u2028\u2029]/.test(text)) return text;
   return text

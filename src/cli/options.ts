@@ -8,7 +8,7 @@ type Format = (typeof formats)[number];
 export const severities: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
 export interface Options {
-  /** Files and folders; `-` is standard input. */
+  /** The files and folders to check. `-` means standard input. */
   readonly paths: readonly string[];
   readonly format: Format;
   readonly stdinName: string;

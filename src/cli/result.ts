@@ -7,7 +7,7 @@ export interface NamedFile extends ManifestFile {
   readonly name: string;
 }
 
-/** Line and column start at 1. */
+/** A position in a file. Lines and columns start at 1. */
 interface Position {
   readonly line: number;
   readonly column: number;

@@ -18,7 +18,7 @@ interface RuleInfo {
   readonly basis: Basis;
 }
 
-/** Fields of package.json. */
+/** The package.json fields that describe this tool. */
 interface Tool {
   readonly version: string;
   readonly repository?: { readonly url: string };
@@ -39,7 +39,7 @@ export function readRuleDocs(folder: URL): ReadonlyMap<string, RuleDocs> {
 
 const levels = { error: 'error', warning: 'warning', info: 'note', hint: 'note' } as const;
 
-/** A SARIF 2.1.0 log with everything that GitHub code scanning shows. */
+/** Returns a SARIF 2.1.0 log with all the details that GitHub code scanning displays. */
 export function sarifLog(
   results: readonly FileResult[],
   rules: readonly RuleInfo[],
@@ -116,7 +116,10 @@ function locationOf(file: NamedFile, { start, end, path }: LocatedFinding): obje
   };
 }
 
-/** Returns a function that identifies findings independently of their line, so that code scanning recognizes them after edits. */
+/**
+ * Returns a function that computes a finding's fingerprint. Fingerprints ignore line numbers, so code scanning still recognizes a finding
+ * after it moves.
+ */
 function fingerprints({ manifest }: NamedFile): (finding: LocatedFinding) => string {
   const seen = new Map<string, number>();
   return ({ code, path, document }) => {

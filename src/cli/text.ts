@@ -22,7 +22,7 @@ export function textReport({ file, findings }: FileResult, paint: Paint): string
     .join('');
 }
 
-/** The maximum number of characters to show of a line. */
+/** The maximum number of characters to show per line. */
 const longest = 100;
 
 function excerpt(line: string, { start, end, severity }: LocatedFinding, paint: Paint): string {
@@ -55,7 +55,7 @@ const nouns: Readonly<Record<Severity, readonly [one: string, many: string]>> = 
 
 const count = (n: number, [one, many]: readonly [string, string]): string => `${n} ${n === 1 ? one : many}`;
 
-/** For example `2 errors, 1 hint in 3 files`. */
+/** Returns a summary such as `2 errors, 1 hint in 3 files`. */
 export function summary(counts: ReadonlyMap<Severity, number>, files: number): string {
   const found = Object.entries(nouns).flatMap(([severity, noun]) => {
     const n = counts.get(severity as Severity) ?? 0;

@@ -5,7 +5,7 @@ import { cancelled } from '../base/errors.ts';
 import type { Dialer, TlsMaterial } from './dialer.ts';
 import { destroyWhenSilent, PING_INTERVAL } from './silence.ts';
 
-/** Enough for 100 streams with 256 KB each, so that a stream that nobody reads can't block the others. */
+/** The HTTP/2 flow control window. It fits 100 streams of 256 KB each, so an unread stream can't block the others. */
 const CONNECTION_WINDOW = 32 << 20;
 
 interface Pair {
@@ -23,7 +23,7 @@ export class Agents {
   readonly #abort = new AbortController();
   #pair: Pair | undefined;
 
-  /** `isReachable` decides whether a quiet connection without pings is alive. */
+  /** If a connection doesn't support pings and goes quiet, `isReachable` decides whether it is still alive. */
   constructor(dialer: Dialer, isReachable: () => Promise<boolean>) {
     this.#dialer = dialer;
     this.#isReachable = isReachable;

@@ -7,17 +7,17 @@ export type Query = Readonly<Record<string, string | number | boolean | readonly
 
 export interface ApiRequest {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** The path below the server's address, with encoded segments: `/api/v1/pods`. */
+  /** The path relative to the server's address, with URL-encoded segments, for example `/api/v1/pods`. */
   readonly path: string;
   readonly query?: Query;
-  /** Strings are sent unchanged, anything else as JSON. */
+  /** The request body. A string is sent unchanged, and anything else is sent as JSON. */
   readonly body?: unknown;
   readonly contentType?: string;
   readonly accept?: string;
-  /** Requests a list as protobuf, and decodes only these fields of its items. Servers may still return JSON. */
+  /** If set, the list is requested as protobuf, and only these fields of each item are decoded. The server may still return JSON. */
   readonly protobuf?: Message;
   readonly signal?: AbortSignal;
-  /** ms to wait for the headers, and then for each chunk of the body. Default: 25 s. */
+  /** How long (ms) to wait for the headers, and then for each chunk of the body. Default: 25 s. */
   readonly timeout?: number;
 }
 

@@ -33,9 +33,9 @@ const FATAL: readonly ErrorCode[] = [
   'cancelled',
 ];
 
-/** ms to wait until all API servers serve a kind whose definition was just created. */
+/** How long to wait (ms) for all API servers to serve a newly defined kind. */
 const KIND_TIMEOUT = 30_000;
-/** ms to wait until all API servers use the schema of a definition that was just changed. */
+/** How long to wait (ms) for all API servers to pick up the new schema of a CustomResourceDefinition. */
 const SCHEMA_TIMEOUT = 3_000;
 
 /**
@@ -100,7 +100,7 @@ export async function apply(
 
 export interface Attempt {
   readonly outcome: ApplyOutcome;
-  /** Undefined if the object didn't exist or wasn't read. */
+  /** The object before the apply. Undefined if it didn't exist or wasn't read. */
   readonly before?: RawObject;
   readonly after?: RawObject;
 }
@@ -117,7 +117,7 @@ export async function attempt(
   } catch (error) {
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
     const outcome = failure(error);
-    // The server validated the document against an outdated definition, or against none.
+    // In a dry run, the server doesn't have the manifest's definition of this kind yet, so it may reject a valid document.
     const premature = options.dryRun && outcome.is === 'failed' && outcome.error.code !== 'forbidden';
     return { outcome: premature && provided.hasKindOf(object) ? { is: 'deferred' } : outcome };
   }

@@ -12,8 +12,8 @@ export function isDecodingFailure(error: ApiError): boolean {
 }
 
 /**
- * Returns the rejected fields with their causes, from the server's Status or from the messages of structured-merge-diff and
- * strict decoding. Paths have no leading dot.
+ * Returns the rejected fields and why each was rejected. Paths have no leading dot.
+ * The causes come from the server's Status, or from the error messages of structured-merge-diff and strict decoding.
  */
 export function applyCauses(error: UserError): readonly FieldCause[] {
   if (error.reason === 'UnknownKind') return [{ field: 'kind', message: error.message }];
@@ -32,7 +32,7 @@ export function applyCauses(error: UserError): readonly FieldCause[] {
   return [{ field: '', message: text.replace(CONVERT, '') }];
 }
 
-/** Parses messages such as `.spec.foo: field not declared in schema`, which are on a single line or below `errors:`. */
+/** Parses messages such as `.spec.foo: field not declared in schema`. The text is either one message or a list headed `errors:`. */
 function typedCauses(text: string): readonly FieldCause[] {
   return text
     .replace(/^errors:\s*/, '')
@@ -48,7 +48,7 @@ function typedCauses(text: string): readonly FieldCause[] {
     });
 }
 
-/** Returns the end of the path at the start of a line: the first colon outside brackets and quotes. */
+/** Returns the index at which the line's leading field path ends. This is the first colon outside brackets and quotes. */
 function endOfPath(line: string): number {
   if (!line.startsWith('.')) return 0;
   let depth = 0;

@@ -21,7 +21,7 @@ import type { Env, Log, Target } from './types.ts';
 import { openWebSocket } from './webSocket.ts';
 
 const TIMEOUT = 25_000;
-/** ms for which a result of {@link Client.isReachable} is reused. */
+/** How long (ms) a result of {@link Client.isReachable} is reused. */
 const REACHABLE = 4_000;
 const USER_AGENT = 'kube-sets';
 
@@ -30,11 +30,11 @@ export interface ClientDeps {
   readonly log: Log;
   readonly clock?: Clock;
   readonly readFile?: CredentialsDeps['readFile'];
-  /** While true, requests that change anything are rejected. */
+  /** While this function returns true, the client rejects requests that would change the cluster. */
   readonly isReadOnly?: () => boolean;
 }
 
-/** Numbers of open connections. Idle connections are closed after 4 s. */
+/** Counts of open connections. Idle connections are closed after 4 s. */
 export interface ClientCounts {
   readonly sockets: number;
   readonly streams: number;
@@ -70,7 +70,7 @@ export class Client implements Api {
     this.#base = new URL(target.cluster.server);
     this.#dialer = new Dialer(this.#base, proxyFor(this.#base, target.cluster.proxyUrl, deps.env));
     this.#agents = new Agents(this.#dialer, () => this.isReachable());
-    // On the same machine, compression costs more than it saves.
+    // If the server is on this machine, compression costs more than it saves.
     const isLocal = /^(localhost|127\..*|\[::1\])$/.test(this.#base.hostname);
     this.#compress = !isLocal && !target.cluster.disableCompression;
     this.#credentials = new Credentials(target, {
@@ -89,7 +89,7 @@ export class Client implements Api {
     return this.target.cluster.server;
   }
 
-  /** The running credential plugin, which all requests wait for. */
+  /** The credential plugin that is currently running, if any. All requests wait for it. */
   get plugin(): string | undefined {
     return this.#plugin;
   }
@@ -278,7 +278,7 @@ export class Client implements Api {
     try {
       return await send();
     } catch (error) {
-      // The server may have closed the idle connection just when it was reused.
+      // The server may have closed the idle connection just as this request reused it.
       const code = (error as NodeJS.ErrnoException).code;
       if (method !== 'GET' || signal.aborted || (code !== 'UND_ERR_SOCKET' && code !== 'ECONNRESET'))
         throw error;
@@ -324,7 +324,7 @@ export class Client implements Api {
     return url;
   }
 
-  /** Combines the caller's signal, the disposal of the client and the timeout. */
+  /** Returns a scope that aborts when the caller's signal aborts, the client is disposed or the request times out. */
   #scope(request: ApiRequest): Scope {
     const { signal, timeout = TIMEOUT } = request;
     let timer: NodeJS.Timeout | undefined;

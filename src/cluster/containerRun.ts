@@ -10,15 +10,14 @@ export interface ContainerRun {
   readonly running: boolean;
   readonly hasLog: boolean;
   /**
-   * Whether the log of the previous run differs from the current log. They are the same while a crashed container waits for its
-   * restart.
+   * Whether the previous run has a separate log. While a crashed container waits to restart, its previous and current logs are the same.
    */
   readonly hasPrevious: boolean;
   /** How the previous run ended, for example `exit code 137, OOMKilled`. */
   readonly lastExit: string | undefined;
   /** Why the container isn't running, e.g. `ContainerCreating`. */
   readonly waitingFor: string | undefined;
-  /** The pod has finished, so the container won't run again. */
+  /** True if the pod has finished, so the container won't run again. */
   readonly isLast: boolean;
 }
 

@@ -6,7 +6,7 @@ import type { CredentialsDeps } from './pluginCredential.ts';
 import { PluginCredential } from './pluginCredential.ts';
 import type { Target, UserEntry } from './types.ts';
 
-/** ms after which files are read again. client-go uses the same interval for tokens. */
+/** How often (ms) to reread credential files. client-go uses the same interval for tokens. */
 const REREAD = 60_000;
 
 /** Headers and TLS material for requests. Remains the same object until something changes. */
@@ -55,8 +55,8 @@ export class Credentials {
   }
 
   /**
-   * Returns a new credential after the server has rejected one with a 401. Returns undefined if there is no new one. If many
-   * requests are rejected at once, a plugin runs only once.
+   * Returns a new credential after a 401, or undefined if none is available.
+   * If many requests are rejected at once, the plugin runs only once.
    * @throws UserError if the credentials were withheld
    */
   async renew(rejected: Credential): Promise<Credential | undefined> {
@@ -78,8 +78,8 @@ export class Credentials {
   }
 
   /**
-   * Returns only impersonation headers, which grant nothing by themselves. Anyone could read credentials that are sent over plain
-   * HTTP. Like client-go, this method therefore reads no credentials and runs no plugin.
+   * Returns a credential with only the impersonation headers, which grant nothing by themselves.
+   * Like client-go, this method reads no secrets and runs no plugin, because anyone could intercept them over plain HTTP.
    */
   #anonymous(): Credential {
     const { user, cluster } = this.#target;

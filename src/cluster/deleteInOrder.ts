@@ -23,13 +23,14 @@ export interface DeleteInOrderOptions {
   readonly onProgress: (progress: { done: number; total: number; message: string }) => void;
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
-  /** ms to wait until an object is gone. Default: 5 minutes. */
+  /** How long (ms) to wait until an object is gone. Default: 5 minutes. */
   readonly timeout?: number;
 }
 
 /**
- * Deletes the objects that the plan lists for the option `claims`, each by its UID. Waits until an object and its pods are gone
- * before it deletes the next one. With `keep`, first makes sure that no StatefulSet deletes its claims.
+ * Deletes the planned objects by UID. The `claims` option selects which of the plan's two lists to use.
+ * Waits until each object and its pods are gone before deleting the next object.
+ * With `keep`, first makes sure that no StatefulSet deletes its claims.
  * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced, or `cancelled`
  */
 export async function deleteInOrder(
@@ -79,7 +80,7 @@ async function stepsOf(
   return plan.deletes[claims].flatMap((uid) => steps.get(uid) ?? []);
 }
 
-/** Deletes an object. Returns it as marked for deletion, or undefined if it is already gone. */
+/** Deletes an object. Returns the terminating object, or undefined if it is already gone. */
 async function remove(
   client: Api,
   step: Step,

@@ -21,10 +21,7 @@ function step(kind: string): number {
   return at < 0 ? OTHERS : at;
 }
 
-/**
- * Sorts objects for deletion. Each comes before the objects that it uses, and namespaces come last. Otherwise, the manifest's
- * order is reversed.
- */
+/** Sorts objects for deletion. Each object comes before its dependencies, and namespaces come last. Ties are in reverse manifest order. */
 export function deleteOrder<T extends { readonly kind: string }>(objects: readonly T[]): readonly T[] {
   return objects
     .map((object, index) => ({ object, index, step: step(object.kind) }))
@@ -32,10 +29,7 @@ export function deleteOrder<T extends { readonly kind: string }>(objects: readon
     .map(({ object }) => object);
 }
 
-/**
- * Sorts objects for creation. Each comes after the objects that it uses, and webhooks come last. Otherwise, the manifest's order
- * is kept.
- */
+/** Sorts objects for creation. Each object comes after its dependencies, and webhooks come last. Ties stay in manifest order. */
 export function applyOrder<T extends { readonly kind: string }>(objects: readonly T[]): readonly T[] {
   return deleteOrder(objects).toReversed();
 }

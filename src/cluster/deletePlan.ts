@@ -13,7 +13,7 @@ import { getObject, METADATA } from './verbs.ts';
 const MAX_RESOURCES = 1000;
 
 interface Found extends Doomed {
-  /** Only metadata, unless {@link isReadFully}. */
+  /** The object in the cluster. Contains only metadata unless {@link isReadFully} returns true. */
   readonly live: RawObject;
 }
 
@@ -145,8 +145,8 @@ function parseObject(text: string): RawObject {
 }
 
 /**
- * Returns the UIDs of the objects that aren't deleted if the user keeps the data. These are volumes, snapshots, and all objects
- * whose deletion would also delete data.
+ * Returns the UIDs of the objects to keep if the user chooses to keep the data.
+ * These are volumes, snapshots, and any object whose deletion would also delete data.
  */
 function keptObjects(
   found: ReadonlyMap<string, Found>,

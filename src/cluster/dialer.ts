@@ -29,7 +29,7 @@ export class Dialer {
     this.#proxy = proxy;
   }
 
-  /** TCP connections that are open or being opened. */
+  /** The number of TCP connections that are open or being opened. */
   get open(): number {
     return this.#open.size;
   }
@@ -50,7 +50,7 @@ export class Dialer {
       this.#keep(socket);
       await ready(socket, secure ? 'secureConnect' : 'connect', controller.signal);
       socket.setNoDelay(true);
-      // Detects a dead connection even if nothing is sent: after 8 s, probes it 10 times at intervals of 1 s.
+      // Detect a dead connection even when it is idle. After 8 s, the system sends up to 10 probes, one per second.
       socket.setKeepAlive(true, 8_000);
       return socket;
     } finally {

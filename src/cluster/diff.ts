@@ -10,8 +10,9 @@ import { Provided } from './provided.ts';
 import type { ApplyOutcome, Comparison, ManifestObject } from './types.ts';
 
 /**
- * Compares each live object with the result of a server-side apply in a dry run, which changes nothing. If the manifest changes a
- * field that another manager owns, the outcome is `conflict`, and the comparison shows the result of taking over this field.
+ * Compares each live object with the result of a server-side dry run.
+ * If the manifest changes a field that another manager owns, the outcome is `conflict`.
+ * The comparison then shows the result of taking over that field.
  * @throws like `applyAll`
  */
 export async function diffAll(

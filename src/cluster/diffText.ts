@@ -1,7 +1,7 @@
 import { dump } from 'js-yaml';
 import type { RawObject } from './list.ts';
 
-/** Replaces a secret value. Returns the same text for the same bytes within a comparison. */
+/** Masks a secret value. Within one comparison, equal values get the same mask. */
 export type Mask = (value: string, encoding: 'base64' | 'utf8') => string;
 
 /** Server-managed fields. They change with every write, and manifests don't set them. */
@@ -14,10 +14,10 @@ const SERVER_MANAGED = [
   'creationTimestamp',
 ] as const;
 
-/** Contains the whole object again, including a Secret's values. */
+/** This annotation contains a copy of the whole object, including a Secret's values. */
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Returns an object as YAML for a comparison: without status and server-managed fields, and with masked Secret values. */
+/** Formats an object as YAML for a comparison. Omits the status and server-managed fields, and masks Secret values. */
 export function diffText(object: RawObject, mask: Mask): string {
   const { apiVersion, kind, metadata, status: _status, ...rest } = object;
   const shown = { apiVersion, kind, metadata: cleanMetadata(metadata ?? {}), ...rest };

@@ -5,9 +5,9 @@ import { ApiError } from './serverErrors.ts';
 import type { ManifestObject } from './types.ts';
 
 export interface Resource {
-  /** `/api/v1` or `/apis/<group>/<version>`. */
+  /** The path prefix: `/api/v1` or `/apis/<group>/<version>`. */
   readonly root: string;
-  /** The plural name in paths. */
+  /** The plural name, as used in API paths. */
   readonly name: string;
   readonly namespaced: boolean;
 }
@@ -20,10 +20,10 @@ interface ResourceList {
   }[];
 }
 
-/** ms for which a response is cached. A custom kind can be reinstalled with another scope or plural. */
+/** How long (ms) a response is cached. A custom kind can be reinstalled with another scope or plural. */
 const KEPT = 10_000;
 
-// Per client, because API servers differ.
+// Each client has its own cache, because API servers serve different resources.
 const cache = new WeakMap<Client, Map<string, { readonly list: ResourceList; readonly at: number }>>();
 
 /** Clears a server's cache. Call this when a CustomResourceDefinition has changed. */
@@ -32,7 +32,7 @@ export function forgetResources(client: Client): void {
 }
 
 /**
- * Returns the resource of a kind from the server's discovery. Uses the cache, but asks again before it reports a kind as unknown.
+ * Looks up the resource for a kind with the discovery API. Refreshes the cache before reporting a kind as unknown.
  * @throws UserError (`invalid`) for an unknown apiVersion or kind
  */
 export async function resourceOf(
@@ -78,7 +78,7 @@ export async function objectPath(
   return { path: `${resource.root}${folder}/${resource.name}/${encodeURIComponent(object.name)}`, namespace };
 }
 
-/** Checks a name like `ValidatePathSegmentName` in k8s.io/apimachinery/pkg/api/validation/path. */
+/** Validates a name with the same rules as `ValidatePathSegmentName` in k8s.io/apimachinery/pkg/api/validation/path. */
 function assertPathSegment(name: string): void {
   if (name !== '' && name !== '.' && name !== '..' && !/[/%]/.test(name)) return;
   throw new UserError({

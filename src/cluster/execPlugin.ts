@@ -122,7 +122,7 @@ function run(
       shell: false,
       windowsHide: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      // A separate process group, so that child processes are killed, too.
+      // Use a separate process group, so that killing the plugin also kills its child processes.
       detached: process.platform !== 'win32',
     });
     const stdout: Buffer[] = [];

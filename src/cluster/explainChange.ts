@@ -10,7 +10,7 @@ const IGNORED = new Set([
   'metadata.resourceVersion',
   'metadata.generation',
 ]);
-/** Annotations in which tools repeat other fields. */
+/** Annotations that only duplicate information from other fields. */
 const REPEATED =
   /^metadata\.annotations\.(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/)/;
 const LONGEST = 60;

@@ -13,7 +13,7 @@ export interface Doomed {
   readonly uid: string;
 }
 
-/** A StatefulSet of the manifest. It may be gone while its claims still exist. */
+/** A StatefulSet in the manifest. Its claims may still exist after it has been deleted. */
 export interface SetClaims {
   readonly namespace: string;
   readonly name: string;
@@ -37,8 +37,11 @@ interface FoundClaims {
 }
 
 /**
- * Finds the claims that belong to the objects to delete, or that would be deleted with them: claims of StatefulSet templates at
- * any ordinal, claims in the manifest or in a deleted namespace, and claims that a deleted object owns directly or indirectly.
+ * Finds the claims that a deletion affects:
+ * - claims created from a StatefulSet's templates, at any ordinal
+ * - claims in the manifest
+ * - claims in a namespace that will be deleted
+ * - claims whose direct or indirect owner will be deleted
  */
 export async function findClaims(search: Search): Promise<FoundClaims> {
   const { doomed } = search;
@@ -82,7 +85,7 @@ async function listed(
   try {
     return await claimsIn(client, namespace, signal);
   } catch (error) {
-    // Other objects rarely have claims. Don't require permission to list them.
+    // If the objects are unlikely to have claims, don't require permission to list claims.
     if (!required && error instanceof UserError && error.code === 'forbidden') return [];
     throw error;
   }
@@ -100,8 +103,8 @@ class Owners {
   }
 
   /**
-   * Returns the doomed objects that directly or indirectly own an object. Returns none if any owner remains, because the object is
-   * then kept.
+   * Returns an object's direct and indirect owners that will be deleted.
+   * Returns an empty list if any owner remains, because the object then survives.
    */
   async doomed(refs: readonly OwnerRef[], depth = 8): Promise<readonly Doomed[]> {
     const causes: Doomed[] = [];

@@ -35,13 +35,13 @@ export interface LogOptions {
 
 /** The number of lines that are read again after a broken connection. */
 const TAIL = 5_000;
-/** In characters. Longer lines are divided to save memory. */
+/** The maximum line length in characters. Longer lines are split to save memory. */
 const LONGEST_LINE = 256 << 10;
 
 /**
- * Follows a container's log across broken connections and restarts of the container, without losing or repeating lines. Adds lines
- * in brackets about delays, restarts and missing lines. Ends when the pod has finished or is gone (`not-found`). Aborting the
- * signal ends it immediately, without an event.
+ * Follows a container's log across reconnects and container restarts, without losing or repeating lines.
+ * Inserts bracketed notices about delays, restarts and missing lines.
+ * Ends when the pod has finished or is gone (`not-found`). Aborting the signal ends the log immediately, without an event.
  */
 export async function followLog(
   client: Client,
@@ -261,7 +261,7 @@ function seconds(ms: number): string {
   return new Date(Math.floor(ms / 1000) * 1000).toISOString();
 }
 
-/** Returns a line in brackets, for notices that aren't from the pod. */
+/** Returns a notice: a bracketed line that comes from the extension rather than the pod. */
 export function noticeLine(text: string): LogLine {
   return { name: '', at: 0, raw: `[${visible(text)}]` };
 }

@@ -45,8 +45,8 @@ export async function volumeTemplates(
 }
 
 /**
- * Plans to grow the volumes of one template, including those of removed pods. The plan also sets the new size in the StatefulSet,
- * so that future claims have it, too.
+ * Plans to grow the volumes created from one claim template, including the volumes of removed pods.
+ * The plan also updates the StatefulSet, so that future claims get the new size.
  * @throws UserError with the server's reason if a claim can't grow
  */
 export async function planGrow(

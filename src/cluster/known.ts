@@ -3,7 +3,7 @@ import type { Client } from './client.ts';
 import { listNames } from './list.ts';
 import { getObject } from './verbs.ts';
 
-// Requests that completion and checks send to the cluster while the user edits a manifest.
+// Cluster requests that support code completion and validation while the user edits a manifest.
 
 /** The maximum number of names to list. */
 const MOST = 1000;
@@ -17,11 +17,11 @@ export async function serverVersion(client: Client): Promise<string> {
   return answer.gitVersion;
 }
 
-/** Returns the path of a built-in kind's objects. */
+/** Returns the API path for listing objects of a built-in kind. */
 function collection({ apiVersion, kind }: KindRef, namespace: string | undefined): string {
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const folder = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  // `storageclasses`, `networkpolicies`
+  // Handles plurals such as `storageclasses` and `networkpolicies`.
   const plural = `${kind.toLowerCase().replace(/s$/, 'se').replace(/y$/, 'ie')}s`;
   return `${root}${folder}/${plural}`;
 }

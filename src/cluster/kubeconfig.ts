@@ -11,8 +11,8 @@ export interface KubeconfigDeps {
 }
 
 /**
- * Returns the files in the setting. If it is empty, returns the files that kubectl reads: those in `KUBECONFIG`, or
- * `~/.kube/config` by default.
+ * Returns the kubeconfig paths from the setting.
+ * If the setting is empty, falls back to `KUBECONFIG` and then to `~/.kube/config`, as kubectl does.
  */
 export function kubeconfigPaths(setting: readonly string[], env: Env, home: string): readonly string[] {
   if (setting.length > 0) return setting.map((path) => path.replace(/^~(?=$|[\\/])/, () => home));

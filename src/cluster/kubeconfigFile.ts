@@ -46,7 +46,7 @@ export function parseKubeconfigFile(file: string, text: string): KubeconfigFile 
     ),
     users: entries(content, 'users').flatMap((entry) => {
       const user = fields(entry.user);
-      // This nonstandard field contains a path, and the library would immediately read that file. The real field is `tokenFile`.
+      // Drop the nonstandard `token-file` field, or the library would read that file immediately. The standard field is `tokenFile`.
       const safe = { ...entry, user: { ...user, 'token-file': undefined } };
       return newUsers([safe], { onInvalidEntry: 'filter' }).map((u) => userEntry(u, user, folder));
     }),
@@ -55,7 +55,7 @@ export function parseKubeconfigFile(file: string, text: string): KubeconfigFile 
 }
 
 function parse(file: string, text: string): unknown {
-  // The parser rejects a text without a document.
+  // The parser rejects input that contains no YAML document.
   if (text.replace(/^[ \t]*#.*$|^---[ \t]*$/gm, '').trim() === '') return undefined;
   try {
     return load(text, { schema: SCHEMA });

@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 
-/** The maximum length of a line in characters. Kubernetes objects are limited to a few MB, so their lines are shorter. */
+/** The maximum line length in characters. Kubernetes objects are limited to a few MB, so they never reach it. */
 const LONGEST = 64 << 20;
 
 /** Splits a byte stream into lines. Omits line feeds and empty lines. */
@@ -40,7 +40,7 @@ export class LineSplitter {
   }
 }
 
-/** Cuts a line into pieces of at most `most` UTF-16 code units. Never divides a surrogate pair. */
+/** Splits a line into pieces of up to `most` UTF-16 code units. Never splits a surrogate pair. */
 export function cutLine(line: string, most: number): readonly string[] {
   const pieces: string[] = [];
   let from = 0;

@@ -33,11 +33,11 @@ export interface Page<T> {
 
 /** The first page is small, so that something can be shown soon. */
 const FIRST = 500;
-/** Larger pages take fewer round trips. If objects average 64 KB, a page this large reaches the limit (`MAX_BYTES`). */
+/** The size of later pages. Larger pages save round trips, but this size already reaches `MAX_BYTES` if objects average 64 KB. */
 const NEXT = 2_000;
 
 /**
- * Lists at most `most` objects in pages, and trims them immediately to save memory. Requests each page before the caller needs it.
+ * Lists up to `most` objects page by page, and trims them immediately to save memory. Prefetches the next page.
  * Never sets `resourceVersion=0`, because the server would then ignore the page size.
  */
 export async function* listPages<T>(
@@ -73,7 +73,7 @@ export async function listAll<T>(options: ListOptions<T>): Promise<Page<T>> {
   return listFirst(options, Infinity);
 }
 
-/** Lists at most `most` objects. `complete` is true if there are no more. */
+/** Lists up to `most` objects. `complete` is true if there are no more. */
 export async function listFirst<T>(options: ListOptions<T>, most: number): Promise<Page<T>> {
   const objects: T[] = [];
   let last: Page<T> | undefined;

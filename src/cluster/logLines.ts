@@ -2,13 +2,13 @@ import { withoutControls } from '../base/visible.ts';
 
 /** The kubelet's timestamp in front of each line: RFC 3339 with nanoseconds. */
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-]\d\d:\d\d) ?/;
-/** The length of a timestamp up to its seconds. */
+/** The length of a timestamp without the fractional seconds and time zone. */
 const SECOND = 19;
 
 export interface LogLine {
-  /** The name of the pod, or '' for a notice: a line about the log that isn't from the pod. */
+  /** The name of the pod, or '' if the line is a notice from the extension. */
   readonly name: string;
-  /** Milliseconds since 1970, with fractions. 0: unknown */
+  /** The line's timestamp in fractional ms since 1970, or 0 if unknown. */
   readonly at: number;
   /** The line as the server sent it. See {@link parseLine}. */
   readonly raw: string;
@@ -23,10 +23,10 @@ export class LogLines {
   readonly #memory: number;
   /** Hashes of the latest lines. */
   #recent: number[] = [];
-  /** How many times each line may still be repeated, by the line's hash. */
+  /** Maps the hash of a line to the number of duplicates that may still arrive after a reconnect. */
   #repeated = new Map<number, number>();
   #latest: number | undefined;
-  /** The timestamp of the last line without fractions of a second, as text and in ms since 1970. */
+  /** The last line's timestamp, truncated to seconds. Stored both as text and in ms since 1970. */
   #second = { text: '?', at: 0 };
 
   /** `memory` is the number of lines that a server may repeat. */
@@ -79,13 +79,16 @@ export class LogLines {
   }
 }
 
-/** Returns a line's text without control characters, and its timestamp with milliseconds. `time` is '' for the remainder of a long line. */
+/**
+ * Splits a line into its timestamp (to the millisecond) and its text (without control characters).
+ * `time` is '' for the continuation of a long line.
+ */
 export function parseLine(raw: string): { readonly time: string; readonly text: string } {
   const [stamp = '', second = '', fraction = '', zone = ''] = STAMP.exec(raw) ?? [];
   return { time: second + fraction.slice(0, 4) + zone, text: withoutControls(raw.slice(stamp.length)) };
 }
 
-/** Returns 53 bits of a hash as a number, which needs little memory. */
+/** Returns a 53-bit hash of a line. It fits in a number, which saves memory. */
 function keyOf(line: string): number {
   let high = 0;
   let low = 0;

@@ -54,8 +54,8 @@ export async function nodeOfPod(client: Api, pod: PodRef, signal?: AbortSignal):
 }
 
 /**
- * Lists the pods that a drain of the node would evict, and whether the server would allow each eviction now. DaemonSet pods and static pods
- * stay, as with `kubectl drain --ignore-daemonsets`.
+ * Lists the pods that draining the node would evict, and checks whether the server would currently allow each eviction.
+ * DaemonSet pods and static pods stay, as with `kubectl drain --ignore-daemonsets`.
  */
 export async function drainPreview(
   client: Client,

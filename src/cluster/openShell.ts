@@ -15,7 +15,7 @@ const ERROR = 3;
 const RESIZE = 4;
 const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
 
-/** Constant, so that no text from the cluster can become part of the command. */
+/** The command is a constant, so text from the cluster can never become part of it. */
 const COMMAND = [
   '/bin/sh',
   '-c',
@@ -24,9 +24,9 @@ const COMMAND = [
 const MAX_BUFFERED = 1 << 20;
 
 const CTRL_C = '\x03';
-/** The number of characters of pending output to show after Ctrl-C. */
+/** How many characters of the output backlog to show after Ctrl-C. */
 const SHOWN = 4_000;
-/** After Ctrl-C, output counts as pending until there is none for `silence` ms, or until `most` ms have passed. */
+/** After Ctrl-C, output is treated as backlog until it pauses for `silence` ms, or until `most` ms have passed. */
 const ARRIVED = { silence: 200, most: 1_000 };
 
 export interface ShellListener {
@@ -74,7 +74,7 @@ class RemoteShell implements Shell {
   readonly #decoder = new TextDecoder();
   #ended = false;
   #status: V1Status | undefined;
-  /** The number of texts that the listener hasn't processed yet. */
+  /** The number of output chunks that the listener hasn't processed yet. */
   #pending = 0;
   #interrupted: Interrupted | undefined;
 
@@ -148,7 +148,7 @@ class RemoteShell implements Shell {
     const { text, timer } = this.#interrupted;
     clearTimeout(timer);
     this.#interrupted = undefined;
-    // Continue at the start of a line, because the cut may have divided a control sequence.
+    // Resume at the start of a line, because truncating the text may have split a control sequence.
     if (!this.#ended) this.#emit(text.length < SHOWN ? text : text.slice(text.indexOf('\n') + 1));
   }
 

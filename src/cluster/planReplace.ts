@@ -9,7 +9,7 @@ import { setPath } from './setOperations.ts';
 import type { ManifestObject, ReplacePlan } from './types.ts';
 import { getObject } from './verbs.ts';
 
-/** Immutable fields that can change when a StatefulSet is re-created and adopts its existing pods. */
+/** Immutable fields that can be changed by re-creating the StatefulSet, which then adopts the existing pods. */
 const REPLACEABLE = ['serviceName', 'podManagementPolicy', 'volumeClaimTemplates'] as const;
 
 /**

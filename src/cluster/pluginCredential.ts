@@ -13,29 +13,29 @@ export interface CredentialsDeps {
   onPlugin?(command: string | undefined): void;
 }
 
-/** Long enough for a login in a browser, with a second factor. */
+/** The plugin's time limit in ms. It allows for a browser login with two-factor authentication. */
 const TIMEOUT = 180_000;
 /** Credentials are renewed this many ms before they expire. */
 const SKEW = 30_000;
-/** If a run fails after this time (ms), it was probably waiting for the user. Another run would only open another login page. */
+/** If a plugin runs this long (ms) and then fails, it was probably waiting for the user. A retry would only open another login page. */
 const WAITED = 10_000;
 /** The delay before a failed plugin runs again. The short delay applies to plugins that never ask the user. */
 const RERUN_DELAY = 5 * 60_000;
 const SHORT_RERUN_DELAY = 5_000;
-/** If the server rejects a new credential within this time (ms), another one wouldn't help. */
+/** If the server rejects a new credential within this time (ms), renewing it again won't help. */
 const PROBATION = 60_000;
 
 interface Kept {
   readonly credential: ExecCredential;
   readonly at: number;
-  /** Whether the server had rejected the previous credential. */
+  /** Whether this credential replaces one that the server rejected. */
   readonly replacement: boolean;
 }
 
 /**
- * Gets the credential of an exec plugin, and caches it until it expires or is rejected. Simultaneous callers share a run.
- * A plugin may open a login page each time it runs. After a failure, it therefore isn't run again for some minutes. If the failed
- * run may have waited for the user, it isn't run again until the user requests something ({@link allow}).
+ * Gets a credential from an exec plugin, and caches it until it expires or is rejected. Concurrent callers share one run.
+ * A plugin may open a login page each time it runs, so a failed plugin isn't retried for a few minutes.
+ * If the plugin seemed to be waiting for the user, it isn't retried until the user's next action ({@link allow}).
  */
 export class PluginCredential {
   readonly #entry: ExecEntry;
@@ -109,7 +109,10 @@ export class PluginCredential {
     }
   }
 
-  /** Uses even a short-lived credential for at least five seconds. Otherwise, every request would run the plugin. */
+  /**
+   * Treats every credential as valid for at least five seconds.
+   * Otherwise, a short-lived credential would make every request run the plugin.
+   */
   #isGood({ credential, at }: Kept): boolean {
     const { clock } = this.#deps;
     const { expires = Infinity } = credential;

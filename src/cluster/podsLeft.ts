@@ -6,7 +6,7 @@ import { listAll, METADATA_LIST, type RawObject } from './list.ts';
 import { getObject, METADATA } from './verbs.ts';
 
 export interface Step {
-  /** For messages: `StatefulSet mongodb` */
+  /** The object's label in messages, for example `StatefulSet mongodb`. */
   readonly what: string;
   readonly path: string;
   readonly uid: string;
@@ -15,12 +15,12 @@ export interface Step {
   readonly name: string;
 }
 
-/** Returns the label selector of a workload's pods as a query, or undefined if it has none. */
+/** Returns a workload's pod selector as a query value, or undefined if the workload has no selector. */
 export function selectorOf(workload: RawObject | undefined): string | undefined {
   const spec = workload?.spec as { readonly selector?: Selector | Record<string, string> } | undefined;
   const selector = spec?.selector;
   if (!selector) return undefined;
-  // A ReplicationController has plain labels.
+  // A ReplicationController's selector is a plain map of labels.
   const structured = 'matchLabels' in selector || 'matchExpressions' in selector;
   const { matchLabels = {}, matchExpressions = [] } = (
     structured ? selector : { matchLabels: selector }
@@ -44,7 +44,7 @@ interface Selector {
   }[];
 }
 
-/** Counts the pods that a workload still owns. The server sends only metadata, and only of pods that the selector matches. */
+/** Counts the pods that a workload still owns. Fetches only the metadata of the pods that match the selector. */
 export async function podsLeft(
   client: Client,
   step: Step,

@@ -3,10 +3,10 @@ import { UserError } from '../base/errors.ts';
 
 // Decodes Kubernetes' protobuf format, which servers and clients process several times faster than JSON.
 
-/** The fields to decode in a message, by their numbers in the generated.proto files of k8s.io/api. All others are skipped. */
+/** The fields to decode, keyed by their field numbers in the generated.proto files of k8s.io/api. All other fields are skipped. */
 export type Message = Readonly<Record<number, Field>>;
 
-/** If the name is empty, the fields of the message are added to its parent. */
+/** A field of a message. If the name is empty, the nested message's fields are inlined into the parent. */
 type Field = readonly [name: string, type: Type, repeated?: 'repeated'];
 
 /** A `time` is decoded to ms since 1970. `strings` and `quantities` are maps. Empty values are omitted, except for a `stringOrEmpty`. */
@@ -17,7 +17,7 @@ type Value = Record<string, unknown>;
 
 export const PROTOBUF = 'application/vnd.kubernetes.protobuf';
 
-/** Comes before the `Unknown` message of a response (k8s.io/apimachinery/pkg/runtime/generated.proto). */
+/** The magic bytes that precede the `Unknown` message in a response (k8s.io/apimachinery/pkg/runtime/generated.proto). */
 const PREFIX = Buffer.from('k8s\0');
 const UNKNOWN = (raw: Message): Message => ({ 2: ['raw', raw] });
 
@@ -41,7 +41,10 @@ export function isProtobuf(response: Buffer): boolean {
   return response.subarray(0, PREFIX.length).equals(PREFIX);
 }
 
-/** Returns a list as if parsed from JSON, but with times as numbers. `items` can be iterated once, and decodes one item at a time. */
+/**
+ * Decodes a list into the same shape as its JSON form, except that times are numbers.
+ * `items` is decoded lazily and can be iterated only once.
+ */
 export function decodeList(response: Buffer, item: Message): Value {
   const { raw } = new Reader(response, PREFIX.length).message(LIST, response.length) as {
     raw: { items?: Buffer[] };

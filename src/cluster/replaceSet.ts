@@ -13,7 +13,7 @@ import { ApiError } from './serverErrors.ts';
 import { orphanPods, readSet, setPath } from './setOperations.ts';
 import { deleteObject, getObject } from './verbs.ts';
 
-/** The timeout in ms while the server is unreachable or is deleting the old set. */
+/** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
 const PATIENCE = 120_000;
 
 /**
@@ -174,8 +174,8 @@ async function create(
 }
 
 /**
- * Restores the managers of all fields. Without them, the next apply by another tool could fail with conflicts. It could also reset
- * fields that its manifest doesn't set, such as the number of pods.
+ * Restores the field managers. Without them, another tool's next apply could fail with conflicts.
+ * That apply could also reset fields that the tool's manifest omits, such as the number of replicas.
  */
 async function restoreManagers(
   client: Client,
@@ -221,7 +221,7 @@ function assertUnchanged(live: RawObject, next: RawObject, { name }: SetRef): vo
   });
 }
 
-/** Accepts a set that an interrupted attempt has created. */
+/** Throws unless the live set matches the manifest, as it does if an interrupted attempt already created it. */
 function assertCreated(live: RawObject, next: RawObject, { name }: SetRef): void {
   const immutable = ({ spec }: RawObject): unknown => {
     const {

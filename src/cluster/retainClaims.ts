@@ -8,7 +8,7 @@ import type { Step } from './podsLeft.ts';
 import { getObject } from './verbs.ts';
 
 const POLL = 200;
-/** ms to wait until the StatefulSet controller has seen the new policy. */
+/** How long (ms) to wait until the StatefulSet controller has seen the new policy. */
 const TIMEOUT = 30_000;
 
 interface Options {
@@ -27,7 +27,7 @@ interface Options {
 export async function retainClaims(client: Client, step: Step, options: Options): Promise<void> {
   const { signal } = options;
   const set = await getObject(client, step.path, signal);
-  // The deletion itself reports that the set is gone or was replaced.
+  // If the set is gone or was replaced, the deletion step reports that.
   if (set?.metadata?.uid !== step.uid) return;
   const owned = await ownedClaims(client, set, signal);
   if (owned.length === 0 && !takesClaims(set)) return;

@@ -18,7 +18,7 @@ interface Template {
   readonly spec?: { readonly containers?: readonly { readonly image?: string }[] };
 }
 
-/** Lists a set's revisions. The first one is the newest and the current one. */
+/** Lists a set's revisions, newest first. The newest revision is the current one. */
 export async function listRevisions(
   client: Api,
   set: SetRef,
@@ -33,7 +33,7 @@ export async function listRevisions(
     .map(({ metadata, revision, data }, i, sorted) => {
       const before = sorted[i + 1]?.data;
       const name = metadata?.name ?? '';
-      // Pods of a StatefulSet are labeled with the revision's name, pods of a DaemonSet only with its hash.
+      // StatefulSet pods are labeled with the revision's full name. DaemonSet pods are labeled with only the hash.
       const labels = [name, name.slice(set.name.length + 1)];
       const { $patch: _, ...template } = data.spec.template as Template & { readonly $patch?: string };
       return {

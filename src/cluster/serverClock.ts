@@ -5,8 +5,8 @@ import type { Clock } from '../base/timers.ts';
 const DIFFERENT = 5_000;
 
 /**
- * A clock with the API server's date. Compare the timestamps of objects with this clock, because the local clock can be wrong.
- * Returns the local date until the server has responded.
+ * A clock that follows the API server's time. Use it to interpret object timestamps, because the local clock can be wrong.
+ * Returns the local time until the server has responded.
  */
 export class ServerClock implements Clock {
   readonly #clock: Clock;

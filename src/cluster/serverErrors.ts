@@ -6,7 +6,7 @@ import { networkError } from './networkErrors.ts';
 export class ApiError extends UserError {
   readonly status: number;
   readonly body: V1Status | undefined;
-  /** From `Retry-After`, in ms. */
+  /** The delay from the `Retry-After` header, in ms. */
   readonly retryAfter: number | undefined;
 
   constructor(

@@ -154,7 +154,7 @@ function preconditions({ metadata }: RawObject, { kind, name, uid, generation }:
 }
 
 /**
- * Sets the partition of a rolling update: the number of pods that it skips, counted from the first pod.
+ * Sets the partition of a rolling update. A partition of N leaves the first N pods unchanged.
  * @throws UserError (`conflict`) if the current partition isn't `from`
  */
 export async function setPartition(
@@ -178,7 +178,7 @@ export async function setPartition(
   await patchSet(client, set, { spec: { updateStrategy } }, MERGE, signal);
 }
 
-/** Deletes the given pods, because an update would wait for them. Skips pods that are ready, replaced or deleted by now. */
+/** Deletes the given pods, which would otherwise block an update. Skips pods that have since become ready or been replaced or deleted. */
 export async function deleteUnready(
   client: Api,
   set: SetRef,

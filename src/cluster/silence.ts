@@ -1,17 +1,18 @@
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 
-/** ms between checks of a connection. */
+/** The interval (ms) between checks of a connection. */
 const INTERVAL = 4_000;
-/** The number of consecutive checks that may find no new data. A dead connection is detected within 16 s. */
+/** The number of consecutive checks without new data to tolerate. A dead connection is detected within 16 s. */
 const MAX_QUIET = 2;
 
-/** ms between the pings of an HTTP/2 connection. A healthy one is never quiet for longer. */
+/** The interval (ms) between HTTP/2 pings. A healthy connection is never quiet for longer than this. */
 export const PING_INTERVAL = 4_000;
 
 /**
- * Destroys a connection that receives nothing because the network is gone. If neither side sends pings, `isAlive` decides.
- * Counts checks instead of time. After the computer has slept, the connection therefore still has time to receive data.
+ * Destroys a connection that has gone silent because the network is down.
+ * If neither side sends pings, `isAlive` decides whether to keep it.
+ * Counts checks rather than elapsed time, so the connection gets a chance to receive data after the computer wakes from sleep.
  */
 export function destroyWhenSilent(
   socket: Socket,
@@ -36,13 +37,14 @@ export function destroyWhenSilent(
   socket.once('close', () => clearInterval(timer));
 }
 
-/** The number of bytes that the API server and the kubelet can buffer for a pod that doesn't read. */
+/** How many bytes the API server and the kubelet can buffer when a pod isn't reading. */
 const SMALL = 256 << 10;
 
 /**
- * Pings a WebSocket, and destroys its connection when the network is gone. Missing pongs alone don't prove this, because pongs also
- * stop while one side isn't reading. Therefore, a paused WebSocket stays open. If a lot of data is on its way to the pod,
- * `isReachable` decides. Omit `isReachable` if the client never sends much data.
+ * Pings a WebSocket, and destroys its connection when the network is down.
+ * Missing pongs aren't proof of that, because pongs also stop while either side isn't reading. A paused WebSocket therefore stays open.
+ * If a lot of data is on its way to the pod, the connection stays open as long as `isReachable` returns true.
+ * Omit `isReachable` if the client never sends much data.
  */
 export function destroyWhenDead(
   ws: WebSocket,

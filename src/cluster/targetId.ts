@@ -2,12 +2,11 @@ import { createHash } from 'node:crypto';
 import type { ClusterEntry, Target, UserEntry } from './types.ts';
 
 /**
- * Returns a fingerprint of a server and the user on it. If it changes during an operation, the operation must not continue, even
- * if the context still has the same name.
+ * Returns a fingerprint of a server and user. An operation must stop if the fingerprint changes, even if the context keeps its name.
  *
- * When in doubt, two targets are considered different. For example, a new token in the kubeconfig means another user. Credentials
- * that tools renew on their own are left out: the tokens of an auth provider, the output of an exec plugin, and the contents of
- * files. Passwords are left out, too, because the fingerprint leaves this thread and could be used to guess them.
+ * When in doubt, two targets are considered different. For example, a new token in the kubeconfig counts as a different user.
+ * The fingerprint omits credentials that tools renew automatically (auth provider tokens, exec plugin output and file contents).
+ * It also omits passwords, because it leaves this thread and could be used to guess them.
  */
 export function targetId({ cluster, user }: Target): string {
   const text = JSON.stringify([server(cluster), account(user)]);

@@ -15,7 +15,7 @@ export interface ContextInfo {
 /** Writes a line to the extension's log. Must not contain secrets. */
 export type Log = (level: 'trace' | 'debug' | 'info' | 'warn' | 'error', message: string) => void;
 
-/** The state of a watch. Its data is current only if `live`. */
+/** The state of a watch. The watched data is current only in the `live` state. */
 export type WatchState =
   | { readonly is: 'idle' }
   /** `plugin`: the credential plugin that the watch is waiting for. */
@@ -35,7 +35,7 @@ export interface Watched<T> {
   readonly state: WatchState;
   readonly onState: Event<WatchState>;
   readonly onDelta: Event<Delta<T>>;
-  /** The first objects of a long list. A `replace` with all of them follows. */
+  /** Fires with the first objects of a long list. A `replace` with the complete list follows. */
   readonly onPage: Event<readonly T[]>;
   start(): void;
   stop(): void;
@@ -96,7 +96,7 @@ export interface UserEntry {
   readonly as?: Impersonation;
 }
 
-/** An API server and a user on it. */
+/** An API server and the user who connects to it. */
 export interface Target {
   readonly context: ContextInfo;
   readonly cluster: ClusterEntry;
@@ -121,17 +121,20 @@ export interface ManifestObject {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string | undefined;
-  /** If present, selects exactly this object, not one that replaced it. */
+  /** If set, only the object with this UID matches. A replacement with the same name doesn't. */
   readonly uid?: string;
 }
 
 export interface FieldCause {
-  /** The field's path in the server's format, e.g. `spec.template.spec.containers[0].image` or `…containers[name="x"].image`, or ''. */
+  /**
+   * The field's path in the server's format, or '' if there is none.
+   * Examples: `spec.template.spec.containers[0].image`, `…containers[name="x"].image`.
+   */
   readonly field: string;
   readonly message: string;
 }
 
-/** One of the changes that applying a manifest makes to an object. */
+/** One change to an object that results from applying a manifest. */
 export type ObjectChange =
   | {
       readonly is: 'replicas';
@@ -142,7 +145,7 @@ export type ObjectChange =
       readonly claims: 'kept' | 'deleted' | 'none';
     }
   | { readonly is: 'rollout'; readonly pods: number; readonly onDelete: boolean }
-  /** `from` and `to` are missing for long values and for values of Secrets. '' stands for a missing field. */
+  /** `from` and `to` are omitted for long values and Secret values. An empty string means that the field isn't set. */
   | { readonly is: 'field'; readonly path: string; readonly from?: string; readonly to?: string };
 
 export type ApplyOutcome =
@@ -158,15 +161,18 @@ export type ApplyOutcome =
   | { readonly is: 'deferred' };
 
 /**
- * An object in the cluster, and the result of applying a document to it. Both are YAML without status and server-managed fields,
- * and with masked Secret values.
+ * An object before and after a document is applied, as YAML.
+ * The status and server-managed fields are omitted, and Secret values are masked.
  */
 export interface Comparison {
   /** The outcome of a dry run. */
   readonly outcome: ApplyOutcome;
-  /** Absent if the object doesn't exist yet. */
+  /** The object in the cluster. Absent if it doesn't exist yet. */
   readonly live?: string;
-  /** Absent if the server rejects the document. With `conflict`, this is the result of taking over the fields of other managers. */
+  /**
+   * The object after the apply. Absent if the server rejects the document.
+   * For a `conflict`, this is the result of taking over the conflicting fields.
+   */
   readonly after?: string;
 }
 
@@ -195,20 +201,20 @@ export interface PlannedObject {
   readonly resource?: string;
   /** False if the server doesn't serve the kind. In that case, no such object exists. */
   readonly served?: false;
-  /** Whether the StatefulSet would delete its claims. With `keep`, it is changed to `whenDeleted: Retain` first. */
+  /** Set if deleting the StatefulSet would delete its claims. With `keep`, its policy is first changed to `whenDeleted: Retain`. */
   readonly retains?: true;
-  /** The resources of a CustomResourceDefinition besides those in the manifest. `complete` is false if there may be more. */
+  /** For a CustomResourceDefinition, counts its custom resources that aren't in the manifest. `complete` is false if there may be more. */
   readonly customResources?: { readonly count: number; readonly complete: boolean };
 }
 
 export interface DeletePlan {
-  /** In the order of deletion. */
+  /** The objects, in deletion order. */
   readonly objects: readonly PlannedObject[];
-  /** Every volume claim that belongs to the objects or would be deleted with them, including those in `objects`. */
+  /** All volume claims that belong to the objects or would be deleted with them. Includes claims that are listed in `objects`. */
   readonly claims: readonly PlannedClaim[];
   /**
-   * For each choice, the UIDs of the objects and claims that get a DELETE request, in order. With `keep`, no data is deleted,
-   * directly or indirectly.
+   * The UIDs to delete, in order, depending on whether the user keeps or deletes the claims.
+   * With `keep`, no data is deleted, directly or indirectly.
    */
   readonly deletes: { readonly keep: readonly string[]; readonly delete: readonly string[] };
   readonly context: string;
@@ -230,7 +236,7 @@ export interface SetSpec {
   readonly pods: number;
   readonly firstOrdinal: number;
   readonly updatesOnDelete: boolean;
-  /** How many pods a rolling update skips, counted from the first pod. */
+  /** The partition of the rolling update. A partition of N leaves the first N pods unchanged. */
   readonly partition: number;
   readonly maxUnavailable: string;
   /** Pods that an update has to delete, because the controller would wait for them to become ready (kubernetes/kubernetes#67250). */
@@ -242,12 +248,12 @@ export interface SetSpec {
   readonly autoscaler?: string;
 }
 
-/** A version of a set's pod template that the cluster keeps. */
+/** A stored version of a set's pod template. */
 export interface Revision {
   /** The name of the ControllerRevision. */
   readonly name: string;
   readonly number: number;
-  /** ms since 1970 */
+  /** The creation time, in ms since 1970. */
   readonly created: number;
   readonly images: readonly string[];
   /** The differences from the previous revision. Empty for the oldest one. */
@@ -259,19 +265,19 @@ export interface Revision {
 
 export interface Permission {
   readonly verb: string;
-  /** Absent for the core group. */
+  /** The API group. Absent for the core group. */
   readonly group?: string;
   readonly resource: string;
   readonly subresource?: string;
-  /** Absent for all namespaces, and for resources without namespaces. */
+  /** The namespace. Omit it to check all namespaces or a cluster-scoped resource. */
   readonly namespace?: string;
   readonly name?: string;
 }
 
 export interface PodNode {
-  /** Absent if the pod isn't scheduled. */
+  /** The node's name. Absent if the pod isn't scheduled. */
   readonly name?: string;
-  /** `unknown` if the user isn't allowed to read nodes. */
+  /** The node's state, or `unknown` if the user isn't allowed to read nodes. */
   readonly is: 'ready' | 'notReady' | 'gone' | 'unknown' | 'none';
 }
 
@@ -290,7 +296,7 @@ export interface Eviction {
 
 export interface VolumeTemplate {
   readonly name: string;
-  /** `10Gi` */
+  /** The size as a quantity, for example `10Gi`. */
   readonly size: string;
 }
 

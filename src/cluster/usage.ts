@@ -6,7 +6,7 @@ import type { Client } from './client.ts';
 import type { RawObject } from './list.ts';
 
 const RESOURCES = ['cpu', 'memory'] as const;
-/** Thousandths of a core, and MiB. */
+/** CPU is measured in millicores, and memory in MiB. */
 const UNITS = { cpu: 1e-3, memory: 2 ** 20 } as const;
 /** Containers that use at least this share of their limit are reported. */
 const NEAR = 0.9;
@@ -22,7 +22,7 @@ interface RawMetrics extends RawObject {
 }
 
 interface PodMetrics {
-  /** ms since 1970 */
+  /** The time of the measurement, in ms since 1970. */
   readonly at: number;
   readonly containers: readonly ({ readonly name: string } & Readonly<Record<Resource, number>>)[];
 }
@@ -30,7 +30,7 @@ interface PodMetrics {
 /** The measured usage of pods, by namespace and name. */
 export type Metrics = ReadonlyMap<string, PodMetrics>;
 
-/** Reads the usage of all pods of StatefulSets and DaemonSets, in all namespaces if `namespaces` is undefined. */
+/** Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. */
 export async function readMetrics(
   client: Pick<Client, 'stream'>,
   namespaces: readonly string[] | undefined,
@@ -56,10 +56,10 @@ export async function readMetrics(
   return metrics;
 }
 
-/** The text between two items of the list. Strings can't contain it, because their quotes are escaped. */
+/** The separator between two list items. It can't occur inside a JSON string, where quotes are escaped. */
 const BETWEEN = '},{"metadata":{';
 
-/** Parses a list while it arrives. Metrics aren't paginated, and those of 150,000 pods take up 100 MB. */
+/** Parses a list as it arrives. The metrics API has no pagination, and a response for 150,000 pods is 100 MB. */
 async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
   const parse = (text: string): readonly RawMetrics[] =>
     (JSON.parse(text) as { readonly items?: readonly RawMetrics[] }).items ?? [];

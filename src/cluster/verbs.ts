@@ -6,7 +6,7 @@ import type { RawObject } from './list.ts';
 import { ApiError } from './serverErrors.ts';
 import type { Permission } from './types.ts';
 
-/** `/api/v1/namespaces/<ns>/pods/<name>`, with a subresource such as `log`. */
+/** Returns `/api/v1/namespaces/<ns>/pods/<name>`, optionally followed by a subresource such as `log`. */
 export function podPath(pod: { namespace: string; name: string }, subresource?: string): string {
   const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods/${encodeURIComponent(pod.name)}`;
   return subresource === undefined ? path : `${path}/${subresource}`;
@@ -50,8 +50,8 @@ export interface DeleteOptions {
 }
 
 /**
- * Deletes the object at `path`. If `uid` is set, rejects with `conflict` if the object was replaced. Returns the object as marked
- * for deletion, or a Status if it is already gone.
+ * Deletes the object at `path`. If `uid` is set and the object was replaced, rejects with `conflict`.
+ * Returns the terminating object, or a Status if the object is already gone.
  */
 export async function deleteObject(
   client: Api,
@@ -102,7 +102,7 @@ export interface AccessAnswer {
   readonly reason: string;
 }
 
-/** Returns whether the user has a permission. Asking requires no permission. */
+/** Returns whether the user has a permission. Any user is allowed to make this check. */
 export async function accessReview(
   client: Api,
   question: Permission,

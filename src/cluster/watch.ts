@@ -11,9 +11,9 @@ import type { Message } from './protobuf.ts';
 import { ApiError, fromStatus } from './serverErrors.ts';
 import type { Delta, Log, Watched, WatchState } from './types.ts';
 
-/** The number of consecutive denials after which a permission counts as lost. A starting API server denies everything for a while. */
+/** A permission counts as lost after this many consecutive denials. An API server denies all requests for a while during startup. */
 export const MAX_DENIALS = 4;
-/** ms after which a watch counts as successful and resets the back-off. */
+/** A watch that lasts this long (ms) counts as successful and resets the back-off. */
 const LASTED = 5_000;
 
 export interface WatchOptions<T> {
@@ -21,7 +21,7 @@ export interface WatchOptions<T> {
   /** The resource's list path, e.g. `/api/v1/pods` or `/apis/apps/v1/namespaces/x/statefulsets`. */
   readonly path: string;
   readonly query?: { readonly labelSelector?: string; readonly fieldSelector?: string };
-  /** The fields that `trim` uses, for resources with long lists. See `ApiRequest`. */
+  /** The protobuf fields that `trim` needs. Set this for resources with long lists. See `ApiRequest`. */
   readonly protobuf?: Message | undefined;
   /** Reduces a parsed object to the fields that are needed. Returns undefined for objects to ignore. */
   readonly trim: (raw: unknown) => T | undefined;
@@ -96,13 +96,13 @@ interface Sink<T> {
   page(objects: readonly T[]): void;
 }
 
-/** Watches from one `start()` to the next `stop()`. */
+/** One run of a watch, from `start()` to `stop()`. */
 class Supervised<T> {
   readonly #options: WatchOptions<T>;
   readonly #signal: AbortSignal;
   readonly #sink: Sink<T>;
   readonly #backoff: Backoff;
-  /** The delays after denials. Permissions may be granted later, or the server may just have started. */
+  /** The back-off for retrying a denied request. Permissions may be granted later, or the server may have just started. */
   readonly #denied: Backoff;
   /** The version to watch from. If undefined, the objects are listed first. */
   #version: string | undefined;
@@ -227,7 +227,7 @@ class Supervised<T> {
     this.#live = false;
     if (what.code === 'forbidden' && (!this.#wasAllowed || ++this.#denials >= MAX_DENIALS)) {
       this.#wasAllowed = false;
-      // The store drops denied objects, so list them again.
+      // The store drops the objects when access is denied, so they must be listed again.
       this.#version = undefined;
       this.#sink.state({ is: 'denied', what });
       return delay(clock, this.#denied.next(), this.#signal);

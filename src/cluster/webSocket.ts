@@ -38,7 +38,7 @@ export function openWebSocket(
       ws.terminate();
     };
     const done = (): void => signal.removeEventListener('abort', onAbort);
-    // Owners listen to `close`, which follows every error.
+    // Callers only need to listen for `close`, which follows every error.
     ws.on('error', (error) => {
       done();
       reject(error);

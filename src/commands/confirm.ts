@@ -10,7 +10,7 @@ import type { VerbDeps } from './verb.ts';
 type Deps = Pick<VerbDeps, 'worker' | 'settings'>;
 
 export interface Confirmation extends Dialog {
-  /** The text to type in a protected context. */
+  /** The text that the user must type to confirm in a protected context. */
   readonly name: string;
   readonly target: TargetRef;
   /** The permissions that the change requires. */
@@ -44,12 +44,12 @@ export interface ChangeAction {
 /** A change that the user can also validate on the server, or copy as kubectl commands. */
 export interface Change extends ChangeAction, Omit<Confirmation, 'actions' | 'needs' | 'harmless'> {
   readonly others?: readonly ChangeAction[];
-  /** False if Enter must not make the change. */
+  /** Set to false to prevent the Enter key from confirming the change. */
   readonly isDefault?: boolean;
   /** True if the editor behind the dialog shows the change. */
   readonly hasDiff?: boolean;
   readonly namespace?: string;
-  /** Shown instead of the context and namespace. */
+  /** The location to show instead of the context and namespace. */
   readonly where?: string;
 }
 

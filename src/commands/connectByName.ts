@@ -11,13 +11,13 @@ import { present } from '../wording/present.ts';
 import { rowsOf } from './selection.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
-/** *Connect by Name* starts a proxy that reaches the Services and pods of some namespaces by their names in the cluster. */
+/** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
 export const connectByName: MakeVerb = (deps) => ({
   id: 'kubesets.connectByName',
   run: (clicked, selected) => start(deps, rowsOf(clicked, selected)),
 });
 
-/** *Open Terminal with Cluster Names* opens a terminal whose programs use the proxy. Starts one if necessary. */
+/** *Open Terminal with Cluster Names* opens a terminal whose programs use the proxy. Starts the proxy if necessary. */
 export const openNamesTerminal: MakeVerb = (deps) => ({
   id: 'kubesets.openNamesTerminal',
   async run(...[clicked, selected]) {

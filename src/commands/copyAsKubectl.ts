@@ -12,9 +12,9 @@ import type { MakeVerb } from './verb.ts';
 interface KubectlObject {
   readonly target: TargetRef;
   readonly namespace: string;
-  /** For example `pod/web-0`. */
+  /** The object as a kubectl argument, for example `pod/web-0`. */
   readonly path: string;
-  /** The container for logs and a shell, if there are several. */
+  /** The container to use for logs and shells, if the pod has more than one. */
   readonly container?: string;
   readonly ports: readonly PortFacts[];
 }

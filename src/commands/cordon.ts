@@ -161,7 +161,7 @@ async function preview(
   ];
 }
 
-/** More lines would push the buttons off the screen. */
+/** The maximum number of lines to list in the dialog. More would push the buttons off the screen. */
 const MOST_LINES = 10;
 
 function shorten(names: readonly string[]): string {

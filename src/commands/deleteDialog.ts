@@ -3,10 +3,12 @@ import { compareNames, parseSlotName } from '../model/names.ts';
 import type { DeletePlan } from '../protocol/protocol.ts';
 import { objectLabel } from './objectLabel.ts';
 
-/** The confirmation of a deletion. Each button deletes the objects in one of the lists in `plan.deletes`, and the text names every deleted object. */
+/**
+ * The dialog that confirms a deletion. Each button corresponds to one list in `plan.deletes`. The text names every object to be deleted.
+ */
 export interface DeleteDialog {
   readonly message: string;
-  /** The paragraphs. An array is a paragraph with one item per line. */
+  /** The paragraphs. A nested array is a paragraph with one item per line. */
   readonly detail: readonly (string | readonly string[])[];
   readonly where: string;
   readonly buttons: readonly { readonly label: string; readonly claims: 'keep' | 'delete' }[];
@@ -73,7 +75,7 @@ function objectText({ object, customResources }: PlannedObject): string {
     : l10n.t("{0} and {1} custom resources that aren't in this manifest", label, count);
 }
 
-/** The claims that aren't listed as objects of the manifest, by namespace. */
+/** Lists the claims that aren't already shown as manifest objects, with one line per namespace. */
 function claimLines({ claims, objects, deletes }: DeletePlan): readonly string[] {
   const listed = new Set(objects.map(({ uid }) => uid).filter((uid) => deletes.delete.includes(uid ?? '')));
   const names = new Map<string, string[]>();
@@ -86,7 +88,7 @@ function claimLines({ claims, objects, deletes }: DeletePlan): readonly string[]
   );
 }
 
-/** Lists names, with three or more consecutive ordinals as a range: `data-db-0 to data-db-9`. */
+/** Formats a list of names. Three or more consecutive ordinals become a range: `data-db-0 to data-db-9`. */
 function namesText(names: readonly string[]): string {
   const runs: string[][] = [];
   for (const name of [...names].sort(compareNames)) {

@@ -10,12 +10,12 @@ import type { VerbDeps } from './verb.ts';
 
 let count = 0;
 
-/** An additional way to delete that the dialog offers. */
+/** An alternative kind of deletion to offer in the dialog. */
 interface Alternative extends ChangeAction {
   readonly detail: string;
 }
 
-/** Deletes objects in order, after the user has confirmed everything that is deleted with them. Waits until they are gone. */
+/** Asks the user to confirm everything that will be deleted, then deletes the objects in order and waits until they are gone. */
 export async function deleteObjects(
   deps: VerbDeps,
   objects: readonly ManifestObject[],

@@ -50,7 +50,7 @@ export class DiffDocuments implements Disposable {
   }
 }
 
-/** Both sides have the same path, because editors show it. They differ in the query. */
+/** Both sides of a diff have the same path, because editors display the path. Only the URI's query differs. */
 function uriOf({ kind, namespace, name }: ManifestObject, id: readonly number[]): vscode.Uri {
   return vscode.Uri.from({
     scheme: diffScheme,

@@ -12,7 +12,7 @@ import { deletions } from './rollout.ts';
 import { setPath, setTarget } from './target.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
-/** *Run Failover Drill*: deletes pods of a set, one after the other, and reports how it recovered. */
+/** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
 export const failoverDrill: MakeVerb = (deps) => ({
   id: 'kubesets.failoverDrill',
   async run(arg) {
@@ -104,7 +104,7 @@ export async function replaceInTurn(
   });
 }
 
-/** ms */
+/** The polling interval in ms. */
 const POLL_INTERVAL = 500;
 
 async function untilReady(
@@ -157,7 +157,7 @@ async function run(deps: VerbDeps, set: SetRef, pods: readonly PodRef[]): Promis
   }
 }
 
-/** Returns the report as Markdown. Only the names of contexts can contain Markdown syntax. */
+/** Returns the report as Markdown. Of the names in it, only the context name can contain Markdown syntax. */
 export function report(set: SetRef, recoveries: readonly Recovery[], date: Date): string {
   const columns = [
     vscode.l10n.t('Pod'),

@@ -8,7 +8,7 @@ import { confirmChange } from './confirm.ts';
 import { setPermission, setTarget } from './target.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
-/** *Hold Rollout*: keeps the remaining pods at their revision, or all pods if no rollout is in progress. */
+/** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
 export const holdRollout: MakeVerb = (deps) => ({
   id: 'kubesets.holdRollout',
   async run(arg) {
@@ -90,7 +90,7 @@ export const continueRollout: MakeVerb = (deps) => ({
 interface Rollout {
   readonly set: SetRef;
   readonly spec: SetSpec;
-  /** The number of pods from the first one to the last outdated one. Undefined if no rollout is in progress. */
+  /** The number of pods up to and including the last outdated pod. Undefined if no rollout is in progress. */
   readonly outdated: number | undefined;
 }
 

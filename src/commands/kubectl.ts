@@ -3,7 +3,7 @@ import { UserError } from '../base/errors.ts';
 import type { ClusterSettings } from '../host/settings.ts';
 import type { TargetRef } from '../model/rows.ts';
 
-/** The arguments of a kubectl command, without those that select the cluster. `to` redirects its output to a file. */
+/** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
 export type KubectlCommand = readonly (string | { readonly to: string })[];
 
 /** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
@@ -58,7 +58,7 @@ const commandPrompt: Shell = {
     `set ${quoteForCommandPrompt(`KUBECONFIG=${paths.join(';')}`).replaceAll('~\\', '%USERPROFILE%\\')}&& `,
 };
 
-/** Characters that no shell interprets at any position. */
+/** Matches text that needs no quoting in any shell. */
 const PLAIN = /^[\w./:=-]+$/;
 
 /** Puts backslashes outside the quotes, because fish interprets them even within quotes. */
@@ -66,12 +66,12 @@ export function quoteForPosix(text: string): string {
   return PLAIN.test(text) ? text : `'${text.replace(/['\\]/g, "'\\$&'")}'`;
 }
 
-/** Also quotes options with a dot or colon. PowerShell would split them there. */
+/** Quotes an argument if necessary. Options that contain a dot or colon need quotes, because PowerShell would split them there. */
 export function quoteForPowerShell(text: string): string {
   return PLAIN.test(text) && !/^-.*[.:]/.test(text) ? text : powerShellLiteral(text);
 }
 
-/** Also doubles typographic quotes, because PowerShell treats them as quotes. */
+/** Returns a single-quoted string. Curly quotes are escaped, too, because PowerShell treats them like straight quotes. */
 function powerShellLiteral(text: string): string {
   return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
 }

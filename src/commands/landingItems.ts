@@ -10,7 +10,7 @@ export interface LandingItem {
   readonly description: string;
 }
 
-/** Returns the nodes that a DaemonSet excludes, with the reasons, followed by the nodes on which it runs. */
+/** Lists the nodes that a DaemonSet excludes, each with its reason. Then lists the nodes on which the DaemonSet runs. */
 export function landingItems({ nodes, reaches, reached, excluded }: Landing): readonly LandingItem[] {
   const heading = (label: string): LandingItem => ({ heading: true, label, description: '' });
   const others = excluded.items.flatMap((group) => {

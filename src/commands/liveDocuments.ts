@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import { timeText } from '../wording/timeText.ts';
 
-/** ms between updates of a visible document. */
+/** The interval (ms) between updates of a visible document. */
 const INTERVAL = 5_000;
 
 /** Reads the current text. A refresh must not ask the user for anything. */
@@ -13,7 +13,7 @@ interface LiveDocument {
   text: string;
   /** Why `text` is outdated. */
   problem?: string;
-  /** ms since 1970 */
+  /** The time of the last update, in ms since 1970. */
   updated: number;
   timer?: NodeJS.Timeout;
 }

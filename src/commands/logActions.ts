@@ -6,7 +6,7 @@ import { parseFilter, parseRange, type LogRange } from '../model/logs.ts';
 import { requests } from '../protocol/protocol.ts';
 import type { MakeVerb } from './verb.ts';
 
-// Commands in the title of an editor with a log.
+// The commands in a log editor's title bar.
 
 export const filterLog: MakeVerb = ({ podLogs }) => ({
   id: 'kubesets.filterLog',

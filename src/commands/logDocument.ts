@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
 import type { LogPart } from '../model/logs.ts';
 
-/** The limits of the text in the editor. Older lines are dropped. The number of characters only matters for extremely long lines. */
+/** The maximum size of the text in the editor. Older lines are dropped. The character limit matters only for extremely long lines. */
 const KEPT = { lines: 5_000, characters: 2 << 20 };
-/** The minimum time between updates in ms, and the maximum time to wait for VS Code to process the previous one. */
+/** `interval` is the minimum time between updates. `timeout` is how long to wait for VS Code to process an update. Both are in ms. */
 const UPDATE = { interval: 250, timeout: 2_000 };
 
-/** The time (ms) within which VS Code reports scrolling that was caused by dropped lines. */
+/** Dropping lines makes the editor scroll. VS Code reports that scrolling within this time (ms). */
 const MOVED = 20;
-/** The time (ms) for which a request to show the end can still take effect after the user has scrolled up. */
+/** A pending scroll to the end can still take effect this long (ms) after the user has scrolled up. */
 const LATE = 500;
 
 /** The number of consecutive lines that identify a position. */
@@ -25,7 +25,7 @@ interface View {
 /** Shows the latest lines of a log in a read-only document. Editors can follow the end of the log. */
 export class LogDocument {
   readonly #update: () => void;
-  /** The views by column, because VS Code creates a new editor whenever a tab is shown again. */
+  /** The view state of each editor column. It is keyed by column because VS Code creates a new editor whenever a tab is shown again. */
   readonly #views = new Map<vscode.ViewColumn | undefined, View>();
   /** The first line to show in each column after the text was replaced. */
   readonly #anchors = new Map<vscode.ViewColumn | undefined, number>();
@@ -38,9 +38,9 @@ export class LogDocument {
   /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */
   #given = { isProcessed: true, isCurrent: true, dropped: 0, lines: [] as readonly string[] };
   #processedAt = -Infinity;
-  /** The value of `#dropped` for the text in the editors, and the time when it changed. */
+  /** The value of `#dropped` for the text that the editors show, and when that value last changed. */
   #shown = { dropped: 0, at: -Infinity };
-  /** When an editor was last asked to show the end. */
+  /** When an editor was last asked to scroll to the end. */
   #revealedAt = -Infinity;
 
   /** `update` makes VS Code ask for the text again. */
@@ -137,7 +137,7 @@ export class LogDocument {
     if (isFollowing) this.#schedule();
   }
 
-  /** Returns whether the user scrolled up just after a request to show the end. This request can still take effect. */
+  /** Returns whether the user scrolled up just after a request to scroll to the end. That request may still take effect. */
   #isLate({ isFollowing, since }: View, now: number): boolean {
     return !isFollowing && now - since < LATE && since - this.#revealedAt < LATE;
   }

@@ -8,7 +8,7 @@ import { requests, type ManifestObject } from '../protocol/protocol.ts';
 
 /** A manifest and its objects as they are sent to the API server. */
 export interface OpenManifest {
-  /** Absent for objects that were built from a kustomization. */
+  /** The manifest's document. Absent if the objects were built from a kustomization. */
   readonly document?: vscode.TextDocument;
   /** The folder of the kustomization. */
   readonly folder?: vscode.Uri;
@@ -84,7 +84,7 @@ async function buildKustomization(
   return { folder, manifest, objects: objectsOf(manifest) };
 }
 
-/** Puts the file's name in front of an error. */
+/** Calls `run`, and prefixes its error message with the file name. */
 async function named<T>(uri: vscode.Uri, run: () => Promise<T>): Promise<T> {
   try {
     return await run();

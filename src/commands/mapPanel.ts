@@ -13,13 +13,13 @@ interface Deps extends Pick<VerbDeps, 'worker' | 'views' | 'log' | 'extensionUri
   status(): string;
 }
 
-/** An editor with a map. VS Code unloads its page while it is hidden. */
+/** An editor that shows a map. VS Code unloads the page while the editor is hidden. */
 export class MapPanel {
   readonly #id: string;
   readonly #set: SetRef | undefined;
   readonly #deps: Deps;
   readonly #panel: vscode.WebviewPanel;
-  /** Undefined until the page is loaded. */
+  /** The query for the map's content. Undefined until the page has loaded. */
   #query: MapQuery | undefined;
 
   constructor(id: string, set: SetRef | undefined, deps: Deps) {
@@ -55,7 +55,7 @@ export class MapPanel {
     return this.#panel.visible;
   }
 
-  /** Calls `run` after the editor was shown, hidden or closed. */
+  /** Calls `run` whenever the editor is shown, hidden or closed. */
   onDidChange(run: (isClosed: boolean) => void): void {
     this.#panel.onDidChangeViewState(() => {
       if (!this.isVisible) this.#close();
@@ -75,7 +75,7 @@ export class MapPanel {
     void this.#panel.webview.postMessage(message);
   }
 
-  /** Requests everything again after the worker was restarted. */
+  /** Reloads the map's content, for example after a worker restart. */
   async reload(): Promise<void> {
     if (!this.#query) return;
     const content = await this.#deps.worker.request(requests.openMap, this.#query);

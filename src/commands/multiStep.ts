@@ -25,7 +25,7 @@ export interface TextStep extends StepBase {
   readonly suggestions?: readonly { readonly value: string; readonly detail: string }[];
   /** Returns the error that prevents the text from being accepted, if any. */
   validate(text: string): string | undefined;
-  /** Returns a warning about a valid text, if any. Never rejects. */
+  /** Returns a warning, if any, for input that passed validation. Never rejects. */
   warn?(text: string): Promise<string | undefined>;
 }
 
@@ -107,7 +107,7 @@ function askText(step: TextStep, heading: Heading): Promise<string | typeof BACK
 
 type Item = vscode.QuickPickItem & { readonly value?: string };
 
-/** Asks for a text that can be chosen or typed. The typed text is the first item, with its error or warning. */
+/** Lets the user pick a suggestion or type a value. The typed value appears as the first item, along with any error or warning. */
 function askSuggestion(
   step: TextStep,
   suggestions: readonly { readonly value: string; readonly detail: string }[],

@@ -54,7 +54,7 @@ class Shell implements vscode.Pseudoterminal {
       this.#worker.onStreamData(({ id, text, waitUntil }) => {
         if (id !== this.#id) return;
         this.#write.fire(text);
-        // Terminals of extensions have no flow control. Instead, wait for the response to a command that is sent after the text.
+        // Extension terminals have no flow control. As a substitute, send a no-op command after the text and wait for its response.
         waitUntil(vscode.commands.executeCommand('noop').then(undefined, () => undefined));
       }),
       this.#worker.onStreamEnd(({ id, error }) => {
@@ -98,7 +98,7 @@ class Shell implements vscode.Pseudoterminal {
     });
   }
 
-  /** Keeps the terminal open until the next key, so that the output stays readable. */
+  /** Keeps the terminal open until the user presses a key, so that the output can still be read. */
   #end(text: string): void {
     if (this.#ended) return;
     this.#ended = true;

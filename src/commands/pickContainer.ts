@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { pick } from '../host/quickInput.ts';
 
-/** Returns a function that asks for a container of a pod if it has several. It asks only once for pods with the same containers. */
+/** Returns a function that asks the user to pick a container if a pod has more than one. Pods with the same containers share one answer. */
 export function containerPicker(): (containers: readonly string[]) => Promise<string | undefined> {
   const chosen = new Map<string, string>();
   return async (containers) => {

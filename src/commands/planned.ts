@@ -3,7 +3,7 @@ import type { KubectlCommand } from './kubectl.ts';
 
 interface Planned {
   readonly group: string;
-  /** `statefulsets` */
+  /** The plural resource name, for example `statefulsets`. */
   readonly resource: string;
   readonly namespace: string | undefined;
   readonly name: string;
@@ -27,7 +27,7 @@ export function deletionCommands(plan: DeletePlan, claims: 'keep' | 'delete'): r
     ...(namespace === undefined ? [] : ['-n', namespace]),
     'delete',
     `${group === '' ? resource : `${resource}.${group}`}/${name}`,
-    // This also waits until the pods are gone.
+    // Foreground deletion makes kubectl wait until the pods are gone, too.
     ...(group === 'apps' ? ['--cascade=foreground'] : []),
     '--ignore-not-found',
   ]);

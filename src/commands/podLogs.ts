@@ -56,7 +56,7 @@ export class PodLogs {
     });
   }
 
-  /** Opens a log in an editor, or shows that editor if the log is still followed. */
+  /** Opens a log in an editor. If the log is already being followed, reveals its existing editor. */
   async open({ name, key, of }: WantedLog): Promise<void> {
     const uri = vscode.Uri.from({ scheme: logScheme, path: `/${name}`, query: key });
     if (!this.#logs.get(uri.toString())?.isOpen) {
@@ -68,7 +68,10 @@ export class PodLogs {
     await vscode.window.showTextDocument(document, { preview: false });
   }
 
-  /** Returns the log of an editor whose title menu was used, or of the active editor. @throws UserError if there is none */
+  /**
+   * Returns the log of the editor whose title bar invoked the command. Falls back to the active editor.
+   * @throws UserError if there is none
+   */
   find(arg: unknown): PodLog {
     const uri = arg instanceof vscode.Uri ? arg : vscode.window.activeTextEditor?.document.uri;
     const log = uri && this.#logs.get(uri.toString());
@@ -110,7 +113,7 @@ export class PodLogs {
     }
   }
 
-  /** Decides between *Pause Log* and *Resume Log* in the editor's title. */
+  /** Updates the context key that switches the editor's title bar between *Pause Log* and *Resume Log*. */
   #setPaused(): void {
     const paused = [...this.#logs].filter(([, { view }]) => view.paused).map(([id]) => id);
     void vscode.commands.executeCommand('setContext', 'kubesets.pausedLogs', paused);

@@ -15,7 +15,7 @@ type Deps = Pick<VerbDeps, 'choices' | 'manifests' | 'cluster'>;
 const systemStepId = 'system';
 const fileStepId = 'file';
 
-/** Asks the questions of a scaffold and writes its files. `target` is the selected file or folder if the command runs from the Explorer. */
+/** Asks a scaffold's questions and writes its files. If the command runs from the Explorer, `target` is the selected file or folder. */
 export async function runScaffold(
   kind: System['kind'],
   title: string,
@@ -82,7 +82,7 @@ function questionsFor(system: System | undefined, answers: Answers): readonly Qu
   return system?.questions.filter(({ when }) => when?.(answers) ?? true) ?? [];
 }
 
-/** Returns the answers of the previous run that are still valid. */
+/** Returns the previous run's answers, omitting any that are no longer valid. */
 function lastAnswers(system: System, { choices }: Deps): Answers {
   const last = choices.scaffold(system.id);
   const valid = system.questions.filter((question) => {
@@ -115,7 +115,7 @@ function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof 
 /** Returns the objects in the workspace's files. If a cluster is connected, also returns the cluster's objects in `namespace`. */
 type FindObjects = (namespace: string | undefined) => Promise<readonly KnownObject[]>;
 
-/** For questions that haven't been asked yet in this run, `answers` contains the previous run's answers, if they are still valid. */
+/** For questions not yet asked in this run, `answers` holds any valid answers from the previous run. */
 async function questionStep(
   system: System,
   question: Question,
@@ -159,7 +159,7 @@ async function fileStep(folder: vscode.Uri, answers: Answers): Promise<Step | un
   const entries = await vscode.workspace.fs.readDirectory(folder);
   const taken = new Set(entries.map(([entry]) => entry.toLowerCase()));
   return {
-    // Each name has its own ID, so that an answer for another name isn't reused.
+    // Include the name in the step ID, so that an answer given for a different name isn't reused.
     id: `${name}${extension}/${fileStepId}`,
     type: 'text',
     title: vscode.l10n.t('{0} already exists. Enter another name.', name + extension),

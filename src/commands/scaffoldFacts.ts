@@ -7,12 +7,12 @@ import { scaffold } from '../scaffold/scaffold.ts';
 import type { Answers, ChoiceQuestion, System } from '../scaffold/system.ts';
 import { landingText } from '../wording/landingText.ts';
 
-// Facts from the connected cluster for the questions of a scaffold. These functions never reject. If the cluster doesn't answer within a
-// second, they return less or nothing.
+// Facts from the connected cluster, used in scaffold questions. These functions never reject.
+// If the cluster doesn't respond within a second, they return partial or empty results.
 
 type Cluster = Pick<LiveCluster, 'live' | 'names' | 'landing'>;
 
-/** Returns the cluster's namespaces and storage classes, and the StatefulSets, DaemonSets and Secrets of a namespace. */
+/** Returns the cluster's namespaces and storage classes, plus the StatefulSets, DaemonSets and Secrets in `namespace`. */
 export async function liveObjects(
   cluster: Cluster,
   namespace: string | undefined,
@@ -39,7 +39,7 @@ const kinds = [
   { apiVersion: 'apps/v1', kind: 'DaemonSet', isClusterWide: false },
 ];
 
-/** Adds the number of matching nodes to each option of a question about a DaemonSet's nodes. */
+/** For a question about where a DaemonSet runs, adds the number of matching nodes to each option. */
 export async function withReach(
   cluster: Cluster,
   system: System,

@@ -32,7 +32,7 @@ export async function exists(uri: vscode.Uri): Promise<boolean> {
   }
 }
 
-/** Returns `<name>-2` or the next number that isn't taken. `taken` contains file names in lowercase. */
+/** Returns the first free name among `<name>-2`, `<name>-3` and so on. `taken` contains file names in lowercase. */
 export function freeName(name: string, extension: string, taken: ReadonlySet<string>): string {
   let n = 2;
   while (taken.has(`${name}-${n}${extension}`)) n++;
@@ -66,7 +66,7 @@ export async function saveFiles(folder: vscode.Uri, { files, whole }: ScaffoldFi
   if (main) await openSaved(vscode.Uri.joinPath(folder, main.path), main, name);
 }
 
-/** Removes files after a failure. Ignores errors, because the failure itself is reported. */
+/** Removes files after a failure. Ignores cleanup errors, because the original failure is reported. */
 async function remove(uris: readonly vscode.Uri[]): Promise<void> {
   await Promise.allSettled(uris.map((uri) => vscode.workspace.fs.delete(uri, { recursive: true })));
 }

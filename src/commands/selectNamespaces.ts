@@ -4,7 +4,7 @@ import { askText, pickSome } from '../host/quickInput.ts';
 import { requests } from '../protocol/protocol.ts';
 import type { MakeVerb } from './verb.ts';
 
-/** *Select Namespaces* changes the namespaces of this window. Without permission to list them, the user types the names. */
+/** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
 export const selectNamespaces: MakeVerb = ({ worker, choices, views }) => ({
   id: 'kubesets.selectNamespaces',
   async run() {

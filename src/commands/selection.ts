@@ -3,14 +3,15 @@ import { UserError } from '../base/errors.ts';
 import type { Row } from '../model/rows.ts';
 import type { RowNode } from '../tree/rowTree.ts';
 
-/** Returns the row for which a tree menu's command runs. */
+/** Returns the row on which a tree menu command was invoked. */
 export function rowOf(arg: unknown): Row | undefined {
   if (typeof arg !== 'object' || arg === null || !('row' in arg)) return undefined;
   return (arg as RowNode).row;
 }
 
 /**
- * Returns the rows for which a tree menu's command runs. VS Code passes the clicked row, and the selection only if it includes that row.
+ * Returns the rows on which a tree menu command was invoked.
+ * VS Code always passes the clicked row. It also passes the selection if the clicked row is part of it.
  */
 export function rowsOf(clicked: unknown, selected: unknown): readonly Row[] {
   const nodes = Array.isArray(selected) && selected.length > 0 ? (selected as unknown[]) : [clicked];

@@ -4,7 +4,7 @@ import type { Landing } from '../model/known.ts';
 import { landingItems } from './landingItems.ts';
 import type { MakeVerb } from './verb.ts';
 
-/** Lists the nodes on which a DaemonSet in a manifest would run, and the excluded ones with the reasons. */
+/** Lists the nodes on which a manifest's DaemonSet would run, and explains why the other nodes are excluded. */
 export const showLanding: MakeVerb = () => ({
   id: 'kubesets.showLanding',
   async run(name, landing) {

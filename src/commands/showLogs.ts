@@ -48,7 +48,7 @@ async function contentOf(worker: VerbDeps['worker'], set: SetRef) {
   return { places, containers: places.find(({ pod }) => pod)?.pod?.containers ?? containers };
 }
 
-/** Asks for pods if the command doesn't run from rows. */
+/** Asks the user to choose pods, unless the command was invoked on tree rows. */
 async function choose(worker: VerbDeps['worker'], args: readonly unknown[], title: string): Promise<Choice> {
   const [arg] = args;
   const isOnePod = isManifestTarget(arg) && arg.manifest.ordinal !== undefined;

@@ -8,7 +8,7 @@ import { MapPanel } from './mapPanel.ts';
 import { rowsOf } from './selection.ts';
 import type { MakeVerb } from './verb.ts';
 
-/** *Show Map*: the nodes of the cluster or a DaemonSet, or the pods of a StatefulSet over time. */
+/** *Show Map* shows the cluster's nodes, a DaemonSet's nodes, or a timeline of a StatefulSet's pods. */
 export const showMap: MakeVerb = (deps) => {
   const { worker, log } = deps;
   /** The open maps by {@link mapId}. */

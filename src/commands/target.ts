@@ -19,7 +19,7 @@ export type PodTarget = PlaceTarget & { readonly pod: PodFacts };
 export interface PlaceFilter {
   readonly title: string;
   accepts(row: PlaceTarget): boolean;
-  /** Returns the error for a set whose rows the command doesn't accept. */
+  /** Returns the error message to show if the command accepts none of a set's rows. */
   none(set: string): string;
 }
 
@@ -36,8 +36,8 @@ async function placeTarget(worker: WorkerClient, arg: unknown, filter: PlaceFilt
 }
 
 /**
- * Returns the selected rows that a command accepts. For a selected set, asks for one of its rows, unless one is also selected.
- * Without a selection, returns the row from {@link placeTarget}.
+ * Returns the selected rows that a command accepts.
+ * If a set is selected but none of its rows are, asks the user to pick a row. Without a selection, falls back to {@link placeTarget}.
  */
 export async function placeTargets(
   worker: WorkerClient,
@@ -58,7 +58,7 @@ export async function placeTargets(
   return [await placeTarget(worker, clicked, filter)];
 }
 
-/** Returns the set of the row or manifest that the command runs from, or else asks for one. */
+/** Returns the set for the row or manifest on which the command was invoked. Otherwise, asks the user to pick a set. */
 export async function setTarget(
   worker: WorkerClient,
   arg: unknown,
@@ -95,7 +95,10 @@ export function setPermission(set: SetRef, verb: string, subresource?: string): 
   return subresource === undefined ? permission : { ...permission, subresource };
 }
 
-/** Returns those rows of {@link placeTargets} that have a pod. @throws UserError if there are none */
+/**
+ * Like {@link placeTargets}, but returns only rows that have a pod.
+ * @throws UserError if there are none
+ */
 export async function podTargets(
   worker: WorkerClient,
   args: readonly unknown[],

@@ -22,7 +22,7 @@ export interface VerbDeps {
   readonly replacements: Replacements;
   readonly log: vscode.LogOutputChannel;
   readonly extensionUri: vscode.Uri;
-  /** Returns the manifests of the workspace that have been read so far. The first call starts reading them. */
+  /** Returns the workspace manifests that have been read so far. Reading starts on the first call. */
   manifests(): Iterable<{ readonly uri: string; readonly manifest: Manifest }>;
   readonly views: {
     reset(): void;
@@ -31,7 +31,7 @@ export interface VerbDeps {
     reveal(view: ViewName, key: string): Promise<void>;
     /** Returns the rows to which a keyboard shortcut in a view applies. */
     chosenRows(view: ViewName): Promise<readonly RowNode[]>;
-    /** Shows the row that `path` leads to from the root. Returns false if it doesn't appear within a few seconds. */
+    /** Reveals the row at `path`, a list of keys starting at the root. Returns false if the row doesn't appear within a few seconds. */
     revealRow(view: 'sets' | 'nodes', path: readonly string[]): Promise<boolean>;
     /** Shows a row and expands its parents. Returns false if it doesn't appear within a few seconds. */
     revealSet(set: SetRef): Promise<boolean>;
@@ -40,7 +40,7 @@ export interface VerbDeps {
   };
   readonly differences: DiffDocuments;
   readonly podLogs: PodLogs;
-  /** The extension's folder for data of all workspaces. It might not exist yet. */
+  /** The extension's global storage folder, shared by all workspaces. It might not exist yet. */
   readonly storage: vscode.Uri;
   /** Shows the server's errors in the document, unless it was edited after the request. */
   showServerFindings(open: Required<Omit<OpenManifest, 'folder'>>, outcomes: readonly ApplyOutcome[]): void;

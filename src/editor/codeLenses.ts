@@ -23,7 +23,7 @@ interface CodeLenses extends Disposable {
   rowOf(set: NamedSet): FollowedSet['row'];
 }
 
-/** Shows CodeLenses in files with StatefulSets and DaemonSets. Loads their code when the first such file is shown. */
+/** Shows CodeLenses in files with StatefulSets and DaemonSets. Loads the CodeLens code when the first such file is shown. */
 export function registerCodeLenses({ documents, worker, cluster }: CodeLensDeps): CodeLenses {
   const store = new DisposableStore();
   const changed = store.add(new vscode.EventEmitter<void>());

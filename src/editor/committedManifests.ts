@@ -27,13 +27,13 @@ interface Repository {
 
 interface Committed {
   readonly commit: string;
-  /** Undefined for new files, and until the file has been read. */
+  /** The committed version of the file. Undefined if the file is new or hasn't been read yet. */
   manifest: Manifest | undefined;
 }
 
 /**
- * Reads the last committed version of open files through VS Code's Git extension: on first use, and again after HEAD changes.
- * Returns nothing without Git, outside of repositories and in Restricted Mode.
+ * Reads the last committed version of open files through VS Code's Git extension. A file is read on first use, and again after HEAD
+ * changes. Nothing is read if Git is unavailable, if the file is outside a repository, or in Restricted Mode.
  */
 export class CommittedManifests implements Disposable {
   readonly #log: (message: string) => void;
@@ -71,7 +71,7 @@ export class CommittedManifests implements Disposable {
     try {
       text = await repository.show(into.commit, uri.fsPath);
     } catch {
-      // The file isn't committed yet. Git distinguishes this from other errors only by the message.
+      // Assume that the file isn't committed yet. Only Git's error message would distinguish this from other errors.
     }
     into.manifest = text === undefined ? undefined : parse(text, into.manifest);
     if (!this.#store.isDisposed && this.#files.get(uri.toString()) === into) this.#changed.fire();

@@ -25,7 +25,7 @@ export interface DiagnosticsDeps {
   readonly ruleDocs: (code: string) => vscode.Uri;
 }
 
-/** Shows the linter's findings in open manifests shortly after typing pauses. Does nothing until one is open. */
+/** Shows the linter's findings in open manifests shortly after the user stops typing. Does nothing until a manifest is opened. */
 export function registerDiagnostics(deps: DiagnosticsDeps): Disposable {
   const store = new DisposableStore();
   const collection = store.add(vscode.languages.createDiagnosticCollection('kubesets'));

@@ -30,8 +30,8 @@ export function fixAll(
 }
 
 /**
- * Returns the edits of the first error or warning with a preferred fix. Hints and notes are only suggestions, so they shouldn't
- * change a file when it is saved. Skips fixes without effect, which would block the others.
+ * Finds the first error or warning that has a preferred fix, and returns that fix's edits. Hints and notes are only suggestions, so they
+ * shouldn't change a file on save. Skips fixes that change nothing, because they would block later fixes.
  */
 export function preferredEdits(text: string, findings: Iterable<Finding>): readonly TextEdit[] | undefined {
   for (const finding of findings) {

@@ -8,12 +8,11 @@ export interface Shown {
 }
 
 /**
- * Keeps the previous findings of documents that can't be parsed, which is common while typing. Moves the findings with the text.
- * Drops findings whose token was edited. Drops all fixes, because they belong to the old text.
+ * Keeps a document's previous findings while it can't be parsed, which is common during typing. Moves the findings with the text. Drops
+ * findings whose token was edited. Drops all fixes, because they belong to the old text.
  *
- * If all edited documents are invalid, the valid documents keep their findings, too. Their references may point to objects in the
- * invalid text. The same applies if the syntax error makes the file look like a template, for example because quotes around `{{
- * }}` are missing.
+ * If every edited document is invalid, the other documents also keep their findings, because they may refer to objects in the invalid text.
+ * The same applies if the syntax error makes the file look like a template, for example because `{{ }}` is unquoted.
  */
 export function keepFindings(before: Shown, now: Shown): readonly Finding[] {
   const { documents } = now.manifest;
@@ -64,7 +63,7 @@ function textOf({ text }: Manifest, { range }: ManifestDocument): string {
   return text.slice(range.start, range.end);
 }
 
-/** Returns a function that maps a range of one text to the other. It returns undefined for a changed range. */
+/** Returns a function that maps a range in `from` to its position in `to`, or to undefined if the range was edited. */
 function mover(from: string, to: string): (range: TextRange) => TextRange | undefined {
   const { range } = difference(from, to) ?? { range: { start: from.length, end: from.length } };
   const by = to.length - from.length;

@@ -1,4 +1,4 @@
-// Exports of the bundle chunk for completion and hovers, which is loaded on demand. Import it only dynamically.
+// The entry point of the completion and hover chunk, which is loaded on demand. Use only dynamic imports for this file.
 import type { FieldDocs } from '../language/hover.ts';
 
 export { complete } from '../language/complete.ts';

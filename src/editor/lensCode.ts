@@ -11,7 +11,7 @@ import { actionsFor } from './setActions.ts';
 import { fileLenses, lensesOf, setsIn } from './setLenses.ts';
 import { verbsOf } from './setVerbs.ts';
 
-/** The time (ms) that CodeLenses wait for the nodes of a DaemonSet. */
+/** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;
 
 export interface SetLensesDeps {
@@ -23,8 +23,8 @@ export interface SetLensesDeps {
 }
 
 /**
- * Provides CodeLenses for files, StatefulSets and DaemonSets. Shows the state of sets only if the worker is running, and never
- * starts it.
+ * Provides CodeLenses for files, StatefulSets and DaemonSets. Never starts the worker, so the state of a set appears only if the worker is
+ * already running.
  */
 export class SetLenses implements Disposable {
   readonly #deps: SetLensesDeps;

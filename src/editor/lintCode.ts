@@ -1,4 +1,4 @@
-// Exports of the linter's bundle chunk, which is loaded on demand. Import it only dynamically.
+// The entry point of the linter chunk, which is loaded on demand. Use only dynamic imports for this file.
 export { ignoreFixes } from '../lint/ignore.ts';
 export { lint } from '../lint/lint.ts';
 export { LintCache } from '../lint/cache.ts';

@@ -18,7 +18,7 @@ export class LintLoader implements Disposable {
   #code: LintCode | undefined;
   #failed = false;
 
-  /** Fires when the code was loaded, or when that failed. */
+  /** Fires when loading succeeds or fails. */
   readonly onDidChange = this.#changed.event;
 
   constructor(deps: LintLoaderDeps) {

@@ -30,7 +30,7 @@ export class LintStatus implements Disposable {
   readonly #linter: Linter;
   readonly #store = new DisposableStore();
   #item: vscode.LanguageStatusItem | undefined;
-  /** The document versions after an incomplete *Fix All*. */
+  /** For each document, the version that an incomplete *Fix All* produced. */
   readonly #unfinished = new WeakMap<vscode.TextDocument, number>();
 
   constructor(linter: Linter) {

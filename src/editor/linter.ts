@@ -83,7 +83,7 @@ export class Linter implements Disposable {
     if (manifest && looksLikeManifest(manifest)) await this.#deps.loader.load();
   }
 
-  /** Returns the findings of the current version; none until {@link load} has finished. */
+  /** Returns the findings for the document's current version. The list is empty until {@link load} has finished. */
   findings(document: vscode.TextDocument): readonly Finding[] {
     const known = this.#checked.get(document);
     if (known?.version === document.version && known.generation === this.#generation) return known.findings;
@@ -122,7 +122,7 @@ export class Linter implements Disposable {
     };
   }
 
-  /** Returns all other manifests, which can contain objects that this document refers to. */
+  /** Returns all other manifests. The document may refer to objects in them. */
   others(document: vscode.TextDocument): readonly ManifestFile[] {
     return this.#scope(document.uri.toString());
   }
@@ -140,7 +140,7 @@ export class Linter implements Disposable {
     return [{ uri, manifest: this.#deps.documents.get(document) ?? manifest }, ...this.#scope(uri)];
   }
 
-  /** Returns other files that contain this text, so that names are renamed everywhere. Rejects if one can't be read. */
+  /** Returns other files that contain this text, so that a rename reaches every occurrence. Rejects if a file can't be read. */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const others = await this.#deps.workspace.alsoWith(text);
     const known = new Set(this.#scope('').map(({ uri }) => uri));

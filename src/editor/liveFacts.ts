@@ -10,7 +10,7 @@ import { parseVersion, type Version } from '../schema/versions.ts';
 const REFRESH_INTERVAL = 30_000;
 /** The delay (ms) before new requests are sent, so that a name isn't looked up after each keystroke. */
 const REQUEST_DELAY = 300;
-/** The maximum time (ms) that a check of all open manifests takes. */
+/** A check of all open manifests is assumed to finish within this time (ms). */
 const ROUND_TIME = 5_000;
 /** The timeout (ms) of a request. */
 const TIMEOUT = 10_000;

@@ -51,7 +51,7 @@ function providersOf(linter: Pick<Linter, 'files' | 'alsoWith'>): Providers {
     if (token.isCancellationRequested || document.version !== version) return undefined;
     return { code, files, uri: document.uri.toString(), offset: document.offsetAt(position) };
   };
-  /** Includes all files that contain the name. */
+  /** Like `open`, but also reads all other files that contain the name. */
   const openForRename = async (
     document: vscode.TextDocument,
     token: vscode.CancellationToken,

@@ -1,4 +1,4 @@
-// Exports of a bundle chunk that is loaded on demand, because it includes the schema.
+// The entry point of the navigation and rename chunk. The chunk is loaded on demand, because it includes the schema.
 export { linksIn } from '../language/links.ts';
 export { Names } from '../workspace/names.ts';
 export { placeOf } from '../workspace/occurrence.ts';

@@ -12,7 +12,7 @@ import { toRange, toTextEdit } from './ranges.ts';
 const quickFix = vscode.CodeActionKind.QuickFix;
 const fixAllKind = vscode.CodeActionKind.SourceFixAll.append('kubesets');
 
-/** The time limit of *Fix All* (ms). VS Code cancels everything that takes more than 1.5 s before saving. */
+/** The time limit for *Fix All* (ms). On save, VS Code cancels anything that takes longer than 1.5 s. */
 const mostTime = 750;
 
 export interface QuickFixDeps {
@@ -21,7 +21,7 @@ export interface QuickFixDeps {
   readonly status: Pick<LintStatus, 'fixed'>;
 }
 
-/** Provides fixes for the findings under the cursor and ways to ignore them, and *Fix All* for those with one obvious fix. */
+/** Provides actions to fix or ignore the findings under the cursor. Also provides *Fix All* for findings that have one obvious fix. */
 export function registerQuickFixes(deps: QuickFixDeps): Disposable {
   const store = new DisposableStore();
   const yaml = { language: 'yaml' };
@@ -38,7 +38,7 @@ function quickFixProvider(linter: Linter): vscode.CodeActionProvider {
       if (context.only && !context.only.contains(quickFix)) return undefined;
       await linter.load(document);
       if (token.isCancellationRequested) return undefined;
-      // The diagnostics in the context may be of an older version of the document.
+      // The diagnostics in the context may belong to an older version of the document.
       const findings = linter
         .findings(document)
         .filter((finding) => toRange(document, finding.range).intersection(range) !== undefined);

@@ -32,12 +32,12 @@ export interface EditorDeps {
 
 export interface Editor extends Disposable {
   readonly server: Pick<ServerDiagnostics, 'show'>;
-  /** Returns the manifests of the workspace that have been read. The first call starts reading. */
+  /** Returns the workspace manifests that have been read so far. The first call starts reading them. */
   manifests(): Iterable<ManifestFile>;
   readonly lintLoaded: boolean;
 }
 
-/** Registers all features for open manifests. Reads and parses nothing until there is one. */
+/** Registers all features for open manifests. Nothing is read or parsed until a manifest is opened. */
 export function registerEditor({ extensionUri, worker, log, cluster }: EditorDeps): Editor {
   const store = new DisposableStore();
   const documents = new Documents();

@@ -4,7 +4,7 @@ import type { ApplyOutcome } from '../protocol/protocol.ts';
 import { toRange } from './ranges.ts';
 import { serverFindings } from './serverFindings.ts';
 
-/** Shows errors and warnings of the last apply until the document is edited or closed. */
+/** Shows the errors and warnings from the last apply operation until the document is edited or closed. */
 export class ServerDiagnostics implements vscode.Disposable {
   readonly #collection = vscode.languages.createDiagnosticCollection('kubesets-server');
   readonly #subscriptions: readonly vscode.Disposable[];

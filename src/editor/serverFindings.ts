@@ -3,7 +3,7 @@ import { rangeOf } from '../manifest/locate.ts';
 import type { KubeObject, Manifest } from '../manifest/parse.ts';
 import type { ApplyOutcome } from '../protocol/protocol.ts';
 
-/** An error or warning of the API server about a token in a manifest. */
+/** An error or warning from the API server about a token in a manifest. */
 export interface ServerFinding {
   readonly range: TextRange;
   readonly severity: 'error' | 'warning';
@@ -13,8 +13,8 @@ export interface ServerFinding {
 }
 
 /**
- * Locates the errors and warnings of an apply in the manifest. There is one outcome for each object, in the same order. Errors without a
- * field are shown at the object's `kind`.
+ * Maps the errors and warnings from an apply operation to positions in the manifest. There is one outcome for each object, in the same
+ * order. Errors without a field are shown at the object's `kind`.
  */
 export function serverFindings(
   manifest: Manifest,

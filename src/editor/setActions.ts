@@ -15,8 +15,8 @@ interface SetActionsDeps {
 }
 
 /**
- * Adds commands for StatefulSets and DaemonSets to the lightbulb in manifests. They are also available without a cluster and in Restricted
- * Mode, where they report what is missing.
+ * Adds commands for StatefulSets and DaemonSets to the lightbulb in manifests. The commands also appear without a cluster and in Restricted
+ * Mode. In those cases, running a command explains what is missing.
  */
 export function registerSetActions({ documents, cluster, rowOf }: SetActionsDeps): vscode.Disposable {
   const provider: vscode.CodeActionProvider = {

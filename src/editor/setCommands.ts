@@ -20,7 +20,7 @@ const needs: Readonly<Partial<Record<CommandId, Operation | 'update' | 'delete' 
   'kubesets.forceDeletePod': 'deletePod',
 };
 
-/** Returns whether the user may run a command, as far as known. Without a connected cluster, everything is offered. */
+/** Returns whether the user may run a command, based on the known permissions. If no cluster is connected, all commands are offered. */
 export function isAllowed(
   command: CommandId,
   live: LiveContext | undefined,

@@ -38,7 +38,7 @@ export function setsIn(manifest: Manifest): readonly SetInText[] {
   );
 }
 
-/** Returns the commands for a whole file, which appear once at its top. */
+/** Returns the commands that apply to the whole file. They appear once, at the top. */
 export function fileLenses(file: unknown, live: LiveContext | undefined): readonly SetLens[] {
   const lenses: readonly SetLens[] = [
     {
@@ -58,8 +58,8 @@ export function fileLenses(file: unknown, live: LiveContext | undefined): readon
 }
 
 /**
- * Returns the most useful commands for a set, followed by its state. The nodes of a DaemonSet are only shown if applying the manifest changes
- * their number.
+ * Returns the most useful commands for a set, followed by the set's state. For a DaemonSet, the node count appears only if applying the
+ * manifest would change it.
  */
 export function lensesOf(
   { object, target }: SetInText,

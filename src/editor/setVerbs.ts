@@ -124,7 +124,7 @@ function portAt(manifest: Manifest, object: KubeObject, offset: number): number 
   const path = stepsWithin(object, place.node);
   const [spec, template, podSpec, containers, , ports, index] = path;
   if (`${spec}.${template}.${podSpec}` !== 'spec.template.spec' || ports !== 'ports') return undefined;
-  // Ports of sidecars, which are init containers, can be reached, too.
+  // Include init containers, because the ports of sidecars can be reached, too.
   if (containers !== 'containers' && containers !== 'initContainers') return undefined;
   const list = seqAt(object.node, ...path.slice(0, 6));
   if (typeof index !== 'number' || !list) return undefined;

@@ -6,7 +6,7 @@ import { findingCounts } from './findingCounts.ts';
 export type LintState = 'none' | 'too-large' | 'off' | 'failed' | 'waiting' | 'checked';
 
 export interface Status {
-  /** Undefined to keep the previous text. */
+  /** The status text. If undefined, the previous text is kept. */
   readonly text?: string;
   readonly detail?: string;
   readonly severity: 'information' | 'warning' | 'error';

@@ -12,8 +12,8 @@ const mostFiles = 500;
 const largestFile = 256 * 1024;
 
 /**
- * The manifests on disk, so that references to other files can be resolved. They are read one by one when the first manifest is opened,
- * and again when they change.
+ * Indexes the manifests on disk, so that references to other files can be resolved. The files are read one by one when the first manifest
+ * is opened, and again when they change.
  */
 export class WorkspaceManifests implements vscode.Disposable {
   readonly #files = new Map<string, ManifestFile>();

@@ -1,4 +1,4 @@
-/** Receives the events of a carrier: none before `start`, and none after `closed`. */
+/** Receives a carrier's events. No events fire before `start` or after `closed`. */
 export interface CarrierEvents {
   data(bytes: Buffer): void;
   /** A part of the kubelet's error message. */

@@ -46,7 +46,7 @@ export class Carriers implements Disposable {
       rejection = error;
     }
     const carrier = await this.#channel(pod, port, signal);
-    // The server accepts channels but no tunnels. After a 5xx, try tunnels again, because the failure may be temporary.
+    // The server supports channels but not tunnels. After a 5xx, keep trying tunnels, because the failure may be temporary.
     if (rejection.status < 500) this.#reach.hasTunnels = false;
     return carrier;
   }

@@ -7,12 +7,13 @@ const DATA = 0;
 const ERROR = 1;
 const OPEN = 1; // WebSocket.OPEN and WebSocket.CLOSED, without loading the library here
 const CLOSED = 3;
-/** The WebSocket's close codes after the pod has closed the connection: a normal close, or no code. */
+/** The WebSocket close codes that mean the pod closed the connection: "normal closure" and "no status". */
 const ORDERLY = [1000, 1005];
 
 /**
- * Uses a `v4.channel.k8s.io` WebSocket for a single connection. Every API server supports this protocol, but it can't pass on a
- * client's FIN. The WebSocket must be paused and without listeners. The data of both channels starts with the port number.
+ * Uses a `v4.channel.k8s.io` WebSocket for a single connection.
+ * Every API server supports this protocol, but the protocol can't relay a client's FIN.
+ * The WebSocket must be paused and have no listeners. Each of the two channels starts with the port number.
  */
 export class ChannelCarrier implements Carrier {
   readonly #ws: WebSocket;

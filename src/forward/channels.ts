@@ -11,7 +11,7 @@ export class ChannelHead {
     this.#port = port;
   }
 
-  /** Returns the bytes after the port, possibly none, or undefined if the port is wrong. */
+  /** Returns the bytes after the port number, which may be an empty buffer. Returns undefined if the port is wrong. */
   skip(payload: Buffer): Buffer | undefined {
     if (this.#read === 2) return payload;
     let at = 0;

@@ -1,4 +1,4 @@
-/** A name in the cluster's DNS: that of a Service, or of a pod in a Service. */
+/** The cluster DNS name of a Service, or of a pod behind a Service. */
 export interface ClusterName {
   readonly namespace: string;
   readonly service: string;

@@ -14,7 +14,7 @@ import type { PlaceWatch } from './types.ts';
 /** The destination to which a name resolves. */
 export interface NamedPlace {
   readonly namespace: string;
-  /** The caller must dispose it. */
+  /** Watches the destination pod. The caller must dispose it. */
   readonly place: PlaceWatch;
   readonly remotePort: number | string;
 }
@@ -27,7 +27,7 @@ interface Options {
   readonly log: Log;
 }
 
-/** Resolves the names of Services and pods in some namespaces, as the cluster's DNS does. All other names are rejected. */
+/** Resolves the names of Services and pods in the given namespaces, as the cluster's DNS does. All other names are rejected. */
 export class ClusterNames implements Disposable {
   readonly #options: Options;
   readonly #namespaces: ReadonlyMap<string, ServiceEndpoints>;
@@ -43,7 +43,10 @@ export class ClusterNames implements Disposable {
     for (const endpoints of this.#namespaces.values()) endpoints.watch(client);
   }
 
-  /** Resolves when all Services were listed. @throws UserError if they can't be read */
+  /**
+   * Resolves once all Services have been listed.
+   * @throws UserError if they can't be read
+   */
   async listed(): Promise<void> {
     const all = [...this.#namespaces.values()];
     for (;;) {
@@ -79,7 +82,7 @@ export class ClusterNames implements Disposable {
       if (!endpoints || !service || service.isExternal) continue;
       const { host } = meaning;
       if (host !== undefined && !endpoints.hasHost(service.name, host)) {
-        // In a namespace with a Service of the same name, `web.shop` isn't a pod but the Service web.
+        // Try the next meaning. If Service `shop` has no pod `web`, `web.shop` can still mean Service `web` in namespace `shop`.
         unknown ??= unknownPod(host, service);
         continue;
       }

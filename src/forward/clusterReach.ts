@@ -6,7 +6,10 @@ import type { Reach } from './types.ts';
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
 const CHANNELS = 'v4.channel.k8s.io';
 
-/** ms until tunnels are tried again after a rejection. The server may have been upgraded, or a proxy may have rejected them. */
+/**
+ * How long to wait (ms) before trying tunnels again after a rejection.
+ * The server may have been upgraded since, or the rejection may have come from a proxy.
+ */
 const ASK_AGAIN = 600_000;
 /** When each server last rejected tunnels. Stored by address, because a server's client may be replaced. */
 const rejections = new Map<string, number>();

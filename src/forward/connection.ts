@@ -18,7 +18,7 @@ export interface ConnectionHost {
   readonly carriers: Carriers;
   readonly clock: Clock;
   readonly limits: { readonly wait: number; readonly dial: number; readonly silence: number };
-  /** Present if the client requested the pod by name and waits for a response. */
+  /** The client's proxy request. Present if the client asked for the pod by name and is waiting for a response. */
   readonly request?: ProxyRequest;
   mayWait(): boolean;
   onChange(): void;
@@ -29,7 +29,7 @@ export interface ConnectionHost {
   onEnd(): void;
 }
 
-/** The pod was replaced while connecting. Not a failure: the connection continues with its successor. */
+/** Signals that the pod was replaced during the connection attempt. This isn't a failure: the attempt continues with the new pod. */
 const MOVED = new UserError({ code: 'gone', message: 'The pod was replaced' });
 
 /** Serves one client: waits for the pod, connects to it, and transfers the data. Reports failures to the host instead of throwing them. */
@@ -47,10 +47,10 @@ export class Connection {
     this.#socket = socket;
     this.#host = host;
     socket.on('error', () => {
-      // The event `close` follows.
+      // A `close` event follows.
     });
     socket.on('close', this.#onGone);
-    // Reads only into the stream's buffer, to notice if the client gives up before the pod is ready.
+    // Buffer the client's data without consuming it. This detects a client that gives up before the pod is ready.
     socket.on('readable', this.#onReadable).on('end', this.#onFin);
   }
 
@@ -72,7 +72,9 @@ export class Connection {
       });
   }
 
-  /** Handles a change of the pod. A new connection moves to the current pod. An open connection stays until its pod is gone. */
+  /**
+   * Handles a pod change. A pending connection switches to the current pod. An established connection keeps its pod until that pod is gone.
+   */
   onPlaceChange(): void {
     const { occupancy } = this.#host;
     if (this.#pod === undefined || this.#pod.uid === occupancy.present) return;
@@ -217,7 +219,7 @@ export class Connection {
   }
 }
 
-/** Converts the kubelet's error message. It has no error code. */
+/** Converts the kubelet's error message, which is plain text without an error code. */
 function kubeletError(text: string, pod: string, port: number): ErrorData {
   const message = text.replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ').slice(0, 500);
   if (/connection refused/i.test(message)) {

@@ -5,13 +5,13 @@ import type { Log } from '../cluster/types.ts';
 import { Connection, type ConnectionHost } from './connection.ts';
 
 export interface ForwardLimits {
-  /** ms that a new connection waits for the pod */
+  /** How long (ms) a new connection waits for the pod. */
   readonly wait: number;
   /** Maximum number of waiting connections */
   readonly queue: number;
-  /** ms to connect to an existing pod, including retries */
+  /** The time limit (ms) for connecting to an existing pod, including retries. */
   readonly dial: number;
-  /** ms that a pod may be silent after its client's FIN */
+  /** How long (ms) the pod may stay silent after the client sends FIN. */
   readonly silence: number;
 }
 
@@ -25,7 +25,7 @@ interface Options {
   readonly onChange: () => void;
 }
 
-/** The connections to a local port. Their failures aren't thrown but kept in `lastError`. */
+/** The connections to a local port. Failures are stored in `lastError` instead of being thrown. */
 export class Connections {
   readonly #options: Options;
   readonly #limits: ForwardLimits;
@@ -42,7 +42,7 @@ export class Connections {
     return this.#all.size;
   }
 
-  /** Number of connections whose client hasn't hung up, including waiting ones. */
+  /** The number of clients that are still connected, including those waiting for the pod. */
   get open(): number {
     return this.#count((connection) => !connection.hungUp);
   }

@@ -4,8 +4,8 @@ import type { Clock } from '../base/timers.ts';
 import type { Carrier } from './carrier.ts';
 
 /**
- * Tries once to connect to a pod's port. Gives up after `limit` ms or when `signal` aborts. If a connection is established later,
- * closes it.
+ * Tries once to connect to a pod's port. Gives up after `limit` ms or when `signal` aborts.
+ * A connection that is established after that is closed.
  */
 export function dialOnce(
   dial: (signal: AbortSignal) => Promise<Carrier>,

@@ -4,7 +4,7 @@ import type { Disposable } from '../base/disposable.ts';
 import type { Endpoint, ServiceEndpoints } from './serviceEndpoints.ts';
 import type { Occupant, PlaceWatch } from './types.ts';
 
-/** Selects a random ready pod for a connection to a Service or to a pod's name. Selects another one only if this pod is deleted. */
+/** Selects a random ready pod behind a Service name or pod name. The selection changes only if that pod is deleted. */
 export class EndpointPlace implements PlaceWatch {
   readonly #name: string;
   readonly #endpoints: () => readonly Endpoint[];

@@ -15,13 +15,13 @@ import type { ForwardCounts, ForwardIdentity, Occupant, PlaceWatch, Reach } from
 
 export interface ForwardOptions {
   readonly identity: ForwardIdentity;
-  /** 0: any free port */
+  /** The local port, or 0 for any free port. */
   readonly localPort: number;
-  /** Whether to fail if the local port is in use, instead of using the next free one. */
+  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
   readonly isExact?: boolean;
-  /** Default: loopback */
+  /** The address to listen on. Defaults to loopback. */
   readonly address?: string;
-  /** Disposed with the forward. */
+  /** Watches the target pod. Disposed with the forward. */
   readonly place: PlaceWatch;
   readonly reach: Reach;
   readonly clock: Clock;
@@ -30,9 +30,9 @@ export interface ForwardOptions {
 }
 
 /**
- * Forwards a local port to the pod with a fixed identity, such as `mongodb-0`. The port stays open when the pod is re-created. A
- * pod that is being deleted keeps its open connections until it is gone. New connections wait for its successor. Failures of
- * single connections aren't thrown, but kept in `lastError`.
+ * Forwards a local port to a pod that has a stable identity, such as `mongodb-0`. The port stays open when the pod is re-created.
+ * A terminating pod keeps its open connections until it is gone. New connections wait for its successor.
+ * If an individual connection fails, the error is stored in `lastError` instead of being thrown.
  */
 export class Forward implements Disposable {
   readonly identity: ForwardIdentity;

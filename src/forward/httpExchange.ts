@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 
-/** The longest head of a request or response, and the longest line of a chunked body. */
+/** The maximum size of a request or response head. Also limits the line length in a chunked body. */
 export const LONGEST_HEAD = 16 * 1024;
 
 interface Framing {
@@ -79,7 +79,7 @@ export class HttpExchange {
     return isIncomplete ? all.subarray(0, from) : all;
   }
 
-  /** Returns the response to an invalid request, unless the pod has responded. */
+  /** The response to send for an invalid request. Undefined if the pod has already responded. */
   get rejection(): Buffer | undefined {
     return this.#head && response('400 Bad Request', l10n.t('Rejected an invalid HTTP request'));
   }
@@ -107,7 +107,7 @@ export class HttpExchange {
   }
 }
 
-/** Returns whether a line is a header that every server reads in the same way. */
+/** Returns whether a line is a well-formed header that no server could misinterpret. */
 export function isHeader(line: string): boolean {
   return /^[!#$%&'*+.^_`|~\w-]+:[^\0\r\n]*$/.test(line);
 }

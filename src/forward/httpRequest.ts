@@ -41,7 +41,7 @@ export async function readHttpRequest(
   };
 }
 
-/** Puts a request back into the client's socket, without the proxy's headers. It is then sent to the pod. */
+/** Strips the proxy headers from a request and pushes it back into the client's socket, so that it is sent to the pod. */
 function passOn(
   client: FirstBytes,
   first: string,
@@ -57,7 +57,7 @@ function passOn(
   return new HttpExchange({ head: head.length, body, isUpgrade });
 }
 
-/** Returns the length of a request's body. Rejects ambiguous ones, which the pod could read differently (RFC 9112, section 6.3). */
+/** Returns the length of a request body. Rejects an ambiguous length, which the pod could interpret differently (RFC 9112, section 6.3). */
 function bodyOf(headers: readonly string[], mayBeChunked: boolean): number | 'chunked' {
   const [line, ...others] = headers.filter((one) => /^(?:content-length|transfer-encoding):/i.test(one));
   if (line === undefined) return 0;

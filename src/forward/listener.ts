@@ -7,7 +7,7 @@ const LOOPBACK6 = '::1';
 /** Reading from the pod pauses when this many bytes are waiting for the client. */
 const BUFFER = 256 * 1024;
 
-/** A local port that is open on one address or, for loopback, on IPv4 and IPv6. */
+/** A listening local port. It is bound to a single address, or to both the IPv4 and IPv6 loopback addresses. */
 export interface Listener {
   readonly port: number;
   readonly addresses: readonly string[];

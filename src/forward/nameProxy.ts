@@ -22,11 +22,11 @@ const HANDSHAKE = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;
 
 interface Options {
-  /** 0: any free port */
+  /** The local port, or 0 for any free port. */
   readonly localPort: number;
-  /** Whether to fail if the local port is in use, instead of using the next free one. */
+  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
   readonly isExact?: boolean;
-  /** Undefined: clients need no password. */
+  /** The password that clients must send, or undefined if none is required. */
   readonly password: string | undefined;
   /** @throws UserError for a name that can't be reached */
   resolve(host: string, port: number): Promise<NamedPlace>;
@@ -79,7 +79,7 @@ export class NameProxy implements Disposable {
     return this.#connections.lastError;
   }
 
-  /** The reason for the latest rejection of a client. Cleared when a client connects to the same host. */
+  /** Why a client was last rejected. Cleared when a later connection to the same host succeeds. */
   get rejected(): string | undefined {
     return this.#rejected?.why;
   }
@@ -127,7 +127,7 @@ export class NameProxy implements Disposable {
   async #accept(socket: Socket): Promise<void> {
     if (this.#handshakes.size >= MAX_HANDSHAKES) return void socket.resetAndDestroy();
     socket.on('error', () => {
-      // The event `close` follows.
+      // A `close` event follows.
     });
     this.#handshakes.add(socket);
     const timer = this.#clock.after(this.#options.limits?.handshake ?? HANDSHAKE, () =>

@@ -16,8 +16,8 @@ export function placeLabel(place: ForwardPlace): string {
 }
 
 /**
- * Returns the same text for the same identity. Sets are compared by kind and name, not by UID, so a forward continues when its set is
- * deleted and applied again.
+ * Returns a key that identifies a forward.
+ * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
  */
 export function identityKey(identity: ForwardIdentity<ForwardPlace | EveryPlace>): string {
   const { context, targetId, namespace, place, remotePort, memberOf } = identity;
@@ -50,7 +50,7 @@ export class Occupancy {
     this.note();
   }
 
-  /** Call this after every change of the pod, before anything else. */
+  /** Records which pod accepts connections. Call this first whenever the pod changes. */
   note(): void {
     this.#accepted = this.servable?.uid ?? this.#accepted;
   }
@@ -64,7 +64,7 @@ export class Occupancy {
       case 'ready':
         return occupant;
       case 'unready':
-        // Connect to the first pod even if it isn't ready, because its error is useful. Give a successor time to become ready.
+        // Connect to the original pod even if it isn't ready, because the resulting error is useful. Give a successor time to become ready.
         return this.#accepted === undefined || this.#accepted === occupant.uid ? occupant : undefined;
     }
   }

@@ -5,7 +5,7 @@ import { UserError, type ErrorData } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import type { HttpExchange } from './httpExchange.ts';
 
-/** A client's request to connect to a host, and the responses in the client's protocol. */
+/** A client's request to connect to a host. Also provides the possible responses in the client's protocol. */
 export interface ProxyRequest {
   readonly host: string;
   readonly port: number;
@@ -16,7 +16,7 @@ export interface ProxyRequest {
   readonly exchange?: HttpExchange | undefined;
 }
 
-/** A client that doesn't follow the protocol or has no valid password. */
+/** Thrown when a client violates the protocol or has no valid password. */
 export class InvalidClient extends UserError {
   readonly response: Buffer;
 
@@ -38,7 +38,7 @@ export function isPassword(text: Buffer, password: string): boolean {
 
 const LINGER = 2_000; // ms for the client to read the response
 
-/** Sends a last response. Reads and discards the client's data, because a reset could overtake the response. */
+/** Sends a final response. Drains the client's data, because unread data causes a reset that could overtake the response. */
 export function endWith(socket: Socket, response: Buffer, clock: Clock): void {
   const timer = clock.after(LINGER, () => socket.resetAndDestroy());
   socket.once('close', () => timer.dispose());

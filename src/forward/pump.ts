@@ -14,13 +14,13 @@ export type PumpEnd =
 
 export interface PumpOptions {
   readonly clock: Clock;
-  /** ms that a pod may be silent after its client's FIN */
+  /** How long (ms) the pod may stay silent after the client sends FIN. */
   readonly silence?: number;
   /** Restricts the connection to one HTTP request. */
   readonly exchange?: HttpExchange | undefined;
-  /** The pod sent its first byte. */
+  /** Called when the pod sends its first byte. */
   readonly onAnswer?: () => void;
-  /** The client sent FIN. The pod may still respond. */
+  /** Called when the client sends FIN. The pod may still respond. */
   readonly onHalfClose?: () => void;
 }
 
@@ -31,16 +31,17 @@ const LAST_WORDS = 1_000; // ms of silence after which a deleted pod is assumed 
 const LONGEST_FAREWELL = 10_000;
 
 /**
- * Transfers data between a client's socket and a carrier, with backpressure in both directions. The socket must come from a server
- * with `allowHalfOpen`, so that a client's FIN doesn't cut off the pod's response.
+ * Transfers data between a client's socket and a carrier, with backpressure in both directions.
+ * The socket must come from a server with `allowHalfOpen`, so that a client's FIN doesn't cut off the pod's response.
  *
- * If the last data came from the pod, the pod gets the client's FIN immediately. Otherwise, a response may follow. containerd
- * closes a connection one second after a FIN, even if the pod is still sending. The pod therefore gets the FIN only after
- * `silence` ms without data. If it then remains silent, the connection is closed, because the client may be gone. The same applies
- * if the protocol can't pass on a FIN.
+ * If the pod was the last to send data, the client's FIN is relayed immediately.
+ * Otherwise, a response may still follow, so the FIN is held back until the pod has been silent for `silence` ms.
+ * This is necessary because containerd closes a connection one second after a FIN, even if the pod is still sending.
+ * If the pod stays silent after the FIN, the connection is closed, because the client may be gone.
+ * A silent connection is also closed if the protocol can't relay the FIN.
  *
- * The client gets a FIN only if the pod closed the connection. Otherwise it gets a reset, so that an interrupted transfer never
- * looks complete.
+ * The client gets a FIN only if the pod closed the connection.
+ * Otherwise it gets a reset, so that an interrupted transfer never looks complete.
  *
  * `done` resolves when both sides are closed and all listeners and timers are removed. It never rejects.
  */
@@ -55,7 +56,7 @@ export class Pump {
   #errorText = '';
   #answered = false;
   #halfClosed = false;
-  /** Whether the client sent the last data, so that the pod may still respond. */
+  /** True if the client was the last to send data, which means that the pod may still respond. */
   #awaitsResponse = false;
   /** Whether the pod got the client's FIN. */
   #sentFin = false;
@@ -177,7 +178,7 @@ export class Pump {
   #watchSilence(limit: number): void {
     const left = this.#lastData + limit - this.#options.clock.now();
     this.#after('silence', Math.max(1, left), () => {
-      // While reading from the pod is paused, its data can't arrive. This time doesn't count as silence.
+      // No data can arrive while the carrier is paused, so that time doesn't count as silence.
       if (this.#carrier.isPaused) this.#lastData = this.#options.clock.now();
       if (this.#options.clock.now() - this.#lastData < limit) return this.#watchSilence(limit);
       if (this.#sentFin || !this.#carrier.finish()) return this.#finish({ by: 'client' });
@@ -188,7 +189,7 @@ export class Pump {
   }
 
   readonly #onSocketError = (): void => {
-    // The event `close` follows.
+    // A `close` event follows.
   };
 
   readonly #onSocketClose = (): void => {

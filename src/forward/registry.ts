@@ -43,7 +43,8 @@ export class Forwards implements Disposable {
   }
 
   /**
-   * Starts a forward unless it exists, and returns its ID. If the local port is in use, takes the next free one, or fails if `isExact`.
+   * Starts a forward unless it already exists, and returns its ID.
+   * If the local port is in use, takes the next free port. With `isExact`, fails instead.
    * @throws UserError
    */
   start(identity: ForwardIdentity, localPort: number, isExact = false): Promise<string> {
@@ -130,7 +131,7 @@ export class Forwards implements Disposable {
       throw cancelled();
     }
     const id = forwardId(identity, forward.localPort);
-    // Remove an ended forward on the same port, even if it was for another server.
+    // Remove any closed forward that used the same port, even if it was for another server.
     for (const [old, { isClosed, localPort }] of this.#forwards) {
       if (isClosed && localPort === forward.localPort) this.stop(old);
     }

@@ -3,7 +3,7 @@ import { UserError } from '../base/errors.ts';
 import type { PortFacts } from '../model/objects.ts';
 
 /**
- * Returns the number of a pod's port. Looks up a name among the TCP ports of its containers.
+ * Resolves a pod's port to a number. A port name is looked up among the containers' TCP ports.
  * @throws UserError (`no-such-place`) with the available ports
  */
 export function resolvePort(remotePort: number | string, pod: string, ports: readonly PortFacts[]): number {

@@ -25,11 +25,11 @@ export interface Endpoint {
   readonly service: string;
   readonly pod: string;
   readonly uid: string;
-  /** Present for pods of a StatefulSet whose `serviceName` is this Service. */
+  /** The pod's host name. Present if the pod belongs to a StatefulSet whose `serviceName` is this Service. */
   readonly host: string | undefined;
   readonly isReady: boolean;
   readonly isTerminating: boolean;
-  /** The pod's ports, named like the Service's ports. */
+  /** The pod's ports. Each has the name of the corresponding Service port. */
   readonly ports: readonly PortFacts[];
 }
 
@@ -115,9 +115,9 @@ export class ServiceEndpoints implements Disposable {
   readonly #services: Collection<Service>;
   readonly #slices: Collection<Slice>;
   readonly #changed = new Emitter<void>();
-  /** All pods that have had an endpoint, as `service/host`. A pod that is being re-created has none, but its name stays valid. */
+  /** Every pod seen as an endpoint so far, as `service/host`. A pod has no endpoint while it is re-created, but its name stays valid. */
   readonly #hosts = new Set<string>();
-  /** A cache by Service. Each change clears it. */
+  /** Cached endpoints by Service name. Cleared on every change. */
   #endpoints: Map<string, Endpoint[]> | undefined;
   readonly onDidChange = this.#changed.event;
 

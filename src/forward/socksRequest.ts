@@ -24,7 +24,7 @@ const REPLIES: Partial<Record<ErrorCode, number>> = {
 const GENERAL_FAILURE = 1;
 
 /**
- * Reads a SOCKS5 request (RFC 1928), with user name and password (RFC 1929) if there is a password. Any user name is accepted.
+ * Reads a SOCKS5 request (RFC 1928). If `password` is set, the client must authenticate (RFC 1929). Any user name is accepted.
  * @throws InvalidClient
  */
 export async function readSocksRequest(

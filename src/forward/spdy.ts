@@ -1,5 +1,6 @@
-// The client's side of the SPDY/3.1 frames that port forwarding needs. The kubelet's library (moby/spdystream) has no
-// flow control and accepts uncompressed zlib blocks. Its header blocks contain nothing relevant and are skipped.
+// The client side of SPDY/3.1, limited to the frames needed for port forwarding.
+// The kubelet's library (moby/spdystream) has no flow control and accepts uncompressed zlib blocks.
+// Incoming header blocks contain nothing relevant and are skipped.
 
 const VERSION = 0x8003;
 const SYN_STREAM = 1;
@@ -10,10 +11,10 @@ const GOAWAY = 7;
 const FIN = 0x01;
 const CANCEL = 5;
 const HEAD = 8;
-/** The maximum length of a control frame. Kubelets send only shorter ones. */
+/** The maximum length of a control frame. A kubelet's frames never reach it. */
 const MAX_CONTROL = 64 * 1024;
 
-/** Returns a `PING` frame. The kubelet responds to odd IDs with the same frame. */
+/** Returns a `PING` frame. The kubelet echoes pings that have an odd ID. */
 export function pingFrame(id: number): Buffer {
   return control(PING, 0, [id]);
 }
@@ -116,7 +117,7 @@ export class SpdyReader {
   #partial: Buffer | undefined;
   #stream = 0;
   #flags = 0;
-  /** Missing bytes of the current data frame. */
+  /** The number of bytes still to come in the current data frame. */
   #left = 0;
 
   constructor(events: SpdyEvents) {

@@ -4,7 +4,7 @@ import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import type { Carrier, CarrierEvents } from './carrier.ts';
 
-/** ms to wait for the kubelet's error message after the data has ended. Usually, both arrive together. */
+/** How long (ms) to wait for the kubelet's error message after the data has ended. Usually, both arrive together. */
 const ERROR_DELAY = 500;
 
 /** The tunnel that carries the streams. */
@@ -20,7 +20,7 @@ export interface PairHost {
   terminate(): void;
   /** Prevents further connections in this tunnel. */
   taint(): void;
-  /** Ends the connection. If `clean` is false, the stream must be reset, because a side is still open. */
+  /** Ends the connection. If `clean` is false, one side is still open, so the stream must be reset. */
   release(clean: boolean): void;
 }
 

@@ -7,22 +7,22 @@ import { KEEP, RESUME, type Carrier } from './carrier.ts';
 import { finFrame, openFrames, pingFrame, dataFrame, resetFrame, SpdyReader } from './spdy.ts';
 import { StreamPair } from './streamPair.ts';
 
-/** The number of workers in the kubelet's SPDY library (moby/spdystream `FRAME_WORKERS`). They receive pings in turn. */
+/** The number of workers in the kubelet's SPDY library (moby/spdystream `FRAME_WORKERS`). Pings are assigned to them round-robin. */
 const WORKERS = 5;
 /** The number of unconfirmed data frames after which the kubelet is pinged. */
 const ASK = 8;
 /**
- * The maximum number of data frames that may be waiting in the kubelet. For a pod that doesn't read, a worker of the kubelet
- * buffers 50 frames (`QUEUE_SIZE`). With more frames, the kubelet and the API server would stop reading and sending pongs. The
- * connection would then look dead.
+ * The maximum number of data frames that may be queued in the kubelet.
+ * When a pod isn't reading, a kubelet worker buffers up to 50 frames (`QUEUE_SIZE`).
+ * Beyond that, the kubelet and the API server stop reading and no longer answer pings, so the connection would look dead.
  */
 const MAX_AHEAD = 36;
-/** ms in which the kubelet must respond to pings after a connection has ended. */
+/** How long (ms) the kubelet has to answer pings after a connection ends. */
 const CHECK = 5_000;
 
 export interface TunnelHost {
   readonly clock: Clock;
-  /** The tunnel is ready for a connection: at the start, and after the previous one has ended completely. */
+  /** Called when the tunnel is ready for a connection: initially, and after each connection has fully ended. */
   onIdle(tunnel: Tunnel): void;
   onClosed(tunnel: Tunnel): void;
 }
@@ -38,14 +38,14 @@ export class Tunnel {
   #pair: StreamPair | undefined;
   #nextStream = 1;
   #nextPing = 1;
-  /** Pings without a response. The next connection must wait for them. */
+  /** The number of unanswered pings. The next connection must wait until they are answered. */
   #pendingPings = 0;
   /** The number of data frames that may still be waiting in the kubelet. */
   #ahead = 0;
-  /** The number of these frames that will be confirmed by the pending pings. */
+  /** How many of the `#ahead` frames the pending pings will confirm. */
   #pinged = 0;
   #check: Disposable | undefined;
-  /** Whether the tunnel accepts no further connections. */
+  /** True once the tunnel has stopped accepting connections. */
   #retired = false;
   #closed = false;
   #why: string | undefined;
@@ -74,8 +74,9 @@ export class Tunnel {
   }
 
   /**
-   * Opens a connection to `port` in an idle tunnel. Resolves when the kubelet has accepted it. It may still fail to reach the
-   * pod. Aborting `signal` closes the tunnel.
+   * Opens a connection to `port` in an idle tunnel.
+   * Resolves when the kubelet accepts the connection, although the kubelet may still fail to reach the pod.
+   * Aborting `signal` closes the tunnel.
    * @throws UserError if the tunnel fails
    */
   async open(port: number, signal: AbortSignal): Promise<Carrier> {
@@ -142,8 +143,8 @@ export class Tunnel {
   }
 
   /**
-   * Ends a connection and discards its remaining data. The kubelet must respond through each of its workers before the next connection
-   * starts, because a worker hangs forever on data that the pod doesn't read.
+   * Ends a connection and discards its remaining data.
+   * A kubelet worker hangs forever if the pod stops reading, so every worker must answer a ping before the next connection starts.
    */
   #release(toReset: number | undefined): void {
     this.#pair = undefined;

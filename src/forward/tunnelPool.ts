@@ -48,7 +48,7 @@ export class TunnelPool<P extends Target> implements Disposable {
         return opened;
       },
       () => {
-        // The next connection fails in the same way and reports it.
+        // Ignore the error. The next connection will run into it again and report it.
         if (this.#spare === spare) this.#spare = undefined;
         return undefined;
       },
@@ -69,7 +69,7 @@ export class TunnelPool<P extends Target> implements Disposable {
     return tunnel.open(port, signal);
   }
 
-  /** Closes the tunnels to all other pods, after their connections have ended. */
+  /** Closes the tunnels to every pod except `uid`, once their connections have ended. */
   keepOnly(uid: string | undefined): void {
     for (const [tunnel, of] of [...this.#tunnels]) if (of !== uid) tunnel.retire();
     if (!this.#spare || this.#spare.uid === uid) return;
@@ -109,7 +109,7 @@ export class TunnelPool<P extends Target> implements Disposable {
     try {
       return await tunnel.open(port, signal);
     } catch {
-      // The next tunnel reports a failure, if any.
+      // If the problem persists, the next tunnel reports it.
       signal.throwIfAborted();
       return undefined;
     } finally {

@@ -18,9 +18,9 @@ export interface EveryPlace {
 export interface ForwardIdentity<P extends ForwardPlace | EveryPlace = ForwardPlace> extends TargetRef {
   readonly namespace: string;
   readonly place: P;
-  /** A number, or the name of a container port, which is looked up in the current pod. */
+  /** A port number or the name of a container port. A name is looked up in the current pod. */
   readonly remotePort: number | string;
-  /** The ID shared by all forwards of a set. Undefined for the forward of a single pod. */
+  /** The ID shared by all forwards to a set's pods. Undefined for a standalone forward. */
   readonly memberOf?: string;
 }
 
@@ -31,13 +31,13 @@ export interface PresentPod {
 }
 
 /**
- * The pod that currently has a forward's identity, if any.
- * - `unready`: the pod runs, but isn't ready. It keeps its connections, and accepts new ones unless it is a successor that has
- *   never been ready.
- * - `absent`: there is no pod, or it hasn't started or is being deleted.
+ * The pod that a forward currently targets, if any.
+ * - `unready`: the pod is running but not ready.
+ * It keeps its connections.
+ * It also accepts new connections, unless it is a successor that has never been ready.
+ * - `absent`: the pod doesn't exist, hasn't started or is being deleted.
  * - `forGood`: there will never be a pod, so the forward ends.
- * - `leaving`: the UIDs of pods that are being deleted. They accept no new connections, but keep their open ones until they are
- *   gone.
+ * - `leaving`: the UIDs of terminating pods. They accept no new connections, but keep their open connections until they exit.
  */
 export type Occupant = (
   | ({ readonly is: 'ready' } & PresentPod)
@@ -45,7 +45,7 @@ export type Occupant = (
   | { readonly is: 'absent'; readonly why: string; readonly forGood?: true }
 ) & { readonly leaving?: readonly string[] };
 
-/** Watches the pod of a forward in the worker's store. */
+/** Watches the worker's store for changes to a forward's pod. */
 export interface PlaceWatch {
   readonly occupant: Occupant;
   readonly onDidChange: Event<Occupant>;
@@ -58,7 +58,7 @@ export interface PlaceWatch {
  */
 export interface Reach {
   readonly server: string;
-  /** Whether to try tunnels. Set to false after the server has rejected them but accepted channels. */
+  /** Whether to try tunnels. Becomes false if the server rejects a tunnel but accepts a channel. */
   hasTunnels: boolean;
   /** Opens a `SPDY/3.1+portforward.k8s.io` WebSocket for a pod. Doesn't connect to a port yet. */
   openTunnel(pod: PodName, signal: AbortSignal): Promise<WebSocket>;
@@ -71,7 +71,7 @@ export interface PodName {
   readonly name: string;
 }
 
-/** Numbers of open resources, to test for leaks. */
+/** Counts of open resources, used to test for leaks. */
 export interface ForwardCounts {
   readonly listeners: number;
   readonly connections: number;

@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import type { StartForward } from '../protocol/protocol.ts';
 
 /**
- * The context, namespaces, scaffold answers and saved port forwards of this workspace. VS Code stores them outside the
- * workspace's folders, so that files in a repository can't change them. The kubeconfig is never changed.
+ * The user's choices for this workspace, such as the context, namespaces, scaffold answers and saved port forwards.
+ * VS Code stores them outside the workspace folders, so a repository can't change them. The kubeconfig is never modified.
  */
 export class Choices {
   readonly #memento: vscode.Memento;
@@ -13,7 +13,7 @@ export class Choices {
     if (this.forwards.size > 0) this.#offerForwards(true);
   }
 
-  /** Undefined: the kubeconfig's current context. */
+  /** The selected context, or undefined to use the kubeconfig's current context. */
   get context(): string | undefined {
     return this.#memento.get<string>('context');
   }

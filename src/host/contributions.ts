@@ -1,4 +1,4 @@
-// The IDs in package.json. A test compares both lists.
+// The IDs declared in package.json. A test checks that the two files match.
 
 export const commandIds = [
   'kubesets.scaffoldStatefulSet',
@@ -72,7 +72,7 @@ export const viewIds = {
   forwards: 'kubesets.forwards',
 } as const;
 
-/** The welcome views of an empty tree. `none` if the tree has rows or a message. */
+/** The welcome views that an empty tree can show. The value is `none` if the tree has rows or a message. */
 export const problems = ['none', 'untrusted', 'noKubeconfig', 'noContext', 'forbidden', 'empty'] as const;
 
 export type Problem = (typeof problems)[number];

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 
 /**
- * Returns the address at which programs on the user's computer can reach a forward. In a remote window, VS Code creates a tunnel
- * with another port or URL. The user can close it, so don't cache the result.
+ * Returns the address at which programs on the user's computer can reach a forward.
+ * In a remote window, VS Code creates a tunnel with a different port or URL. The user can close the tunnel, so don't cache the result.
  */
 export async function reachableAddress(host: string, port: number): Promise<string> {
   const shown =
@@ -10,7 +10,8 @@ export async function reachableAddress(host: string, port: number): Promise<stri
   if (vscode.env.remoteName === undefined) return `${shown}:${port}`;
   const uri = await vscode.env.asExternalUri(vscode.Uri.parse(`http://localhost:${port}`));
   if (!/^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/.test(uri.authority)) return uri.toString(true);
-  // Without a path, the address is a tunnel for any protocol. With a path, it is an HTTP proxy. VS Code then runs in a browser on
-  // this computer, so the forward's own port can be used.
+  // An address without a path is a tunnel that works for any protocol.
+  // An address with a path is an HTTP proxy, which means that VS Code runs in a browser on this computer.
+  // In that case, use the forward's own port.
   return uri.path === '' || uri.path === '/' ? uri.authority : `${shown}:${port}`;
 }

@@ -24,7 +24,7 @@ interface Deps {
   readonly log: (message: string) => void;
 }
 
-/** ms to wait for a response. The worker caches a late response for the next caller. */
+/** How long (ms) to wait for a response. The worker caches a late response for the next caller. */
 const PATIENCE = 1000;
 
 /**
@@ -51,7 +51,7 @@ export class LiveCluster implements Disposable {
     ];
   }
 
-  /** Undefined while no cluster is connected: before a view was opened, in Restricted Mode, or when the connection is lost. */
+  /** The connected cluster. Undefined before a view is opened, in Restricted Mode, and while the connection is down. */
   get live(): LiveContext | undefined {
     return this.#live;
   }
@@ -60,7 +60,7 @@ export class LiveCluster implements Disposable {
     return this.#ask(knowledge.version, undefined, patience);
   }
 
-  /** Returns the names of a kind's objects, in one namespace if the kind is namespaced. */
+  /** Returns the names of all objects of a kind. For a namespaced kind, lists one namespace. */
   names(
     { apiVersion, kind }: KindRef,
     namespace?: string,
@@ -108,7 +108,7 @@ export class LiveCluster implements Disposable {
       this.#deps.worker.request(type, params).then(
         (answer) => done(answer ?? undefined),
         (error: unknown) => {
-          // A stopped worker was already reported. Anything else is a bug.
+          // If the worker has stopped, that has already been reported. Any other error is a bug.
           if (!(error instanceof UserError)) this.#deps.log(`${type.method}: ${String(error)}`);
           done(undefined);
         },

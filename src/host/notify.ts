@@ -25,8 +25,8 @@ export function notify(
 export interface Dialog {
   readonly message: string;
   /**
-   * The paragraphs. An array is a paragraph with one item per line. Line breaks within a text are removed, so that a name from
-   * the cluster can't imitate another paragraph.
+   * The paragraphs. A nested array is a paragraph with one item per line.
+   * Line breaks within a string are removed, so that a name from the cluster can't fake a new paragraph.
    */
   readonly detail: readonly (string | readonly string[])[];
   /** The buttons beside *Cancel*. Enter chooses the first one. */

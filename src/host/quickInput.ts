@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { cancelled } from '../base/errors.ts';
 import { withoutIcons, withoutLinks } from '../base/visible.ts';
 
-/** An item of a quick pick. Its texts are shown literally. */
+/** A quick pick item. Its text is shown literally. */
 export interface Choice {
   readonly label: string;
   readonly description?: string;
@@ -11,7 +11,7 @@ export interface Choice {
   readonly picked?: boolean;
 }
 
-/** Returns an item for VS Code whose texts can't contain icons. */
+/** Converts a choice to a quick pick item, making sure that VS Code renders none of its text as icons. */
 export function toItem<T extends Choice>(choice: T): T {
   const { label, description, detail } = choice;
   return {
@@ -42,7 +42,10 @@ export async function pick<T extends Choice>(
   return choice;
 }
 
-/** Asks the user to choose some items. @throws `cancelled`, also if none are chosen */
+/**
+ * Asks the user to choose one or more items.
+ * @throws `cancelled` if the user cancels or chooses nothing
+ */
 export async function pickMany<T extends Choice>(
   choices: readonly T[],
   options: { readonly title: string; readonly placeHolder: string },
@@ -53,7 +56,10 @@ export async function pickMany<T extends Choice>(
   return choices.filter((_, i) => chosen.includes(items[i] as T));
 }
 
-/** Asks the user for a text. `problemOf` returns an error message for an invalid one. @throws `cancelled` */
+/**
+ * Asks the user to enter text. `problemOf` returns an error message if the input is invalid.
+ * @throws `cancelled`
+ */
 export async function askText({
   problemOf,
   ...options
@@ -77,7 +83,7 @@ export async function askText({
 }
 
 /**
- * Asks for any number of choices, or for `all`, which excludes the others. Returns an empty list for `all`.
+ * Asks the user to select either individual choices or `all`. Returns an empty list for `all`.
  * @throws `cancelled`
  */
 export function pickSome<T extends Choice>(

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import type { SetRef } from '../model/rows.ts';
 
-/** A StatefulSet that is deleted and created again, with its definition as JSON. */
+/** A StatefulSet that is being re-created. `manifest` is its definition as JSON. */
 export interface Replacement {
   readonly set: SetRef;
   readonly manifest: string;

@@ -25,7 +25,7 @@ import {
 } from '../protocol/protocol.ts';
 
 export interface WorkerThread {
-  /** Call `listen()` before using it. */
+  /** The connection to the thread. Call `listen()` before using it. */
   readonly connection: MessageConnection;
   /** Called once when the thread has ended. */
   onExit(listener: (code: number) => void): void;
@@ -49,12 +49,13 @@ export interface Restored {
   readonly lost: readonly { readonly forward: { readonly localPort: number }; readonly error: unknown }[];
 }
 
-/** After more failures than this within a minute, the worker is only restarted on request. */
+/** If the worker fails more often than this within a minute, it is no longer restarted automatically. */
 const MAX_RESTARTS_A_MINUTE = 3;
 
 /**
- * Communicates with the worker thread, and starts it with the first request. If the thread ends unexpectedly, fires `onDidDie`, restarts
- * the thread with its visible views and port forwards, and fires `onDidRestore`.
+ * Communicates with the worker thread, which starts on the first request.
+ * If the thread ends unexpectedly, the client fires `onDidDie` and restarts it.
+ * The client then restores the visible views and port forwards, and fires `onDidRestore`.
  */
 export class WorkerClient implements Disposable {
   readonly #deps: Deps;
@@ -86,7 +87,7 @@ export class WorkerClient implements Disposable {
   readonly onMapChanged = this.#mapChanged.event;
   readonly onStreamData = this.#streamData.event;
   readonly onStreamEnd = this.#streamEnd.event;
-  /** Fires when the thread has ended unexpectedly, so its data is outdated. `gaveUp` is true if it isn't restarted automatically. */
+  /** Fires when the thread ends unexpectedly, which leaves its data outdated. `gaveUp` is true if there will be no automatic restart. */
   readonly onDidDie = this.#died.event;
   /** Fires when a restarted thread has restored views and port forwards. */
   readonly onDidRestore = this.#restored.event;
@@ -158,7 +159,7 @@ export class WorkerClient implements Disposable {
     this.#proxies.clear();
   }
 
-  /** Starts reporting changed rows of these sets through `onFollowed`. If no worker is running, waits until one starts. */
+  /** Reports changes to the rows of these sets through `onFollowed`. If no worker is running, reporting begins when one starts. */
   follow(sets: readonly NamedSet[]): void {
     this.#follow = sets;
     void this.#thread?.connection.sendNotification(notifications.follow.method, sets);
@@ -262,7 +263,7 @@ export class WorkerClient implements Disposable {
     });
   }
 
-  /** Starts earlier forwards again, but only on the same server and as the same user. */
+  /** Restores earlier forwards, but only on the same server and as the same user. */
   async restoreForwards(forwards: ReadonlyMap<string, StartForward>): Promise<Restored> {
     return this.#restoreForwards(await this.#start(), forwards);
   }

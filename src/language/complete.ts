@@ -47,13 +47,16 @@ function typeOf({ apiVersion, kind }: Cursor): string {
 
 function placeOf(cursor: Cursor): SchemaPlace | undefined {
   const known = objectType(cursor.apiVersion, cursor.kind) !== undefined;
-  // Only the metadata of custom resources is known.
+  // For custom resources, only the `metadata` fields are known.
   if (!known && (cursor.kind !== undefined || cursor.path.length > 0) && cursor.path[0] !== 'metadata')
     return undefined;
   return placeAt(typeOf(cursor), cursor.path);
 }
 
-/** Returns fields and enum values at the cursor. Under the dash of a list item, the fields of that item come first. */
+/**
+ * Returns the fields and enum values to offer at the cursor. If the cursor is directly below a list item's dash, that item's fields come
+ * first.
+ */
 function fieldsAt(cursor: Cursor, request: CompletionRequest, eol: string): readonly Completion[] {
   const own = ownFields(cursor, request, eol);
   if (!cursor.item) return own;
@@ -138,7 +141,7 @@ async function references(cursor: Cursor, request: CompletionRequest): Promise<r
   return (values ?? []).map((value, i) => named(cursor, value, i, place.type));
 }
 
-/** Returns the field that contains the current `name`, such as `PersistentVolumeSpec.claimRef`. */
+/** If the cursor is in a `name` field, returns the parent field, such as `PersistentVolumeSpec.claimRef`. */
 function holderOf(cursor: Cursor): string {
   const { path } = cursor;
   if (path.at(-1) !== 'name') return '';
@@ -217,7 +220,10 @@ function pair(cursor: Cursor, key: string, value: string): Omit<Completion, 'sor
   };
 }
 
-/** Replaces the typed text. Keeps its quotes, or adds them if necessary. `plain` values aren't strings and get no quotes. */
+/**
+ * Returns a completion that replaces the typed text, keeping or adding quotes as needed. Set `plain` for non-string values, which are never
+ * quoted.
+ */
 function replacing(
   cursor: Cursor,
   value: string,

@@ -1,6 +1,6 @@
 import type { TextEdit, TextRange } from '../base/text.ts';
 
-/** Determines the icon. */
+/** The kind of a completion, which determines its icon. */
 export type CompletionKind = 'field' | 'enum' | 'reference' | 'value' | 'object';
 
 export interface Completion {
@@ -12,7 +12,7 @@ export interface Completion {
   /** The inserted text in snippet syntax, with its final indentation. */
   readonly snippet: string;
   readonly range: TextRange;
-  /** The text that is compared with the text in `range`. The default is the label. */
+  /** The text that the editor matches against the text in `range`. Defaults to the label. */
   readonly filter?: string;
   readonly sort: string;
   /** Whether to show suggestions again after the insertion. */

@@ -13,7 +13,7 @@ export interface Cursor {
   readonly object: Path;
   /** The path from the object to the current map, list item or value. */
   readonly path: Path;
-  /** `item` is the start of a list item, which can be a key or a value. */
+  /** The kind of token expected here. `item` means the start of a list item, where either a key or a value is valid. */
   readonly expects: 'key' | 'item' | 'value';
   /** The other keys of the current map, with the text of their values. */
   readonly keys: ReadonlyMap<string, string>;
@@ -28,7 +28,7 @@ export interface Cursor {
   /** The column of the current map's keys. */
   readonly column: number;
   readonly flow: boolean;
-  /** The context inside the list item above, if the cursor is directly under the dash of that item. */
+  /** An alternative cursor inside the previous list item. Set only if the offset is directly below that item's dash. */
   readonly item?: Cursor;
 }
 
@@ -42,7 +42,7 @@ interface Climbed {
   readonly path: Path;
   /** The enclosing maps, the innermost first. */
   readonly frames: readonly Frame[];
-  /** The line where the outermost bracket around the offset starts. Undefined outside brackets. */
+  /** The line of the outermost bracket that encloses the offset. Undefined outside brackets. */
   readonly bracket: number | undefined;
 }
 
@@ -221,9 +221,7 @@ function* linesAbove(lines: readonly Line[], from: number): Generator<readonly [
   }
 }
 
-/**
- * Finds the path from the document's root to the map with keys at this column. Returns undefined if the indentation is invalid.
- */
+/** Finds the path from the document's root to the map whose keys start at column `at`. Returns undefined if the indentation is invalid. */
 function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
   const steps: Step[] = [];
   const frames: Frame[] = [{ line: from, column: at }];
@@ -259,14 +257,14 @@ function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
 interface Up {
   /** The line of the parent. */
   readonly owner: number | 'none';
-  /** The index in a list. */
+  /** The item's index, if the parent is a list. */
   readonly count?: number;
-  /** Whether the parent is a dash in the line `owner`, not a key. */
+  /** True if the parent on line `owner` is a list item rather than a key. */
   readonly same?: boolean;
   readonly dashes?: readonly number[];
 }
 
-/** Finds the parent of a map at this column: its key, or the dash of its list item. */
+/** Finds the key or list item that contains the map at this column. */
 function ownerOf(lines: readonly Line[], from: number, column: number): Up | undefined {
   for (const [line, owner] of linesAbove(lines, from)) {
     if (line.dashes.length > 0 && line.column === column) return { owner, same: true };
@@ -313,7 +311,7 @@ function firstOf(lines: readonly Line[], from: number, column: number): number {
   return first;
 }
 
-/** Returns whether a new key at this column preserves the structure around it. */
+/** Returns whether a key can be inserted at this column without changing the surrounding structure. */
 function fits({ lines, index }: Here, column: number, { frames }: Climbed): boolean {
   const after = lines.slice(index + 1).find((line) => line.indent >= 0);
   if (after && after.indent > column) return false;

@@ -17,7 +17,7 @@ interface Numbers {
   readonly last: string;
 }
 
-/** The maximum number of names in a list. */
+/** The maximum number of names to list. */
 const most = 5;
 
 function numbersOf({ name, spec }: SetView): Numbers | undefined {

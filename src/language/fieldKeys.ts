@@ -22,7 +22,7 @@ const scalars: ReadonlySet<string> = new Set(
 
 export interface Layout {
   readonly eol: string;
-  /** Whether lists start at their key's column. */
+  /** Whether a list's dashes line up with the parent key. */
   readonly atKey: boolean;
 }
 
@@ -48,7 +48,7 @@ export function fieldKeys(cursor: Cursor, type: string, layout: Layout, lead = '
   return completions;
 }
 
-/** Returns a key with its colon and the indentation for its value. */
+/** Returns the snippet that inserts a key and places the cursor where the value goes. */
 function body({ name, holds, type }: Field, cursor: Cursor, column: number, { eol, atKey }: Layout): string {
   const scalar = holds === 'one' && scalars.has(type);
   if (scalar) return `${name}: $0`;

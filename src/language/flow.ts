@@ -60,7 +60,7 @@ function endsToken(text: string, at: number, c: string, top: Open): boolean {
   return c === '' || c === ',' || c === ']' || c === '}';
 }
 
-/** Moves to the value after a colon, to the next entry after a comma, or out of a closed bracket. */
+/** Handles punctuation. A colon starts a value, a comma starts the next entry, and a closing bracket ends the collection. */
 function next(text: string, stack: Open[], top: Open, at: number): void {
   const c = text.charAt(at);
   if (c === ':') Object.assign(top, { key: unquoted(text.slice(top.from, at).trim()), from: at + 1 });
@@ -89,7 +89,7 @@ function tokenOf(text: string, found: Found, top: Open, end: number, offset: num
   const start = found.from + (token.length - token.trimStart().length);
   const stop = start + token.trim().length;
   const nothing = start >= stop;
-  // Text next to an existing token would need a comma.
+  // Inserting a completion next to an existing token would require a comma.
   if (!nothing && (offset < start || offset > stop || /[\r\n]/.test(token.trim()))) return undefined;
   const range = nothing ? { start: offset, end: offset } : { start, end: stop };
   const colon = text.charAt(end) === ':';

@@ -30,7 +30,7 @@ export function hoverAt(manifest: Manifest, offset: number, docs: FieldDocs): Ho
   if (!range || path.length === 0) return undefined;
   const type = objectType(object.apiVersion, object.kind);
   const schema = type === undefined ? undefined : placeAt(type, path);
-  // Keys of maps such as labels have no documentation.
+  // User-defined keys, such as label names, have no documentation.
   const field = schema?.field.name === path.findLast((step) => typeof step === 'string') ? schema : undefined;
   const parts = [field ? fieldText(field, docs) : undefined, effectOf(object, path, place.node)];
   const markdown = parts.filter((part) => part !== undefined);

@@ -3,7 +3,7 @@ import { kinds } from '../schema/kinds.ts';
 import type { Completion } from './completion.ts';
 import type { Cursor } from './cursor.ts';
 
-/** Returns the kinds of the document's `apiVersion`. If the document has no `apiVersion`, each completion adds it. */
+/** Returns the kinds available in the document's `apiVersion`. If `apiVersion` is missing, each completion inserts that field too. */
 export function kindValues(text: string, cursor: Cursor, eol: string): readonly Completion[] {
   const { apiVersion, range, lead } = cursor;
   const fitting = kinds.filter((one) => apiVersion === undefined || one.apiVersion === apiVersion);

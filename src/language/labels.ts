@@ -28,8 +28,8 @@ export function labelPlace(owner: string, field: string, path: Path): LabelPlace
 }
 
 /**
- * For a selector, returns the labels of pods. For a pod template, returns the labels in selectors. Labels of the current object
- * come first.
+ * Returns the labels to suggest. A selector gets pod labels, and a pod template gets the labels that selectors look for. The current
+ * object's labels come first.
  */
 export function labelPairs(place: 'selects' | 'has', sources: Sources, writing: Writing): readonly Pair[] {
   const pairs: Pair[] = [];
@@ -68,7 +68,7 @@ const wellKnown: readonly (readonly [key: string, values: readonly string[]])[] 
   ['node-role.kubernetes.io/control-plane', ['']],
 ];
 
-/** Returns labels of nodes: labels from the cluster, well-known labels, and labels that workloads in the workspace use. */
+/** Returns node labels to suggest. They come from the cluster, the well-known list and the workloads in the workspace. */
 export async function nodeLabels({
   scope,
   cluster,

@@ -6,11 +6,11 @@ import { closingQuote } from '../manifest/quotes.ts';
  * file.
  */
 export interface Line extends TextRange {
-  /** The column of its text; -1 for blank lines, comments and markers. */
+  /** The column where the line's text starts, or -1 for blank lines, comments and document markers. */
   readonly indent: number;
-  /** The columns of the dashes at its start. */
+  /** The column of each leading dash. */
   readonly dashes: readonly number[];
-  /** The column where the text after the dashes starts. */
+  /** The column where the content starts, after any leading dashes. */
   readonly column: number;
   readonly key: string | undefined;
   readonly keyRange: TextRange;
@@ -81,7 +81,7 @@ function lineOf(text: string, start: number, end: number): Line {
   };
 }
 
-/** Returns the key at the start of a text, and the length including its colon. */
+/** Returns the key that `text` starts with, and the offset just past the colon. */
 function keyOf(text: string): { readonly written: string; readonly colon: number } | undefined {
   const quoted = quotedKey.exec(text);
   if (quoted) return { written: quoted[1] ?? '', colon: quoted[0].length };
@@ -104,7 +104,7 @@ export function withoutComment(text: string): string {
     if (c === '#' && !/\S/.test(text.charAt(at - 1))) return text.slice(0, at).trimEnd();
     if ((c !== '"' && c !== "'") || unclosed.includes(c)) continue;
     const end = closingQuote(text, at);
-    // Don't search again for a closing quote that doesn't exist.
+    // Remember that this quote is never closed, to avoid searching again.
     if (end === undefined) unclosed += c;
     else at = end - 1;
   }

@@ -59,7 +59,7 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
   return one;
 }
 
-/** Throws if the name has a YAML anchor, and an alias uses the same text for something else. */
+/** Throws if a YAML alias reuses the name in an unrelated field, which the rename would also change. */
 function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
   const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
   for (const { file, object, range, written } of same) {

@@ -22,7 +22,7 @@ type Source = (context: Context) => Promise<readonly Value[]> | readonly Value[]
 
 const inCluster = (): string => l10n.t('cluster');
 
-// The sources of values for fields that are neither enums nor references to objects, by `Type.field`.
+// Maps `Type.field` to a function that suggests values. Enums and object references are handled elsewhere.
 const table: readonly (readonly [Source, string])[] = [
   [volumes, 'VolumeMount.name VolumeDevice.name'],
   [ownPorts, 'HTTPGetAction.port TCPSocketAction.port'],
@@ -97,7 +97,7 @@ function podPath(path: Path): Path {
   return path.slice(0, Math.max(0, container));
 }
 
-/** Returns the keys of the Secret or ConfigMap that is named next to the cursor. */
+/** Returns the keys of the Secret or ConfigMap that the enclosing reference points to. */
 function keys(context: Context): Promise<readonly Value[]> | undefined {
   const { path, apiVersion, kind, keys: siblings } = context.cursor;
   const up = path.at(-3) === 'items' ? 3 : 1;

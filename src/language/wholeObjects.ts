@@ -10,8 +10,8 @@ interface Whole {
 }
 
 /**
- * The snippets for whole objects, by kind. The kind is the last word of a snippet's name. These snippets have no prefix. With a
- * prefix, VS Code would suggest them at every position of a YAML file.
+ * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. They have no prefix, because VS Code
+ * would otherwise suggest them everywhere in a YAML file.
  */
 const wholes: readonly Whole[] = Object.entries({ ...kubernetes, ...parts }).flatMap(
   ([name, { description, body }]) =>

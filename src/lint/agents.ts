@@ -8,7 +8,7 @@ export interface Agent {
   readonly reads: 'logs' | 'metrics';
   /** The ClusterRole rules that the agent requires. Undefined if they depend on its configuration. */
   readonly rights?: readonly Rights[];
-  /** The default directory for position files in the container. They record how far the agent has read each log. */
+  /** The container directory where the agent stores position files by default. These files record how far it has read each log. */
   readonly state?: string;
   /** Whether the image only runs on Linux. */
   readonly linux: boolean;
@@ -109,7 +109,7 @@ export function isWithin(path: string, folder: string): boolean {
   return path === root || path.startsWith(`${root}/`);
 }
 
-/** The position for a new field in a pod spec: before the containers. */
+/** Returns the position that puts a new pod spec field before the containers. */
 export function beforeContainers(set: SetView): { readonly after?: string } {
   const keys = set.podSpec?.entries.map((entry) => entry.key) ?? [];
   const before = keys[keys.indexOf('containers') - 1];

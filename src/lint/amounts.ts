@@ -27,7 +27,7 @@ export function isHugePages(name: string): boolean {
   return name.startsWith('hugepages-');
 }
 
-/** Returns whether a resource is defined by Kubernetes: its name has no prefix, or the prefix `kubernetes.io`. */
+/** Returns whether Kubernetes itself defines a resource. Such resources have either no prefix or a `kubernetes.io` prefix. */
 export function isNative(name: string): boolean {
   return !name.includes('/') || name.includes('kubernetes.io/');
 }

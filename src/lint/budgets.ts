@@ -40,7 +40,7 @@ export function budgetedSet({
   return found;
 }
 
-/** Converts a number or percentage of `count` pods to a number, rounded up like `GetScaledValueFromIntOrPercent`. */
+/** Resolves a number or percentage to a pod count, out of `count` pods. Rounds up, like `GetScaledValueFromIntOrPercent`. */
 export function scaled(portion: Portion, count: number): number {
   return 'count' in portion ? portion.count : Math.ceil((portion.percent * count) / 100);
 }

@@ -15,10 +15,7 @@ function problemsOf(rule: Rule, context: ObjectContext): readonly Problem[] {
 }
 
 interface CachedObject {
-  /**
-   * The problems that each rule found, by the rule's index. Undefined if the rule hasn't run, or if its result depends on more
-   * than the document.
-   */
+  /** The cached problems, indexed by rule. An entry is undefined if the rule hasn't run or depends on something outside the document. */
   readonly problems: (readonly Problem[] | undefined)[];
   /** The indexes of rules that found problems or must run again. Set after all rules have run. */
   relevant?: readonly number[];
@@ -59,7 +56,7 @@ export class CacheRun {
     this.#previous = previous;
   }
 
-  /** Returns the cache of a document. Request the documents in the order in which the file contains them. */
+  /** Returns a document's cache. Callers must request documents in file order. */
   document(document: Manifest['documents'][number]): DocumentCache {
     const { manifest, uri } = this.#file;
     const { start, end } = document.range;
@@ -85,7 +82,7 @@ export class DocumentCache {
     this.#wasKnown = wasKnown;
   }
 
-  /** Reports the problems of the document's object at `index`. Only runs rules whose result may have changed. */
+  /** Reports problems for the object at `index` in this document. Reruns only the rules whose results may have changed. */
   check(
     rules: readonly Rule[],
     index: number,

@@ -300,14 +300,14 @@ function conflicts({ value, unset }: Other, values: true | Values): boolean {
   return value ? hasOne(value, values) : unset !== undefined && values.includes(unset);
 }
 
-/** Returns which of the `values` the field has. */
+/** Returns the entries of `values` that match the field's value or, if the field is missing, its default. */
 function current({ value, unset }: Other, values: Values): Values {
   return values.filter((one) => (value ? hasOne(value, [one]) : one === unset));
 }
 
 /**
- * Returns whether a field has one of the `wanted` values. If `wanted` is true, any value counts, even an empty string, but not an
- * empty list.
+ * Returns whether a field has one of the `wanted` values. If `wanted` is true, any value except an empty list matches, even an empty
+ * string.
  */
 function satisfies(node: YamlNode | undefined, wanted: true | Values): boolean {
   if (wanted !== true) return hasOne(node, wanted);
@@ -315,8 +315,8 @@ function satisfies(node: YamlNode | undefined, wanted: true | Values): boolean {
 }
 
 /**
- * Returns whether a value is among `values`. In a list, one matching item is enough. Returns true for maps, because another rule
- * reports their type.
+ * Returns whether a value is among `values`. For a list, one matching item is enough. A map always matches, because another rule reports
+ * the type mismatch.
  */
 function hasOne(node: YamlNode | undefined, values: Values): boolean {
   if (!node) return values.includes('');

@@ -65,7 +65,7 @@ export class ObjectContext implements RuleContext {
   }
 
   /**
-   * Returns whether a range is inside a field that the target version doesn't have. Rules report only the field itself, not
+   * Returns whether a range is inside a field that is unsupported in the target version. Only the field itself is reported, not the
    * problems inside it.
    */
   isUnsupported({ start }: TextRange): boolean {
@@ -107,7 +107,7 @@ export class ObjectContext implements RuleContext {
   }
 }
 
-/** Returns whether a Deployment, ReplicaSet, Job or CronJob is incomplete, such as a patch. */
+/** Returns whether a Deployment, ReplicaSet, Job or CronJob is incomplete, as in a patch. */
 function isPartialWorkload(object: KubeObject): boolean {
   if (!/^(?:Deployment|ReplicaSet|Job|CronJob)$/.test(object.kind)) return false;
   const { byType } = typedOf(object);

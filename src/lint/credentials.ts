@@ -12,7 +12,9 @@ export function isCredentialName(name: string): boolean {
   return secret.test(name) && !harmless.test(name);
 }
 
-/** Returns whether a value is an actual credential, not a flag, variable, path, host or placeholder such as `<password>` or `xxx`. */
+/**
+ * Returns whether a value looks like a real credential. Flags, variables, paths, hosts and placeholders (`<password>`, `xxx`) don't count.
+ */
 export function isLiteralCredential(value: string): boolean {
   const text = value.trim();
   if (text === '' || /^(?:true|false|yes|no|on|off|none|null|\d{1,2})$/i.test(text)) return false;

@@ -56,7 +56,7 @@ function decode(all: readonly Typed[]): Decoded {
   return { unknown: [...unknown.values()], mismatches: [...mismatches.values()] };
 }
 
-/** Quickly recognizes most valid values. */
+/** A fast path that accepts most valid values. */
 function isValidScalar(field: Field, value: YamlNode): boolean {
   if (field.holds !== 'one') return false;
   if (value.kind !== 'scalar') return value.kind === 'map' && !scalars[field.type];
@@ -152,7 +152,7 @@ function isNull(node: YamlNode): boolean {
   return node.kind === 'scalar' && node.value === null;
 }
 
-/** Returns the smallest and the largest valid value if an integer is out of range. */
+/** For an out-of-range integer, returns the minimum and maximum that its type allows. */
 export function boundsOf({ node, expected, field }: Mismatch): readonly [string, string] | undefined {
   if (expected !== 'integer' && expected !== 'intOrString') return undefined;
   if (node.kind !== 'scalar' || typeof node.value !== 'number' || !Number.isInteger(node.value))

@@ -76,7 +76,7 @@ function shortened(text: string): string {
   return text.length > 80 ? `${text.slice(0, 79)}…` : text;
 }
 
-/** Returns the strings and numbers of a field. Values with the wrong type are reported by other rules. */
+/** Returns a field's string and number values. Other rules report values of the wrong type. */
 function textsOf({ type, node }: Typed, path: string): readonly { node: ScalarNode; text: string }[] {
   const [name = '', ...key] = path.split(/\.(.*)/, 2);
   const field = fieldsOf(type)?.get(name);

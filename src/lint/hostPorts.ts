@@ -7,11 +7,11 @@ export interface HostPort {
   /** The combination of protocol, address and number. It must be unique on a node. */
   readonly key: string;
   readonly node: ScalarNode;
-  /** Whether it is a `hostPort`. Otherwise, it is a container port with `hostNetwork`. */
+  /** True for an explicit `hostPort`. False for a container port that `hostNetwork` exposes on the node. */
   readonly explicit: boolean;
 }
 
-/** Returns the ports that a container uses on its node. With `hostNetwork`, these are all ports of the container. */
+/** Returns the ports that a container occupies on its node. With `hostNetwork`, every container port counts. */
 export function hostPortsOf(container: Typed, hostNetwork: boolean): readonly HostPort[] {
   const ports: HostPort[] = [];
   for (const { map } of mapsAt(container.node, 'ports')) {

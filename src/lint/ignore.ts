@@ -11,8 +11,8 @@ const comment = /#[ \t]*kubesets-ignore:[ \t]*([\w-]+(?:[ \t]*,[ \t]*[\w-]+)*)/;
 export type Ignored = (document: ManifestDocument, code: string, offset: number) => boolean;
 
 /**
- * Reads comments such as `# kubesets-ignore: code, code`. A comment applies to its line. On a separate line, it also applies to
- * the next line. Before the first field, it applies to the whole document.
+ * Reads comments such as `# kubesets-ignore: code, code`. A comment applies to the line it is on. A comment on a line by itself also covers
+ * the next line, and a comment before the first field covers the whole document.
  */
 export function ignores(manifest: Manifest): Ignored {
   const { text } = manifest;
@@ -30,7 +30,7 @@ export function ignores(manifest: Manifest): Ignored {
   };
 }
 
-/** Returns the codes that are ignored in a line. They can be in the line itself or in a comment on the line above. */
+/** Returns the codes to ignore on a line. They come from a comment on that line or the line above. */
 function codesAround(text: string, lines: LineMap, line: number): readonly string[] {
   const own = codesIn(text.slice(lines.lineStart(line), lines.lineStart(line + 1)));
   const above = line > 0 ? text.slice(lines.lineStart(line - 1), lines.lineStart(line)).trim() : '';
@@ -56,7 +56,7 @@ function topComments(text: string, document: ManifestDocument): readonly string[
   return codes;
 }
 
-/** Returns two fixes: one ignores the finding's code in its line, and the other in the whole document. */
+/** Returns two fixes that suppress the finding's code: one for this line, and one for the whole document. */
 export function ignoreFixes(manifest: Manifest, { code, document, range }: Finding): readonly Fix[] {
   const { documents, text } = manifest;
   const own = documents[document];

@@ -28,7 +28,7 @@ export function knownTags(image: string): readonly string[] {
   return tag === undefined ? [] : [tag];
 }
 
-/** Compares two versions, up to the length of the shorter one. The result is negative if `a` is older. */
+/** Compares two versions, using only the components that both have. The result is negative if `a` is older. */
 export function compareVersions(a: readonly number[], b: readonly number[]): number {
   for (let i = 0; i < Math.min(a.length, b.length); i++) {
     const difference = (a[i] ?? 0) - (b[i] ?? 0);

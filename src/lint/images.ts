@@ -8,22 +8,22 @@ export interface ImageFacts {
   /** An ID such as `mongodb`. Several images can contain the same system. */
   readonly system: string;
   readonly title: string;
-  /** Whether it stores data that must outlive the pod. */
+  /** Whether the system stores data that must outlive the pod. */
   readonly database: boolean;
-  /** Whether it requires a majority of its voting members. See `isVoter`. */
+  /** Whether the system needs a majority of its voting members to be available. See `isVoter`. */
   readonly quorum: boolean;
-  /** Whether its members must find each other before they are ready. */
+  /** Whether members must discover each other before they can become ready. */
   readonly peers: boolean;
-  /** How members start. `one-by-one`: each joins separately. `all-at-once`: they only become ready together. */
+  /** The order in which members start. With `one-by-one`, each joins separately. With `all-at-once`, they only become ready together. */
   readonly order: 'one-by-one' | 'all-at-once' | undefined;
   /** The data directories, the main one first. Empty if they are set by arguments. */
   readonly dataPaths: readonly string[];
-  /** The ports. The first one is for clients. */
+  /** The ports that the system listens on, starting with the client port. */
   readonly ports: readonly number[];
   readonly uid: number | undefined;
   /** The ID of the group that should own the volumes. */
   readonly gid: number | undefined;
-  /** The seconds that it may need to shut down. */
+  /** The time that the system may need to shut down, in seconds. */
   readonly grace: number | undefined;
   /** Variables that only the image's start script reads. */
   readonly initEnv: readonly string[];
@@ -37,7 +37,7 @@ export interface ImageFacts {
 interface Row extends Partial<Omit<ImageFacts, 'tags' | 'ended' | 'initEnv' | 'dataPaths' | 'ports'>> {
   readonly system: string;
   readonly title: string;
-  /** The full names of the images. All lists in this table are separated by spaces. */
+  /** The full image names. Like every list in this table, this is a space-separated string. */
   readonly images: string;
   readonly data?: string;
   readonly ports: string;
@@ -365,7 +365,7 @@ export function versionOf(image: string): readonly number[] | undefined {
   return digits?.split('.').map(Number);
 }
 
-// Matches the arguments and variables of voting members. Contains only systems that also have non-voting members.
+// Patterns that identify a voting member by its arguments and variables. Only systems that also have non-voting members are listed.
 const voting: Readonly<Record<string, RegExp>> = {
   mongodb: /--replSet\b/,
   kafka: /\bcontroller\b/i,
@@ -382,7 +382,7 @@ export function isVoter(container: ContainerView): boolean {
   return needed === undefined || needed.test(commandLine(container));
 }
 
-/** Returns the command, arguments and values of variables as one string. */
+/** Joins the container's command, arguments and environment variable values into one string. */
 export function commandLine({ node, env }: ContainerView): string {
   const texts: string[] = [];
   for (const key of ['command', 'args']) {

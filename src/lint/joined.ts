@@ -2,7 +2,7 @@ import { at, mapsAt, stringAt } from '../manifest/nodes.ts';
 import { commandLine } from './images.ts';
 import { knowsVariables, type Known } from './startScript.ts';
 
-/** Matches the arguments and variables that connect members, by system. Undefined if the image has no such arguments or variables. */
+/** For each system, a pattern for the arguments and variables that join members into a cluster. Undefined if the image has none. */
 const joins: Readonly<Record<string, RegExp | undefined>> = {
   mongodb: /--replSet\b|--configsvr|--shardsvr/,
   postgres: undefined,
@@ -14,7 +14,7 @@ const joins: Readonly<Record<string, RegExp | undefined>> = {
   elasticsearch: /discovery|seed_hosts|initial_master_nodes/,
 };
 
-/** Returns whether the members are independent servers, because nothing connects them. */
+/** Returns whether the pods run as independent servers instead of forming a cluster. */
 export function staysAlone(one: Known): boolean {
   // Another container could connect the members.
   return one.facts.system in joins && one.set.containers.length === 1 && !joinedElsewhere(one);

@@ -13,15 +13,15 @@ import { syntaxProblems, yamlSyntax } from './syntax.ts';
 import { typeProblems, untyped } from './typeMeta.ts';
 
 export interface LintOptions extends Environment {
-  /** Severities by code. Other codes have the severity of their rule. */
+  /** Severity overrides by rule code. Unlisted rules keep their default severity. */
   readonly severities?: Readonly<Record<string, SeveritySetting>>;
   /** Results for earlier versions of this file, so that unchanged documents aren't checked again. */
   readonly cache?: LintCache;
-  /** After this many findings, the remaining objects aren't checked. */
+  /** The number of findings after which the remaining objects are skipped. */
   readonly maxFindings?: number;
 }
 
-/** Returns the findings of a file in the order of the text. References are resolved in the file itself, then in the files of `scope`. */
+/** Returns a file's findings in source order. References are resolved in the file itself first, then in the files in `scope`. */
 export function lint(
   file: ManifestFile,
   scope: readonly ManifestFile[],
@@ -74,8 +74,8 @@ export function lint(
 const rank = ({ severity }: Finding): number => ['error', 'warning', 'info', 'hint'].indexOf(severity);
 
 /**
- * Extends a problem's message with the version in which the problem begins or ends. Without a target version, a problem that
- * exists only in the newest version is a warning, because many clusters are still one version behind.
+ * Adds a note to the message about which Kubernetes versions are affected. If no target version is set and only the newest version is
+ * affected, the problem becomes a warning, because many clusters are still one version behind.
  */
 function withVersion(problem: Problem, target: Version | undefined): Problem {
   const { since, until, message } = problem;

@@ -14,13 +14,13 @@ import { decodedOf } from './decode.ts';
 import { nearest } from './nearest.ts';
 
 export interface Location {
-  /** The path from the document's root, with `[]` for lists with several items. */
+  /** The path from the document's root. If a list has several items, `[]` replaces the index. */
   readonly path: string;
   /** The path of the map that should contain the field, if it is unambiguous. */
   readonly steps: readonly Step[] | undefined;
 }
 
-/** Corrections of wrong names that aren't similar to the correct one, by `Type.key`. */
+/** Maps a wrong field name (`Type.key`) to the correct one, for mistakes that aren't simple typos. */
 const corrections: Readonly<Record<string, string>> = {
   'EnvVar.key': 'name',
   'EnvVar.val': 'value',
@@ -58,7 +58,7 @@ const corrections: Readonly<Record<string, string>> = {
   'Volume.pvc': 'persistentVolumeClaim',
 };
 
-/** Guesses the intended field of a type from the spelling of a key. */
+/** Guesses which field of `type` a misspelled key was meant to be. */
 export function meantField(type: string, key: string): string | undefined {
   const fields = fieldsOf(type);
   if (!fields) return undefined;
@@ -114,7 +114,7 @@ function findLocation(typed: Typed, key: string): Location | undefined {
 interface Candidate {
   readonly type: string;
   readonly node: MapNode | undefined;
-  /** Undefined if the path leads through a list or map with several items. */
+  /** The path as steps. Undefined if it is ambiguous because it passes through a list or map with several items. */
   readonly steps: Path | undefined;
   readonly path: string;
 }
@@ -152,7 +152,7 @@ function below(typed: Typed, key: string): Location | undefined {
       );
       const [location] = locations;
       if (!location) continue;
-      // If several maps are missing, the intended one is unknown.
+      // If there are several candidate maps and none exists yet, there is no way to choose.
       if (!written && locations.length > 1) return undefined;
       const last = amount ? ['requests', key] : [key];
       const base = amount && location.steps ? [...location.steps, 'requests'] : location.steps;
@@ -200,7 +200,7 @@ function elsewhere(typed: Typed, key: string): Location | undefined {
   return undefined;
 }
 
-/** Returns the kinds that have this field in the same location, such as StatefulSet for `replicas` in a DaemonSet. */
+/** Returns the other kinds in which this field would be valid here. For `replicas` in a DaemonSet, these include StatefulSet. */
 export function otherKinds(typed: Typed, key: string, kinds: readonly string[]): readonly string[] {
   if (typed.owner?.owner) return [];
   return kinds.filter((kind) => {

@@ -7,8 +7,8 @@ import { inSteps } from '../manifest/steps.ts';
 import { given } from '../schema/given.ts';
 
 /**
- * Moves a key to the map at `target`, and creates missing maps. `target` is a path from the document's root. Returns no edits if
- * the key already exists there. Also returns none if a comment, an anchor or the notation of a number would be lost.
+ * Moves a key to the map at `target`, a path from the document's root, and creates any missing maps. Returns no edits if the key already
+ * exists there, or if the move would lose a comment, an anchor or a number's formatting.
  */
 export function moveKey(
   text: string,

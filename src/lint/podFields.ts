@@ -3,7 +3,7 @@ import { insertKey } from '../manifest/edits.ts';
 import { blockText, columnOf, lineStart, styleOf } from '../manifest/layout.ts';
 import { at, seqAt, type Json, type MapNode, type YamlNode } from '../manifest/nodes.ts';
 
-// Common names of variables, and the pod fields that they usually contain.
+// Maps common environment variable names to the pod fields that usually supply their values.
 const fields: ReadonlyMap<string, string> = new Map([
   ['POD_NAME', 'metadata.name'],
   ['HOSTNAME', 'metadata.name'],

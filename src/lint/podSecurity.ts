@@ -21,7 +21,7 @@ function* containers(podSpec: MapNode): Generator<MapNode> {
   }
 }
 
-// The capabilities that the baseline profile allows: the defaults of container runtimes without NET_RAW.
+// The capabilities that the baseline profile allows. These are the container runtime defaults, minus NET_RAW.
 const baselineCapabilities = new Set(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT'.split(
     ' ',
@@ -48,7 +48,7 @@ const safeSysctls = new Set([
  * Windows aren't checked.
  */
 export function violations(podSpec: MapNode, profile: Profile, version: Version): readonly Violation[] {
-  // Since Kubernetes 1.35, pods in a user namespace may do more.
+  // Since Kubernetes 1.35, some checks are relaxed for pods in a user namespace.
   const isInUserNamespace = version >= 35 && isFalse(podSpec, 'hostUsers');
   const own = profile === 'baseline' ? [] : [...restricted(podSpec, isInUserNamespace)];
   return [...baseline(podSpec, profile === 'restricted' || !isInUserNamespace), ...own];

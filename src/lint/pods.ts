@@ -2,7 +2,7 @@ import { mapsAt, stringAt, type MapNode } from '../manifest/nodes.ts';
 import { within, type Typed } from '../schema/typed.ts';
 import type { RuleContext } from './rule.ts';
 
-/** The spec of a pod or pod template. Containers are in the order of the text. */
+/** The spec of a pod or pod template. Containers are in source order. */
 export interface PodParts {
   readonly spec: Typed;
   readonly node: MapNode;
@@ -45,7 +45,7 @@ function claimTemplatesOf(spec: Typed): ReadonlySet<string> {
   return new Set(names.filter((name) => name !== undefined));
 }
 
-/** Returns the volumes by name, without those hidden by a claim template. For duplicate names, the first one is used. */
+/** Returns the volumes by name, excluding any that a claim template hides. If two volumes share a name, the first wins. */
 export function volumesOf(pod: PodParts): ReadonlyMap<string, MapNode> {
   const volumes = new Map<string, MapNode>();
   for (const { map } of mapsAt(pod.node, 'volumes')) {

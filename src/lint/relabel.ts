@@ -7,10 +7,7 @@ import { labelValueFault } from '../schema/formats/labels.ts';
 import { labelsIn } from '../workspace/selectors.ts';
 import { sameAs } from './variables.ts';
 
-/**
- * Changes `map[key]` so that it matches `labels`. Corrects values and removes unknown keys. If no key is left, adds the pairs of
- * `own`.
- */
+/** Edits `map[key]` to match `labels` by correcting values and removing unknown keys. If no keys remain, copies the labels from `own`. */
 export function matching(
   text: string,
   object: KubeObject,
@@ -40,8 +37,7 @@ export function matching(
 }
 
 /**
- * Sets a workload's selector to the labels of its template, without those that can change. Returns no edits if no labels are
- * left.
+ * Sets a workload's selector to its pod template's labels, omitting labels that change between releases. Returns no edits if none remain.
  */
 export function selectByTemplate(text: string, spec: MapNode): TextEdit[] {
   const labels = [...labelsIn(mapAt(spec, 'template', 'metadata', 'labels'))].filter(

@@ -13,12 +13,12 @@ export type Severity = 'error' | 'warning' | 'info' | 'hint';
 export type SeveritySetting = Severity | 'off';
 
 /**
- * Why a rule exists. `api`: the API server rejects the object. `runtime`: the object doesn't work as intended. `policy`: the rule
- * is a recommendation.
+ * The reason for a rule. `api` means that the API server rejects the object, `runtime` that the object won't work as intended, and `policy`
+ * that the rule is only a recommendation.
  */
 export type Basis = 'api' | 'runtime' | 'policy';
 
-/** A change that resolves a finding without causing new ones. The edits apply to the file of the finding. */
+/** A change that resolves a finding without causing new ones. The edits apply to the file that contains the finding. */
 export interface Fix {
   readonly title: string;
   readonly edits: readonly TextEdit[];
@@ -32,18 +32,18 @@ export interface Related {
   readonly message: string;
 }
 
-/** A problem with one token. It is only reported for the Kubernetes versions that it applies to. */
+/** A problem located at a single token. It is reported only for the affected Kubernetes versions. */
 export interface Problem extends Versioned {
   readonly range: TextRange;
   /** The path of the field from the document's root, in the API server's format. */
   readonly path: string;
-  /** The problem, then the fix or consequence. */
+  /** The message, which states the problem first and then the fix or consequence. */
   readonly message: string;
   /** Overrides the severity of the rule. */
   readonly severity?: Severity;
   readonly related?: readonly Related[];
   readonly tags?: readonly ('unnecessary' | 'deprecated')[];
-  /** A former code of the rule, which settings and comments may still use. */
+  /** The rule's previous code, which settings and ignore comments may still use. */
   readonly formerly?: string;
   readonly fixes?: () => readonly Fix[];
 }
@@ -62,29 +62,29 @@ export interface RuleContext {
   readonly object: KubeObject;
   /** The object as a StatefulSet or DaemonSet, unless it is partial. */
   readonly set: SetView | undefined;
-  /** Whether the object is incomplete, such as a kustomize patch. Fields that are missing here can be set elsewhere. */
+  /** Whether the object is incomplete, as in a kustomize patch. Its missing fields may be set elsewhere. */
   readonly partial: boolean;
-  /** Returns all parts that have a Kubernetes type such as `Container`, in the order of the text. */
+  /** Returns all parts of the object that have the given type, such as `Container`, in source order. */
   typed(type: string): readonly Typed[];
   /** The parts of the object that the API server validates. It doesn't validate volumes that a claim template replaces. */
   readonly parts: readonly Typed[];
   /** The other objects in this file and related files. */
   readonly scope: Scope;
   readonly version: Version;
-  /** The object's fields that the target version doesn't have. */
+  /** The fields that the object sets but the target version doesn't support. */
   readonly missingFields: readonly Missing[];
   readonly facts: ClusterFacts | undefined;
   /** The previous version of the object, if known. */
   readonly before: KubeObject | undefined;
 }
 
-/** A check for one kind of problem. All rules that are exported from `rules/` are used. */
+/** A check for one kind of problem. The linter uses every rule exported from `rules/`. */
 export interface Rule {
-  /** A stable ID, which settings, comments and links use. */
+  /** A stable ID used in settings, ignore comments and links. */
   readonly code: string;
   readonly severity: Severity;
   readonly basis: Basis;
-  /** The kinds of objects that it checks, or `any` for all known kinds. */
+  /** The kinds that the rule checks, or `any` for all known kinds. */
   readonly kinds: readonly string[] | 'any';
   check(context: RuleContext): Iterable<Problem>;
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from '../manifest/parse.ts';
 import { mayShareNamespace, type Located, type LocatedSet, type Scope } from '../workspace/scope.ts';
 import type { RuleContext } from './rule.ts';
 
-/** Returns whether a text is a valid name of a Service (RFC 1035 label). */
+/** Returns whether `name` is a valid Service name (an RFC 1035 label). */
 export function isLabel(name: string): boolean {
   return /^[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 }

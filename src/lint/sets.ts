@@ -5,7 +5,7 @@ import { integerIn } from '../schema/given.ts';
 import { mayShareNamespace, type KeysOf, type Located } from '../workspace/scope.ts';
 import type { RuleContext } from './rule.ts';
 
-/** Returns the replicas of a StatefulSet. The default is 1. Returns undefined if the value isn't an integer. */
+/** Returns a StatefulSet's replica count, which defaults to 1. Returns undefined if the value isn't an integer. */
 export function replicasOf({ kind, spec }: SetView): number | undefined {
   return kind === 'StatefulSet' && spec
     ? integerIn(spec, 'replicas', defaults.StatefulSetSpec.replicas)

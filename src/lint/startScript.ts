@@ -25,8 +25,8 @@ export function* known({ set }: Pick<RuleContext, 'set'>, ...systems: readonly s
 }
 
 /**
- * Returns whether the image's start script initializes the server. The script doesn't run if `command` replaces it. It does
- * nothing if the first argument is another program.
+ * Returns whether the image's start script initializes the server. Setting `command` can bypass the script, and the script skips
+ * initialization if the first argument names another program.
  */
 export function startScriptRuns({ node }: ContainerView, server: RegExp): boolean {
   const command = seqAt(node, 'command')?.items ?? [];
@@ -45,7 +45,7 @@ export function variable({ env }: ContainerView, ...names: readonly string[]): E
   );
 }
 
-/** Returns whether all variables are known. With `envFrom`, there can be others. */
+/** Returns whether the manifest lists all of the container's variables. `envFrom` can add unlisted ones. */
 export function knowsVariables({ node }: ContainerView): boolean {
   const from = at(node, 'envFrom');
   return from === undefined || (from.kind === 'seq' && from.items.length === 0);

@@ -41,7 +41,7 @@ function linesOf(text: string): readonly Indented[] {
   }));
 }
 
-/** Returns the columns of the line's first character and of the text after its dashes. */
+/** Returns the column where the line's text starts. For a list item, also returns the column after the dashes. */
 function columnsOf({ indent, rest }: Indented): readonly number[] {
   const dashes = /^(?:- +)+/.exec(rest)?.[0] ?? '';
   return dashes === '' ? [indent.length] : [indent.length, indent.length + dashes.length];

@@ -39,7 +39,7 @@ function isPatchList(root: MapNode): boolean {
   return root.byKey.has('resources') || root.byKey.has('patches') || root.byKey.has('services');
 }
 
-/** Returns the text of a field. The key is case-insensitive. */
+/** Returns a field's value as text, matching the key case-insensitively. */
 function wordOf(root: MapNode, field: TypeField): string | undefined {
   const value = entryLike(root, field)?.value;
   return value?.kind === 'scalar' && typeof value.value === 'string' && value.value !== ''

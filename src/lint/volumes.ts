@@ -3,7 +3,7 @@ import { insertItem, putIn } from '../manifest/edits.ts';
 import { mapAt, seqAt, type Json, type MapNode } from '../manifest/nodes.ts';
 import type { SetView } from '../manifest/objects.ts';
 
-/** Appends an item to the list at `path` and `key` below `map`. Creates the list if necessary. */
+/** Appends an item to the list at `[...path, key]` in `map`. Creates the list if necessary. */
 export function appendTo(
   text: string,
   map: MapNode,

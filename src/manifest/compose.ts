@@ -14,7 +14,7 @@ import type {
 import { keyText, resolvePlain, resolveTagged } from './scalars.ts';
 import { skipTrivia } from './trivia.ts';
 
-/** Problems that YAML parsers accept, but Kubernetes rejects. */
+/** Constructs that YAML parsers accept but Kubernetes rejects. */
 export type ProblemCode =
   'unknown-alias' | 'alias-in-itself' | 'bad-merge' | 'bad-key' | 'bad-tag' | 'not-a-number';
 
@@ -71,7 +71,7 @@ export class Composer {
   readonly #base: number;
   readonly #anchors = new Map<string, YamlNode | 'open'>();
   readonly #frames: Frame[] = [];
-  /** The total size of aliased nodes. Nested aliases multiply it. */
+  /** The total size of the content that aliases repeat. It can grow exponentially when aliases are nested. */
   #repeated = 0;
   /** The offset in `#text` after the last processed token. */
   #cursor = 0;
@@ -258,8 +258,8 @@ export class Composer {
   }
 
   /**
-   * Merges the maps of `<<`. The first map in a list takes precedence over the others. Keys after `<<` take precedence over all
-   * of them (goyaml.v2 `merge`).
+   * Applies a merge key (`<<`). If it lists several maps, earlier maps take precedence. Keys written after `<<` override all merged keys
+   * (goyaml.v2 `merge`).
    */
   #merge(into: OpenMap, { value, alias }: Arrival, keyRange: TextRange): void {
     const sources = value.kind === 'seq' ? value.items.map((item) => item.value).reverse() : [value];

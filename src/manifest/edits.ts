@@ -81,7 +81,7 @@ export function insertKey(
   return [replace(at, at, style.eol + ' '.repeat(column) + blockText({ [key]: value }, column, style))];
 }
 
-/** Appends an item to a sequence, in its style. */
+/** Appends an item to a sequence, matching the sequence's style. */
 export function insertItem(text: string, seq: SeqNode, value: Json): TextEdit[] {
   const style = styleOf(text, rootOf(seq));
   const last = seq.items.at(-1);
@@ -108,7 +108,7 @@ function insertIntoFlow(
   return [replace(node.range.start, node.range.end, inside)];
 }
 
-/** Replaces the value of a block map's entry with a block, and keeps a comment on the key's line. */
+/** Replaces an entry's value with a block nested under the key. Preserves any comment on the key's line. */
 function nestUnder(text: string, entry: MapEntry, value: Json, style: Style): TextEdit {
   const own = keyColumn(text, entry.keyRange.start);
   const column = Array.isArray(value) && style.atKey ? own : own + 2;
@@ -205,7 +205,7 @@ function removeLines(text: string, start: number, end: number): TextEdit {
     return replace(start, next, '');
   }
   const to = nextLine(text, end);
-  // At the end of a file without a final line break, also remove the previous line break.
+  // If this is the file's last line and it has no line break, remove the preceding line break instead.
   if (to === text.length && !/[\r\n]$/.test(text) && from > 0) {
     return replace(from - (text.startsWith('\r\n', from - 2) ? 2 : 1), to, '');
   }

@@ -66,7 +66,7 @@ function commentEndingAt(text: string, end: number): number | undefined {
   return undefined;
 }
 
-/** If a quoted scalar has several lines, makes js-yaml decode it from the original text. */
+/** Forces js-yaml to decode a multi-line quoted scalar from the original text. */
 function decodedFrom(text: string, event: Event): Event {
   if (event.type !== EVENT_ID.SCALAR || event.valueStart < 0) return event;
   return /[\r\n]/.test(text.slice(event.valueStart, event.valueEnd)) ? { ...event, fast: false } : event;

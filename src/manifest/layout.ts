@@ -29,7 +29,7 @@ export function columnOf(text: string, offset: number): number {
   return offset - start - (start === 0 && text.startsWith('\uFEFF') ? 1 : 0);
 }
 
-/** Returns the start of a block map's key, including anchors and tags before it. */
+/** Returns the offset where a key in a block map starts, including any leading anchor or tag. */
 export function markedStart(text: string, keyStart: number): number {
   const words = text.slice(lineStart(text, keyStart), keyStart).split(/(?<=[ \t])(?=[^ \t])/);
   let start = keyStart;
@@ -55,7 +55,7 @@ export function inFlow(node: YamlNode): boolean {
   return false;
 }
 
-/** Returns whether sequences start at their key's column, like in kubectl's output. The default is true. */
+/** Returns whether sequence dashes line up with the parent key, as in kubectl's output. Defaults to true. */
 export function sequencesAtKey(text: string, root: YamlNode): boolean {
   for (const node of walk(root)) {
     if (node.kind !== 'seq' || node.flow || node.parent?.node.kind !== 'map') continue;
@@ -75,7 +75,7 @@ export function styleOf(text: string, root: YamlNode): Style {
   return { eol: eolOf(text), atKey: sequencesAtKey(text, root) };
 }
 
-/** Formats a value in block style, indented by `column` except for the first line. */
+/** Formats a value in block style. Every line except the first is indented to `column`. */
 export function blockText(value: Json, column: number, style: Style): string {
   const text = dump(value, { indent: 2, seqNoIndent: style.atKey, lineWidth: -1, noRefs: true });
   return text.trimEnd().replaceAll('\n', style.eol + ' '.repeat(column));

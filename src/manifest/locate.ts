@@ -20,7 +20,7 @@ export interface Place {
   readonly node: YamlNode;
   /** The path from the document's root. */
   readonly path: string;
-  /** Whether the offset is in a key, not in its value. */
+  /** True if the offset is in the key rather than the value. */
   readonly onKey: boolean;
 }
 
@@ -75,8 +75,8 @@ export function stepsWithin(object: KubeObject, node: YamlNode): Path {
 }
 
 /**
- * Finds the token for a path that the API server reports in an error (`spec.template.spec.containers[0].image`, `data[a.b]`,
- * `.spec.ports[port=80,protocol="TCP"].name`). For a missing field, returns the key of the nearest field above it.
+ * Finds the token for a field path from an API server error, such as `spec.template.spec.containers[0].image`, `data[a.b]` or
+ * `.spec.ports[port=80,protocol="TCP"].name`. If the field is missing, returns the key of its nearest existing ancestor.
  */
 export function rangeOf(object: KubeObject, serverPath: string): TextRange {
   let node: YamlNode = object.node;
@@ -91,7 +91,7 @@ export function rangeOf(object: KubeObject, serverPath: string): TextRange {
   return object.node.byKey.get('kind')?.value.range ?? tokenOf(node);
 }
 
-/** Corrects indexes of volumes: the API server inserts a StatefulSet's claim templates before the volumes of its pod template. */
+/** Adjusts the volume index in a path, because the API server puts a StatefulSet's claim templates ahead of the pod template's volumes. */
 function shiftVolumes(object: KubeObject, path: string): string {
   if (object.kind !== 'StatefulSet') return path;
   const claims = mapsAt(object.node, 'spec', 'volumeClaimTemplates').length;

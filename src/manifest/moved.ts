@@ -5,7 +5,7 @@ export function movedRange(range: TextRange, by: number): TextRange {
   return { start: range.start + by, end: range.end + by };
 }
 
-/** Copies a document's tree, and moves all its ranges by a number of UTF-16 units. */
+/** Copies a document's tree and shifts every range by a fixed offset, in UTF-16 units. */
 export class Mover {
   readonly #by: number;
   readonly #copies = new Map<YamlNode, YamlNode>();

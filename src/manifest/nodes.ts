@@ -10,11 +10,11 @@ export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 interface NodeBase {
   /** The range in the file, in UTF-16 units. Includes quotes and the `|` of block scalars, but not anchors or tags. */
   readonly range: TextRange;
-  /** Undefined for a document's root. For an aliased node, this is the parent of the anchor. */
+  /** The containing node, or undefined for a document's root. An aliased node keeps the parent that it has at its anchor. */
   readonly parent: Parent | undefined;
-  /** The levels of nesting, including aliases. */
+  /** The nesting depth of this node's content, with aliases expanded. */
   readonly height: number;
-  /** The amount of content, including aliases: 1 for each node, plus 1 for each 16 characters of text. */
+  /** The size of this node's content, with aliases expanded. Each node counts as 1, plus 1 for every 16 characters of text. */
   readonly size: number;
 }
 
@@ -33,10 +33,10 @@ export interface ScalarNode extends NodeBase {
 }
 
 export interface MapEntry {
-  /** The key in JSON. */
+  /** The key as it appears after conversion to JSON. */
   readonly key: string;
   readonly keyRange: TextRange;
-  /** For an alias, the anchored node. */
+  /** The entry's value. For an alias, this is the node that the alias refers to. */
   readonly value: YamlNode;
   /** The range of `*name` if the value is an alias. */
   readonly alias?: TextRange;
@@ -45,7 +45,7 @@ export interface MapEntry {
 export interface MapNode extends NodeBase {
   readonly kind: 'map';
   readonly flow: boolean;
-  /** All entries in the order of the text. Includes duplicates, but not `<<`. */
+  /** All entries in source order. Includes duplicates, but not `<<`. */
   readonly entries: readonly MapEntry[];
   /** The effective entries, including merged ones. The last duplicate takes precedence. */
   readonly byKey: ReadonlyMap<string, MapEntry>;
@@ -99,7 +99,7 @@ export function stringAt(node: YamlNode | undefined, ...path: Path): string | un
   return typeof value === 'string' ? value : undefined;
 }
 
-/** Returns the items of the sequence at `path` that are maps. */
+/** Returns the maps in the sequence at `path`, skipping other items. */
 export function mapsAt(
   node: YamlNode | undefined,
   ...path: Path
@@ -116,10 +116,7 @@ export function entryOf(node: YamlNode): MapEntry | undefined {
   return node.parent.node.entries.find((entry) => entry.value === node && !entry.alias);
 }
 
-/**
- * Returns the token that represents the node. For a scalar, this is its value. For other nodes, it is the key or the first
- * character.
- */
+/** Returns the range to highlight for a node. For a scalar, this is the value. For other nodes, it is the key or the first character. */
 export function tokenOf(node: YamlNode): TextRange {
   if (node.kind === 'scalar' && node.style !== 'literal' && node.style !== 'folded') {
     if (node.range.end > node.range.start) return node.range;

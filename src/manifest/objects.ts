@@ -42,14 +42,14 @@ export interface PortView {
 export interface EnvView {
   readonly node: MapNode;
   readonly name: string | undefined;
-  /** Undefined for variables with `valueFrom`. */
+  /** The literal value. Undefined if the variable uses `valueFrom`. */
   readonly value: ScalarNode | undefined;
   readonly secret: { readonly name: string; readonly key: string } | undefined;
 }
 
 export interface MountView {
   readonly node: MapNode;
-  /** Whether this is an item of `volumeDevices`, not of `volumeMounts`. */
+  /** True for an item of `volumeDevices`, false for an item of `volumeMounts`. */
   readonly device: boolean;
   readonly name: ScalarNode | undefined;
 }
@@ -161,7 +161,7 @@ function volumesOf(podSpec: YamlNode | undefined): readonly VolumeView[] {
   }));
 }
 
-/** Parses an image reference (distribution/reference). The repository is complete: `docker.io/library/mongo`. */
+/** Parses an image reference (distribution/reference). The returned repository is fully qualified, such as `docker.io/library/mongo`. */
 export function imageOf(image: string): {
   repository: string;
   tag: string | undefined;

@@ -8,7 +8,7 @@ import { recover } from './recover.ts';
 import { splitDocuments, type Piece } from './split.ts';
 import { templateSign, type TemplateSign } from './template.ts';
 
-/** A syntax error: the parser's reason (in English) and the token. */
+/** A syntax error, with the parser's untranslated message and the range of the offending token. */
 export interface SyntaxProblem {
   readonly reason: string;
   readonly range: TextRange;
@@ -20,7 +20,7 @@ export interface SyntaxProblem {
 export interface KubeObject {
   readonly apiVersion: string;
   readonly kind: string;
-  /** Undefined if it is missing or isn't a string. */
+  /** The value of `metadata.name`. Undefined if the name is missing or isn't a string. */
   readonly name: string | undefined;
   readonly namespace: string | undefined;
   readonly node: MapNode;
@@ -31,15 +31,15 @@ export interface KubeObject {
 export interface ManifestDocument {
   /** The index in the file, starting at 0. Empty documents don't count. */
   readonly index: number;
-  /** From the document's `---` line to the next document. */
+  /** The range from this document's `---` line to the start of the next document. */
   readonly range: TextRange;
-  /** The start of the comments before its `---`. */
+  /** The start offset of any comments that precede the document's `---`. */
   readonly lead: number;
-  /** Set if the document can't be parsed. `root` then contains what can be parsed without the invalid line. */
+  /** The syntax error, if any. After an error, `root` contains whatever could be parsed without the invalid line. */
   readonly error?: SyntaxProblem;
-  /** Evidence that a document with a syntax error is a template. */
+  /** Evidence that the document failed to parse because it is a template. */
   readonly template?: TemplateSign;
-  /** Problems that YAML parsers accept, but Kubernetes rejects. */
+  /** Constructs that YAML parsers accept but Kubernetes rejects. */
   readonly problems: readonly Problem[];
   readonly root?: YamlNode;
   readonly objects: readonly KubeObject[];
@@ -53,8 +53,8 @@ export interface Manifest {
 }
 
 /**
- * Parses a file. Never throws: the returned documents contain the errors. Reuses documents of `before` whose text hasn't changed,
- * even if they moved.
+ * Parses a file. Never throws; errors are recorded in the returned documents. Unchanged documents are reused from `before`, even if they
+ * have moved.
  */
 export function parse(text: string, before?: Manifest): Manifest {
   const known = before && new KnownDocuments(before);
@@ -211,7 +211,7 @@ function tabsAt(text: string, offset: number): TextRange | undefined {
   return then ? { start: next + then[0].indexOf('\t'), end: next + then[0].length } : undefined;
 }
 
-/** Returns the innermost bracket that is open at `offset`, if it is on an earlier line. */
+/** Finds the innermost bracket that is still open at `offset`. Returns its position only if it is on an earlier line. */
 function openBracket(text: string, offset: number): number | undefined {
   let closed = 0;
   let lines = 0;
@@ -239,7 +239,7 @@ function tokenAt(text: string, offset: number, within: TextRange): TextRange {
 function objectsOf(root: YamlNode, document: ManifestDocument): KubeObject[] {
   const object = objectOf(root, document);
   if (!object) return [];
-  // Like kubectl, treat any kind that ends with List and has items as a list (meta.IsListType).
+  // Like kubectl, treat an object as a list if its kind ends in `List` and it has `items` (meta.IsListType).
   const items = object.kind.endsWith('List') ? seqAt(root, 'items') : undefined;
   if (!items) return [object];
   return items.items.flatMap((item) => {

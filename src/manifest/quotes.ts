@@ -1,4 +1,4 @@
-/** Finds the closing quote of the string that starts at `at`. Returns the offset after it, or undefined if it isn't on the same line. */
+/** Returns the offset just past the quoted string that starts at `at`. Returns undefined if the string isn't closed on the same line. */
 export function closingQuote(text: string, at: number, end = text.length): number | undefined {
   const quote = text.charAt(at);
   for (let i = at + 1; i < end; i++) {

@@ -2,8 +2,8 @@
 type Read<T> = (text: string) => { readonly value: T } | number;
 
 /**
- * Parses a text despite a syntax error: blanks the invalid line, the line before it, or both. Offsets stay the same. Also returns the
- * probable `offset` of the error, because parsers report a missing colon one line too late.
+ * Recovers from a syntax error by blanking the invalid line, the line before it, or both. Offsets stay the same. Also returns the error's
+ * likely `offset`, because parsers report a missing colon one line too late.
  */
 export function recover<T>(
   text: string,
@@ -30,15 +30,15 @@ export function recover<T>(
 }
 
 /**
- * Returns whether a line seems to lack a colon, or a space after its colon or dash. The parser then reads the next line as part
- * of the same scalar, and reports the error there.
+ * Returns whether a line seems to be missing a colon, or missing the space after a colon or dash. In that case, the parser treats the next
+ * line as part of the same scalar and reports the error there.
  */
 function lacksColon(line: string): boolean {
   if (/^\s*-\s[^:]*$/.test(line)) return false;
   return /^\s*-[^\s-]/.test(line) || (/^\s*[^\s#]/.test(line) && !/:(?:\s|$)/.test(line));
 }
 
-/** Returns the start of a line's text after its dashes. */
+/** Returns the offset where a line's content starts, after any leading dashes. */
 function startOf(text: string, { start, end }: Line): number {
   return start + (/^\s*(?:-\s+)*/.exec(text.slice(start, end))?.[0].length ?? 0);
 }

@@ -2,8 +2,8 @@ import type { TextRange } from '../base/text.ts';
 import { closingQuote } from './quotes.ts';
 
 /**
- * Evidence that a document is a template. `line`: a line or a value starts with `{{`, which only happens in templates. `fault`: only the line with the syntax error
- * contains template code.
+ * Evidence that a document is a template. `line` means that a line or value starts with `{{`, which only happens in templates. `fault`
+ * means that template code appears only on the line with the syntax error.
  */
 export type TemplateSign = 'line' | 'fault';
 
@@ -12,8 +12,8 @@ const actionAsValue = /^\s*(?:- +)*[\w./-]+:[ \t]+\{\{/;
 const quoted = /"(?:[^"\\]|\\[^])*(?:"|\\?$)|'[^']*(?:'|$)/g;
 
 /**
- * Finds evidence that a document with a syntax error is a Helm or Go template. Ignores `{{ }}` in quotes and block scalars, which
- * is common in alerts and configuration files. `isYaml` checks a single line.
+ * Looks for evidence that an unparsable document is a Helm or Go template. Ignores `{{ }}` inside quotes and block scalars, because alerts
+ * and configuration files often use it there. `isYaml` checks a single line.
  */
 export function templateSign(
   text: string,
@@ -35,7 +35,7 @@ function isTemplated(line: string): boolean {
   return line.includes('{{') && (endsInAction(line) || line.replace(quoted, '').includes('{{'));
 }
 
-/** Matches `"{{ .x | default "y" }}"`: valid for Helm, but in YAML the string ends too early. */
+/** Detects nested quotes, as in `"{{ .x | default "y" }}"`. Helm accepts them, but YAML ends the string at the inner quote. */
 function endsInAction(line: string): boolean {
   const double = line.indexOf('"');
   const single = line.indexOf("'");
@@ -45,7 +45,7 @@ function endsInAction(line: string): boolean {
   });
 }
 
-/** Returns whether a line starts a scalar that continues below: a block scalar, or an unclosed quoted one. */
+/** Returns whether a line starts a multi-line scalar, either with a block indicator or with an unclosed quote. */
 function opensText(line: string): boolean {
   const value = /(?:^|[:-][ \t]+)(?=["'|>])/g;
   for (let found = value.exec(line); found; found = value.exec(line)) {

@@ -1,7 +1,7 @@
 import type { Tile } from '../model/map.ts';
 import { compareNames } from '../model/names.ts';
 
-/** The size of a tile with its gap, in pixels. */
+/** The size of a tile in pixels, including the gap between tiles. */
 export interface Cell {
   readonly width: number;
   readonly height: number;
@@ -38,7 +38,7 @@ const CELLS: readonly Cell[] = [
   ...[30, 26, 22, 18, 16, 14, 12, 10].map((size) => ({ width: size, height: size, isNamed: false })),
 ];
 
-/** Sorts tiles by name into groups. Tiles without a group come last. */
+/** Groups the tiles and sorts each group by name. Tiles without a group come last. */
 export function groupTiles(tiles: Iterable<Tile>): ReadonlyMap<string, readonly Tile[]> {
   const groups = new Map<string, Tile[]>();
   for (const tile of [...tiles].sort((a, b) => compareNames(a.name, b.name))) {
@@ -63,7 +63,7 @@ export function arrange(
   return layout as Layout;
 }
 
-/** Gives all groups the same number of rows. Chooses the number that results in the lowest height. */
+/** Gives all groups the same number of rows, chosen to minimize the total height. */
 function arrangeCells(groups: ReadonlyMap<string, readonly Tile[]>, width: number, cell: Cell): Layout {
   const most = Math.max(1, Math.floor(width / cell.width));
   const largest = Math.max(0, ...[...groups.values()].map((tiles) => tiles.length));

@@ -136,7 +136,7 @@ window.addEventListener('message', ({ data }: MessageEvent<MapMessage>) => {
   if (data.change) update(data.change);
 });
 new MutationObserver(() => legend.paint()).observe(document.body, { attributes: true });
-// The time axis moves.
+// Redraw every second, because the time axis moves.
 if (isOfPods) setInterval(() => surface.redraw(), 1000);
 showMode();
 vscode.postMessage({ is: 'open', groupBy: isOfPods ? undefined : saved.chosen });

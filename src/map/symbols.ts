@@ -1,7 +1,7 @@
 import type { TileState } from '../model/map.ts';
 import type { PlaceState } from '../model/rows.ts';
 
-/** The name of a custom property in map.css, without the dashes at its start. */
+/** The name of a custom property in map.css, without the leading dashes. */
 type Color = 'good' | 'warning' | 'bad' | 'info' | 'muted' | 'text' | 'soft' | 'background';
 type Shape =
   'square' | 'triangle' | 'cross' | 'half' | 'box' | 'slash' | 'circle' | 'diamond' | 'dash' | 'dot';

@@ -6,7 +6,7 @@ export interface TableRow {
 /** The maximum number of rows to add in one frame. More would block the page. */
 const BATCH = 100;
 
-/** The content of a map for screen readers. Reuses the elements of rows to preserve the focus and the scroll position. */
+/** Shows the content of a map as a table for screen readers. Reuses row elements to preserve the focus and the scroll position. */
 export class Table {
   readonly #table: HTMLTableElement;
   readonly #onOpen: (name: string) => void;

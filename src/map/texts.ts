@@ -57,7 +57,7 @@ function causeOf(tile: Tile): string {
   return text;
 }
 
-/** Returns the usual name of a label, such as *Zone*. */
+/** Returns the display name of a label, such as *Zone*. */
 export function labelText(key: string): string {
   switch (key) {
     case '':

@@ -27,7 +27,7 @@ export class TileScene implements Scene {
     return this.#layout.height;
   }
 
-  /** All nodes in the order of the map. */
+  /** The names of all nodes, in the order in which they appear on the map. */
   get names(): readonly string[] {
     return [...this.#groups.values()].flat().map(({ name }) => name);
   }

@@ -14,7 +14,7 @@ export interface Segment {
   readonly isLast: boolean;
 }
 
-/** Returns the shortest range that shows all changes of the last day. Without any changes, returns an hour. */
+/** Returns the shortest range that shows all changes from the last 24 hours. Returns one hour if there were none. */
 export function suggestRange(timelines: Iterable<Timeline>, now: number): number {
   const day = RANGES[RANGES.length - 1] as number;
   let oldest = Infinity;
@@ -36,8 +36,8 @@ export function segments(phases: readonly Phase[], from: number, now: number): r
 const STEPS = [10_000, 30_000, MINUTE, 2 * MINUTE, 5 * MINUTE, 15 * MINUTE, HOUR, 2 * HOUR, 6 * HOUR];
 
 /**
- * Returns at most `most` round times for the labels of the axis. `step` is the time between two labels. `offset` is local time
- * minus UTC. Both are in ms.
+ * Returns up to `most` axis ticks, placed at round times. `step` is the time between two ticks. `offset` is local time minus UTC. Both are
+ * in ms.
  */
 export function ticks(
   [from, to]: readonly [number, number],

@@ -13,7 +13,7 @@ import { segments, ticks, type Segment } from './timeScale.ts';
 const AXIS = 28;
 const ROW = 44;
 const BAR = 18;
-/** The width of the labels: at most `most` pixels, and at most this `share` of the window. */
+/** Limits the width of the labels, both in pixels (`most`) and as a fraction of the window (`share`). */
 const LABELS = { most: 280, share: 0.4 };
 /** The minimum width of a phase, so that short ones stay visible. */
 const THINNEST = 3;
@@ -56,7 +56,7 @@ export class TimelineScene implements Scene {
     this.#place();
   }
 
-  /** Runs for each drawing, because the time axis moves. */
+  /** Runs on every redraw, because the time axis moves. */
   #place(): void {
     const { now, range } = this.#moment();
     const scale = this.#scale();
@@ -116,7 +116,7 @@ export class TimelineScene implements Scene {
     }
   }
 
-  /** Returns how many pods have the new revision, or '' if all have. */
+  /** Returns the rollout progress, such as `2/3 updated`, or '' if all pods are up to date. */
   #progress(): string {
     const { revision } = this.#moment();
     const all = [...this.#timelines.values()].map(({ phases }) => phases.at(-1)?.revision);

@@ -7,7 +7,7 @@ export interface ServingContainer {
 
 /** Writes connection strings for one kind of server. */
 export interface Protocol {
-  /** Environment variables of the image that contain credentials. */
+  /** The environment variables from which the image reads credentials. */
   readonly variables: readonly string[];
   /** `address` is `host:port`. The result contains a password only if `env` does. */
   write(address: string, env: ReadonlyMap<string, string>): string;
@@ -35,8 +35,8 @@ interface System extends Protocol {
   readonly images: RegExp;
 }
 
-// The variables come from the start scripts of the images (docker-library and bitnami). The formats come from the documentation
-// of MongoDB, libpq and Redis.
+// The variable names come from the images' startup scripts (docker-library and bitnami). The formats come from the MongoDB, libpq and Redis
+// documentation.
 const systems: readonly System[] = [
   {
     images: /^mongo(db)?$/,

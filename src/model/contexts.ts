@@ -1,4 +1,4 @@
-/** The properties that patterns of `kubesets.protectedContexts` and `kubesets.readOnlyContexts` can match. */
+/** The properties that are matched against the patterns in `kubesets.protectedContexts` and `kubesets.readOnlyContexts`. */
 interface NamedContext {
   readonly name: string;
   readonly cluster: string;

@@ -56,7 +56,7 @@ export function coverage(set: DaemonSet, sources: CoverageSources, now: number):
       : { node: node.meta.name, ...vacant(set, node, decision.reasons, sources) };
     groups[found.state].push(found);
   }
-  // Pods of nodes that were deleted or can't be listed.
+  // Add the pods whose nodes were deleted or can't be listed.
   for (const [node, pod] of byNode) {
     const found = onNode(set, pod, [], sources, now);
     const gone = sources.nodes !== undefined && found.state !== 'terminating';

@@ -28,7 +28,7 @@ export function detailRows(
   return [...claims, ...containers, ...warningRows(parent, slot?.set, pod, claims, sources)];
 }
 
-/** Returns the claims that the pod mounts, and the claims of the set's templates. Some may not exist yet. */
+/** Returns the claims that the pod mounts, and those defined by the set's claim templates. Some may not exist yet. */
 function claimsOf(
   slot: SlotOfSet | undefined,
   pod: Pod | undefined,

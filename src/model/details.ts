@@ -13,7 +13,7 @@ export interface Part<T> {
 export interface ContainerDetails {
   readonly name: string;
   readonly image: string;
-  /** Absent for containers in a pod template. */
+  /** The container's status. Absent for containers in a pod template. */
   readonly facts?: ContainerFacts;
   readonly usage?: Usage;
 }
@@ -27,18 +27,18 @@ export interface VolumeDetails {
   readonly from: string;
 }
 
-/** Equal events, merged into one. */
+/** Identical events, merged into one. */
 export interface EventDetails {
   readonly type: string;
   readonly reason: string;
   readonly message: string;
   readonly count: number;
-  /** ms since 1970 */
+  /** When the event last occurred (ms since 1970). */
   readonly last: number;
 }
 
 export interface Details {
-  /** Null if the object no longer exists. */
+  /** The object's row, or null if the object no longer exists. */
   readonly row: Row | null;
   /** The claims of a pod, or the pods of a set. */
   readonly children: readonly Row[];
@@ -81,7 +81,7 @@ export function containerDetails(raw: unknown): readonly ContainerDetails[] {
   });
 }
 
-/** Returns the volumes that aren't claims, without the service account token that every pod has. */
+/** Returns all volumes except claims and the service account token that every pod has. */
 export function volumeDetails(raw: unknown): readonly VolumeDetails[] {
   const volumes = podOf(raw as RawObject).spec?.volumes ?? [];
   return volumes.flatMap(({ name, ...sources }) => {

@@ -2,7 +2,7 @@ import type { Reason } from './rows.ts';
 
 // Information from the cluster that helps to write manifests. It never includes values of Secrets.
 
-/** If `complete` is false, there are more items. */
+/** A list that may be truncated. If `complete` is false, some items are omitted. */
 export interface Listing<T> {
   readonly items: readonly T[];
   readonly complete: boolean;
@@ -23,7 +23,7 @@ export interface KnownLabel {
   readonly key: string;
   /** Number of nodes with this label. */
   readonly nodes: number;
-  /** The most frequent value comes first. */
+  /** The label's values, most frequent first. */
   readonly values: Listing<{ readonly value: string; readonly nodes: number }>;
 }
 

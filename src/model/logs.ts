@@ -3,14 +3,14 @@ import type { PodRef, SetRef } from './rows.ts';
 /** The names of containers. If empty, the first container of each pod is used. */
 type Containers = readonly string[];
 
-/** The pods whose logs are merged: selected ones, or all present and future pods of a set. */
+/** The pods whose logs are merged. These are either specific pods, or all current and future pods of a set. */
 export type LogPods =
   | { readonly pods: readonly { readonly pod: PodRef; readonly containers: Containers }[] }
   | { readonly set: SetRef; readonly containers: Containers };
 
 /** The lines that are requested from the server. Times in ms since 1970. */
 export interface LogRange {
-  /** If 0, all lines are requested. By default, only the latest lines are requested. */
+  /** The start time. If 0, all lines are requested. If omitted, only the latest lines are requested. */
   readonly since?: number;
   /** The end time. If omitted, new lines keep streaming. */
   readonly until?: number;
@@ -23,7 +23,7 @@ export interface LogView {
   /** See {@link parseFilter}. */
   readonly filter: string;
   readonly timestamps: boolean;
-  /** Shows no new lines. Earlier lines can still be loaded. */
+  /** While true, new lines aren't shown. Earlier lines can still be loaded. */
   readonly paused: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface OpenLog {
   readonly of: LogPods;
   readonly range: LogRange;
   readonly view: LogView;
-  /** The folder for a temporary file with all lines. */
+  /** The folder for the temporary file that stores the full log. */
   readonly folder: string;
 }
 
@@ -40,7 +40,7 @@ interface LogFilter {
   /** Shows only lines that don't match. */
   readonly isExcluding: boolean;
   readonly text: string;
-  /** Set if `text` is a regular expression. */
+  /** The regular expression's flags. Undefined if `text` is plain text. */
   readonly flags?: string;
 }
 
@@ -57,9 +57,12 @@ export function parseFilter(filter: string): LogFilter {
 /** Text for the editor. */
 export interface LogPart {
   readonly text: string;
-  /** Set if `text` replaces the whole log. `first`: the text starts with the first line. `later`: earlier lines are omitted. */
+  /**
+   * Set if `text` replaces the whole log. The value is `first` if the text starts at the log's first line, and `later` if earlier lines are
+   * omitted.
+   */
   readonly starts?: 'first' | 'later';
-  /** Set if the user has changed the view, so that the text appears immediately. */
+  /** Set if the user has changed the view. The text is then shown immediately. */
   readonly isNewView?: boolean;
 }
 

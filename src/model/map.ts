@@ -2,12 +2,12 @@ import type { PlaceState, Reason, SetRef } from './rows.ts';
 
 // The content of maps. The worker computes it, and the webview draws it.
 
-/** Selects the map of a set's pods. Without a set, selects the map of all nodes. */
+/** Specifies which map to show: the pods of `set`, or all nodes if `set` is omitted. */
 export interface MapQuery {
   /** Identifies the map in notifications. */
   readonly id: string;
   readonly set?: SetRef;
-  /** The label whose values group the nodes, or '' for no groups. The default is the zone or node pool. */
+  /** The label to group nodes by, or '' for no grouping. The default is the zone or node pool. */
   readonly groupBy?: string | undefined;
 }
 
@@ -17,7 +17,7 @@ export type TileState = PlaceState | 'nodeNotReady' | 'podsNotReady' | 'cordoned
 export interface Tile {
   readonly name: string;
   readonly state: TileState;
-  /** The value of the label that groups the nodes. */
+  /** The node's value for the `groupBy` label. */
   readonly group?: string;
   readonly reason?: Reason;
   /** When the problem began, in ms since 1970. */
@@ -28,10 +28,10 @@ export interface Tile {
   readonly pods?: number;
 }
 
-/** A period in which an ordinal has the same state. It ends when the next phase begins. */
+/** A period during which an ordinal stays in one state. It ends when the next phase begins. */
 export interface Phase {
   readonly state: PlaceState;
-  /** ms since 1970 */
+  /** When the phase began (ms since 1970). */
   readonly since: number;
   readonly revision?: string;
   readonly node?: string;
@@ -48,18 +48,18 @@ export interface Timeline {
 }
 
 interface Changes {
-  /** The server's time in ms since 1970, because the local clock can be wrong. */
+  /** The current time (ms since 1970). It comes from the server, because the local clock can be wrong. */
   readonly now: number;
   /** The revision that a StatefulSet's pods should have. */
   readonly revision?: string;
-  /** Whether the set was deleted or isn't in the selected context and namespaces. */
+  /** True if the set was deleted, or is outside the selected context and namespaces. */
   readonly isGone: boolean;
 }
 
 export interface MapContent extends Changes {
   readonly tiles: readonly Tile[];
   readonly timelines: readonly Timeline[];
-  /** The keys of labels that can group the nodes, the most useful first. */
+  /** The label keys that nodes can be grouped by, most useful first. */
   readonly labels: readonly string[];
   readonly groupBy: string;
 }
@@ -87,7 +87,7 @@ export interface MapMessage {
 
 /** The data that the webview needs to start. Embedded in its page as JSON. */
 export interface MapStart {
-  /** Translations. Undefined in English. */
+  /** The translated strings. Undefined if the display language is English. */
   readonly texts?: Readonly<Record<string, string>>;
   readonly title: string;
   readonly set?: Pick<SetRef, 'kind' | 'name'>;

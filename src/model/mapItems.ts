@@ -25,7 +25,7 @@ const COMMON_LABELS = [
 /** Labels with more values than this aren't offered for grouping. */
 const MAX_GROUPS = 200;
 
-/** Returns the keys of labels that can group the nodes, common ones first. Skips labels that identify a single node. */
+/** Returns the label keys that nodes can be grouped by, common ones first. Skips labels that identify a single node. */
 export function groupLabels(nodes: readonly Node[]): readonly string[] {
   const values = new Map<string, Set<string>>();
   for (const { meta } of nodes) {
@@ -42,7 +42,7 @@ export function groupLabels(nodes: readonly Node[]): readonly string[] {
   return [...common, ...others.sort()];
 }
 
-/** Returns the state of a node. A problem of the node takes precedence over problems of its pods. */
+/** Returns the state of a node. Node problems take precedence over pod problems. */
 export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile {
   const { name } = node.meta;
   const pods = sources.view.podsOn(name);

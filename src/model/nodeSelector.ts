@@ -44,7 +44,7 @@ function isInvalidField(requirement: SelectorRequirement): boolean {
   );
 }
 
-/** Returns whether a term matches no node because it is empty or has an invalid requirement. */
+/** Returns true if a term is empty or has an invalid requirement. Such a term matches no node. */
 export function isInvalidTerm(term: NodeSelectorTerm): boolean {
   const expressions = term.matchExpressions ?? [];
   const fields = term.matchFields ?? [];

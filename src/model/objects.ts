@@ -106,7 +106,7 @@ export interface DaemonSet {
   readonly containers: readonly string[];
   readonly updateStrategy: string;
   readonly minReadySeconds: number;
-  /** The label `pod-template-generation` of pods that have the latest template. '' if unknown. */
+  /** The value of the `pod-template-generation` label on up-to-date pods, or '' if unknown. */
   readonly templateGeneration: string;
   readonly status: {
     readonly observedGeneration: number;
@@ -151,7 +151,10 @@ export interface ContainerFacts {
   readonly startedAt?: number;
   /** When the kubelet first runs the startup or readiness probe (ms since 1970). Set only if `startedAt` is set. */
   readonly probedFrom?: number;
-  /** When this probe reaches its `failureThreshold` if it never succeeds (ms since 1970). Set only if `startedAt` is set. */
+  /**
+   * When the startup or readiness probe will reach its `failureThreshold` if it keeps failing (ms since 1970). Set only if `startedAt` is
+   * set.
+   */
   readonly probedAt?: number;
   /** When the previous run finished (ms since 1970). */
   readonly lastFinished?: number;
@@ -167,7 +170,7 @@ export interface Condition {
   readonly status: string;
   readonly reason?: string;
   readonly message?: string;
-  /** ms since 1970 */
+  /** When the condition last changed (ms since 1970). */
   readonly since?: number;
 }
 
@@ -217,6 +220,6 @@ export interface Warning {
   readonly reason: string;
   readonly message: string;
   readonly count: number;
-  /** ms since 1970 */
+  /** When the warning last occurred (ms since 1970). */
   readonly last: number;
 }

@@ -155,7 +155,7 @@ function recreation(key: string, sources: RowSources): Pick<SlotRow, 'recreatedI
   return ms === undefined ? {} : { recreatedIn: ms };
 }
 
-/** Returns true for every pod that isn't ready, because its events are unknown until its row is expanded. */
+/** Returns whether a pod's row can be expanded. Always true for an unready pod, because events are loaded only on expansion. */
 function hasDetails({ pod, state }: Slot | Place, { view }: RowSources): boolean {
   if (!pod) return false;
   if (state !== 'ready' || pod.claims.length > 0) return true;

@@ -4,7 +4,7 @@ import { readySince } from './podState.ts';
 import type { PlaceState } from './rows.ts';
 
 interface Track {
-  /** Undefined while there is no pod. */
+  /** The UID of the current pod, or undefined while there is no pod. */
   uid: string | undefined;
   phases: readonly Phase[];
 }
@@ -13,13 +13,14 @@ const MAX_TRACKS = 5_000;
 const MAX_PHASES = 60;
 
 /**
- * Starting a pod is assumed to take no longer than this (ms). If the pod reached its current state later, its previous state is unknown.
+ * The longest time (ms) that a pod is assumed to need to start. If a pod took longer to reach its current state, its previous state is
+ * recorded as unknown.
  */
 const LONGEST_START = 10 * 60_000;
 
 /**
- * The server rounds timestamps down to seconds. If a change is noticed within this time (ms) after its timestamp, the local time is more
- * accurate.
+ * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp, the time of observation is
+ * more accurate.
  */
 const ROUNDING = 2_000;
 
@@ -35,7 +36,7 @@ export function podKey(namespace: string, name: string): string {
 export class PodHistory {
   readonly #tracks = new Map<string, Track>();
 
-  /** Records a pod after a change. `before` is its previous state, in case the pod has no record yet. */
+  /** Records a change to a pod. `before` is the previous state, which is used if the pod has no record yet. */
   changed(key: string, { pod, state }: PodPhase, now: number, before?: PodPhase): readonly Phase[] {
     const track = this.#tracks.get(key) ?? this.#start(key, before);
     const isKnown = track.uid === pod.meta.uid;

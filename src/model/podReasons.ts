@@ -6,7 +6,7 @@ import { latestReason, type WarningsOf } from './warnings.ts';
 /** The objects that explain the state of a pod. */
 export interface PodSources {
   readonly warningsOf: WarningsOf;
-  /** Absent if nodes can't be listed. */
+  /** Looks up a node. Absent if nodes can't be listed. */
   readonly node?: (name: string) => Node | undefined;
   /** Returns undefined if the claim doesn't exist or can't be listed. */
   claim(namespace: string, name: string): Claim | undefined;
@@ -29,7 +29,7 @@ export function explainPod(
   return { state, reasons: [...exclusions, ...causes(pod, facts, sources)] };
 }
 
-/** Returns whether a pod needs attention. Pods that are being created, started, replaced or deleted don't. */
+/** Returns whether a pod needs attention. Returns false while the pod is being created, started, replaced or deleted. */
 export function isProblem({ state, reasons: [first] }: StateFacts): boolean {
   switch (state) {
     case 'failing':
@@ -136,8 +136,8 @@ function warningOf(
 }
 
 /**
- * Puts the reasons of claims first, because the scheduler only reports that a claim isn't bound. Ignores claims that wait until
- * the pod is scheduled (WaitForFirstConsumer).
+ * Lists problems with claims first, because the scheduler reports only that a claim isn't bound. Ignores claims that wait until the pod is
+ * scheduled (WaitForFirstConsumer).
  */
 function pendingReasons(pod: Pod, scheduler: readonly Reason[], sources: PodSources): readonly Reason[] {
   const waitsForClaim = scheduler.some(
@@ -161,7 +161,7 @@ function claimReason(pod: Pod, name: string, waitsForClaim: boolean, sources: Po
     if (storageClass === undefined && volume === undefined) {
       return [{ code: 'noDefaultStorageClass', claim: name }];
     }
-    // Without a class, only existing volumes are used.
+    // A claim with an empty class can bind only to an existing volume.
     if (storageClass === '' && volume === undefined) return [{ code: 'noMatchingVolume', claim: name }];
   }
   return [{ code: 'claim', name, phase, deleting, ...(message === undefined ? {} : { message }) }];

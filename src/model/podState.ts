@@ -3,13 +3,13 @@ import { isTrue, podStatus, terminationReason } from './podStatus.ts';
 import { podRef } from './refs.ts';
 import type { PlaceState, PodFacts, Reason, TargetRef } from './rows.ts';
 
-/** The root cause comes first in `reasons`. */
+/** A state and the reasons for it. The root cause comes first. */
 export interface StateFacts {
   readonly state: PlaceState;
   readonly reasons: readonly Reason[];
 }
 
-/** Reasons for waiting that occur whenever a pod starts. */
+/** The waiting reasons that containers report during a normal start. */
 const NORMAL_WAITS = new Set(['ContainerCreating', 'PodInitializing']);
 
 /** The kubelet may report a pod as Ready for this long (ms) after one of its containers exited. */
@@ -114,7 +114,7 @@ function startupEnd(pod: Pod): number {
   return Math.max(probedAt(pod), ...pod.containers.map(({ startedAt = -STARTUP }) => startedAt + STARTUP));
 }
 
-/** Returns the latest time (ms since 1970) at which a probe of an unready container reaches its `failureThreshold`. */
+/** Returns the time (ms since 1970) by which the probes of all unready containers will have reached their `failureThreshold`. */
 function probedAt({ containers }: Pod): number {
   return Math.max(0, ...containers.map((container) => container.probedAt ?? 0));
 }
@@ -136,7 +136,7 @@ function unready(pod: Pod): readonly Reason[] {
   const containers = pod.containers.filter(isUnhealthy);
   if (containers.length > 0) {
     return containers.map((c) => {
-      // Ignore the last exit if the pod was ready after it.
+      // Ignore the last exit if the pod has been ready since then.
       const restarted = (c.lastFinished ?? 0) + STATUS_DELAY >= (ready?.since ?? Infinity);
       return { ...containerReason(c, containerStatus(c)), ...(restarted ? lastRun(c) : {}) };
     });

@@ -6,7 +6,7 @@ export interface PodStatus {
   readonly ready: number;
   readonly total: number;
   readonly restarts: number;
-  /** ms since 1970 */
+  /** When a container last restarted (ms since 1970). */
   readonly lastRestart?: number;
 }
 
@@ -18,7 +18,7 @@ interface Tally {
 }
 
 /**
- * Follows `printPod` in pkg/printers/internalversion/printers.go of Kubernetes 1.36. Older servers print another STATUS if some
+ * Follows `printPod` in pkg/printers/internalversion/printers.go of Kubernetes 1.36. Older servers print a different STATUS if some
  * containers have completed.
  */
 export function podStatus(pod: Pod): PodStatus {
@@ -50,7 +50,7 @@ function addRestarts(tally: Tally, container: ContainerFacts): void {
   tally.lastRestart = Math.max(tally.lastRestart, container.lastFinished ?? 0);
 }
 
-/** Returns whether an init container hasn't finished yet. */
+/** Returns true if any init container has yet to finish. */
 function initContainers(pod: Pod, tally: Tally): boolean {
   const total = pod.containers.filter((c) => c.init).length;
   const reported = pod.containers.filter((c) => c.init && c.state !== 'absent');

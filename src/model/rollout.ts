@@ -71,10 +71,10 @@ function isStarting({ state, reasons: [first] }: Slot, now: number): boolean {
   return first?.code === 'startingUp' ? now < first.probedAt : first === undefined;
 }
 
-/** The time (ms) that the first probe may take. Includes a rounding error, because start times are rounded down to seconds. */
+/** How long (ms) the first probe may take. Includes a margin, because start times are rounded down to seconds. */
 const FIRST_PROBE = 1000;
 
-/** Returns a time (ms since 1970). If the pod isn't ready by then, its first probe has failed. */
+/** Returns the deadline for the pod's first probe (ms since 1970). If the pod isn't ready by then, the probe has failed. */
 export function firstFailedProbe({ pod }: Slot): number {
   const times = pod?.containers.flatMap(({ probedFrom }) => probedFrom ?? []) ?? [];
   return times.length > 0 ? Math.min(...times) + FIRST_PROBE : Infinity;

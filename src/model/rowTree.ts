@@ -9,7 +9,7 @@ import type { RowSources, StoreView } from './storeView.ts';
 
 export type TreeName = 'sets' | 'nodes';
 
-/** Without `namespaces`, returns the rows of all namespaces. */
+/** Returns the top-level rows of a tree. Includes all namespaces if `namespaces` is omitted. */
 export function rootRows(
   tree: TreeName,
   sources: RowSources,

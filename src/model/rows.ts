@@ -6,8 +6,8 @@ import type { Usage } from './usage.ts';
 export interface TargetRef {
   readonly context: string;
   /**
-   * Fingerprint of server and user, from `cluster/targetId.ts`. If it is undefined, commands use the server and user that the context has
-   * when they start.
+   * A fingerprint of the server and user, from `cluster/targetId.ts`. If undefined, each command looks up the context's current server and
+   * user.
    */
   readonly targetId?: string;
 }
@@ -32,8 +32,9 @@ export interface NodeRef extends TargetRef {
 }
 
 /**
- * Why a rolling update can't continue. `outdated`: pods that aren't ready have an outdated revision, so deleting them helps.
- * `template`: the first unready pod already has the new revision, so the pod template itself doesn't work.
+ * Why a rolling update can't continue.
+ * - `outdated`: the unready pods have an outdated revision, so deleting them helps.
+ * - `template`: the first unready pod already has the new revision, so the pod template itself is broken.
  */
 export type RolloutBlocker = 'outdated' | 'template';
 
@@ -119,7 +120,7 @@ export interface PodFacts {
   readonly total: number;
   readonly restarts: number;
   readonly node?: string;
-  /** ms since 1970 */
+  /** When the pod was created (ms since 1970). */
   readonly created: number;
   readonly deleting?: number;
   readonly readySince?: number;
@@ -136,7 +137,7 @@ interface RowBase {
 }
 
 interface MeasuredRow extends RowBase {
-  /** Missing if the cluster has no metrics. For a node, the total usage of its DaemonSet pods. */
+  /** CPU and memory usage. For a node, this is the total for its DaemonSet pods. Absent if the cluster has no metrics. */
   readonly usage?: Usage;
 }
 
@@ -147,7 +148,7 @@ export interface NamespaceRow extends RowBase {
   readonly sets: number;
   /** The number of sets with pods that aren't ready. */
   readonly notReady: number;
-  /** The number of claims of deleted StatefulSets. Missing if there are none. */
+  /** The number of claims left behind by deleted StatefulSets. Absent if there are none. */
   readonly retained?: number;
 }
 
@@ -185,7 +186,7 @@ export interface DaemonSetRow extends MeasuredRow {
   readonly ready: number;
   /** The number of nodes that should run a pod. Undefined if nodes can't be listed. */
   readonly eligible?: number;
-  /** The same number, as counted by the controller. Always available. */
+  /** The number of nodes that should run a pod, according to the controller. Always available. */
   readonly desired: number;
   readonly excluded: number;
   readonly updated: number;
@@ -250,7 +251,7 @@ export interface ClaimRow extends RowBase {
   readonly size: string;
   readonly storageClass?: string;
   readonly deleting: boolean;
-  /** The claim's UID if no pod uses the claim any more. */
+  /** The claim's UID. Set only if no pod uses the claim anymore. */
   readonly retained?: string;
 }
 
@@ -260,7 +261,7 @@ export interface ContainerRow extends RowBase {
   readonly name: string;
   readonly status: string;
   readonly message?: string;
-  /** Absent if the container is running but not ready. */
+  /** Why the container is failing. Absent if it is running but not ready. */
   readonly cause?: Reason;
   readonly restarts: number;
 }
@@ -281,7 +282,7 @@ export interface NodeRow extends MeasuredRow, NodeRef {
   readonly ready: boolean;
   readonly unschedulable: boolean;
   readonly taints: readonly string[];
-  /** Absent until pods have been listed. */
+  /** The number of pods on the node. Absent until pods have been listed. */
   readonly pods?: number;
 }
 
@@ -318,12 +319,12 @@ export interface ForwardRow extends RowBase {
   /** Address of the API server. */
   readonly server: string;
   readonly namespace: string;
-  /** `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
+  /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
   readonly place: string;
   /** Number or name of the container port. */
   readonly remotePort: number | string;
   readonly localPort: number;
-  /** The requested local port if it was unavailable. */
+  /** The local port that was requested. Set only if that port was unavailable. */
   readonly wantedPort?: number;
   readonly address: string;
   readonly exposed: boolean;

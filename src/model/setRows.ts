@@ -63,7 +63,7 @@ function setSources({ meta }: SetObject, { view, unlisted }: RowSources): SetSou
   };
 }
 
-/** Requests an update for the time at which the state changes without an event. */
+/** Schedules an update for states that change with time rather than through an event. */
 export function expectStateChange({ reasons }: StateFacts, sources: RowSources): void {
   for (const reason of reasons) {
     if ('until' in reason) sources.expectChange?.(reason.until);
@@ -72,7 +72,7 @@ export function expectStateChange({ reasons }: StateFacts, sources: RowSources):
   }
 }
 
-/** Returns the namespaces that have sets or retained claims, sorted by name. To be fast, it uses only the status of the sets, not their pods. */
+/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads only each set's status, not its pods. */
 export function namespaceRows(sources: RowSources, namespaces?: readonly string[]): readonly NamespaceRow[] {
   const { context } = sources.view;
   const found = new Map<string, { sets: number; notReady: number; retained?: number }>();
@@ -159,7 +159,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
   };
 }
 
-/** A partition or OnDelete keeps pods of both revisions on purpose. */
+/** Returns whether a rolling update is in progress. Pods that stay outdated because of a partition or OnDelete don't count. */
 function isRolling({ status, ...set }: StatefulSet): boolean {
   const moving = status.updateRevision !== status.currentRevision && set.updateStrategy === 'RollingUpdate';
   return moving && status.updated < set.replicas - set.partition;
@@ -189,8 +189,8 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
 const SETTLED: ReadonlySet<PlaceState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
 
 /**
- * Finds the unready pod to mention in a set's row. Pods with problems take precedence over those that are starting or terminating. If
- * several pods remain, chooses the first pod if `isOrdered` is true, and otherwise the pod in the worst state.
+ * Finds the unready pod to mention in a set's row. Pods with problems take precedence over those that are starting or terminating. In a
+ * tie, the first pod wins if `isOrdered` is true. Otherwise, the pod in the worst state wins.
  */
 function unready<P extends Slot | Place>(
   all: readonly P[],

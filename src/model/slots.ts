@@ -66,7 +66,7 @@ export function isInRange(set: StatefulSet, ordinal: number): boolean {
 function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): ReadonlyMap<number, Pod> {
   const found = new Map<number, Pod>();
   for (const pod of pods) {
-    // Skip pods with other names, like the controller.
+    // Skip pods whose names don't match the set, as the controller does.
     const ordinal = parseOrdinal(set.meta.name, pod.meta.name);
     if (ordinal === undefined) continue;
     const other = found.get(ordinal);

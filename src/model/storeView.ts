@@ -8,7 +8,7 @@ import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from './object
 export interface StoreView extends TargetRef {
   /** All nodes, sorted by `compareNames`. Undefined if nodes haven't been listed yet or can't be listed. */
   readonly nodes: readonly Node[] | undefined;
-  /** Unsorted. Without `namespaces`, returns all sets. */
+  /** Returns the sets in `namespaces`, unsorted. If `namespaces` is omitted, returns all sets. */
   sets(namespaces?: readonly string[]): readonly SetObject[];
   set(uid: string): SetObject | undefined;
   setNamed(kind: SetObject['kind'], namespace: string, name: string): SetObject | undefined;
@@ -26,7 +26,7 @@ export interface StoreView extends TargetRef {
   warningsOf(uid: string): readonly Warning[];
 }
 
-/** A row that stays valid until a time (ms since 1970), unless its objects change. */
+/** A row that expires at `until` (ms since 1970), or earlier if its objects change. */
 export interface TimedRow<R extends Row = Row> {
   readonly row: R;
   readonly until: number;
@@ -35,7 +35,7 @@ export interface TimedRow<R extends Row = Row> {
 /** Everything that rows depend on. */
 export interface RowSources {
   readonly view: StoreView;
-  /** ms since 1970 */
+  /** The current time (ms since 1970). */
   readonly now: number;
   /** Returns how long the last re-creation of a pod took (ms). `key` is the key of the pod's row. */
   recreatedIn?(key: string): number | undefined;
@@ -45,9 +45,9 @@ export interface RowSources {
   readonly nodeRows?: Map<string, NodeRow>;
   /** Caches the pods of sets while several rows are computed. */
   readonly places?: Map<SetObject, Slots | Coverage>;
-  /** Called with the time (ms since 1970) at which a row changes without an event. */
+  /** Schedules an update at `at` (ms since 1970), for a row that changes with time rather than through an event. */
   readonly expectChange?: (at: number) => void;
-  /** Returns why `view` doesn't contain all objects of a resource, such as `pods`. */
+  /** Returns why the list of a resource, such as `pods`, is incomplete in `view`. Returns undefined if it is complete. */
   readonly unlisted?: (what: string, namespace?: string) => 'loading' | 'unknown' | undefined;
   /** Returns the error if a resource, such as `pods`, can't be listed. */
   problem?(what: string): ErrorData | undefined;

@@ -133,7 +133,7 @@ function containerNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
   return internValue([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''));
 }
 
-/** Keeps only labels that all pods of a revision share, so that the labels can be stored once. */
+/** The pod labels to keep. All pods of a revision have the same values, so they can share one copy. */
 const POD_LABELS = ['controller-revision-hash', 'pod-template-generation', 'app.kubernetes.io/name', 'app'];
 
 export function trimPod(raw: unknown): Pod {

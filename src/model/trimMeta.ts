@@ -12,7 +12,7 @@ export type Json<T> = T extends Date
       ? { readonly [K in keyof T]?: Json<T[K]> }
       : T;
 
-/** Returns ms since 1970, or undefined if the value isn't a valid time. Protobuf lists contain ms. */
+/** Returns ms since 1970, or undefined if the value isn't a valid time. Times from protobuf lists are already in ms. */
 export function time(value: string | number | undefined): number | undefined {
   if (!value) return undefined;
   const ms = typeof value === 'number' ? value : Date.parse(value);

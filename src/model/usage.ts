@@ -1,9 +1,9 @@
 /** CPU in thousandths of a core, or memory in MiB. */
 export interface Amount {
   readonly used: number;
-  /** Absent if nothing is requested. */
+  /** The requested amount. Absent if there is no request. */
   readonly request?: number;
-  /** Missing if a container has no limit. For a node, the amount that is available for pods. */
+  /** The total limit. Absent if any container has no limit. For a node, this is the amount that is available for pods. */
   readonly limit?: number;
 }
 

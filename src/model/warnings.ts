@@ -16,8 +16,8 @@ export function latestReason(
 }
 
 /**
- * Returns why the controller can't create a missing pod. Prefers an event for this pod. The controller stops at the first
- * failure, so an event for another pod also counts if no pod has been created since.
+ * Returns why the controller can't create a missing pod. Prefers an event about this pod. Because the controller stops at the first
+ * failure, an event about another pod also counts, unless a pod was created after that event.
  */
 export function creationFailure(
   warnings: readonly Warning[],
@@ -37,7 +37,7 @@ export function newestWarnings(warnings: readonly Warning[], limit: number): rea
   return [...warnings].sort((a, b) => b.last - a.last).slice(0, limit);
 }
 
-/** Returns whether the pod has been scheduled or become Ready since the warning. The time of Ready is rounded down to seconds. */
+/** Returns whether the pod has been scheduled or become Ready since the warning. The Ready timestamp is rounded down to seconds. */
 export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
   if (reason === 'FailedScheduling' && pod.nodeName !== undefined) return true;
   return last < (readySince(pod) ?? -Infinity) + 1000;

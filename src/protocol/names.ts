@@ -6,11 +6,11 @@ export interface ConnectByName extends TargetRef {
   readonly namespaces: readonly string[];
   /** The namespace for names that don't include one. */
   readonly namespace: string;
-  /** The default is 1080, or the next free port. */
+  /** The local port. Defaults to 1080, or the next free port. */
   readonly localPort?: number;
-  /** The default is a random password. */
+  /** The proxy's password. Defaults to a random one. */
   readonly password?: string;
-  /** Restores the proxy with this ID after its worker ended. Fails if the context now refers to another server or user. */
+  /** The ID of a proxy to restore after a worker restart. The request fails if the context now refers to a different server or user. */
   readonly restores?: string;
 }
 

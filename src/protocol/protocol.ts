@@ -62,28 +62,25 @@ export type ViewName = 'sets' | 'nodes' | 'forwards';
 
 /** The settings that the worker needs. Sent at start and after every change. */
 export interface WorkerSettings {
-  /** If empty, KUBECONFIG or ~/.kube/config is used. */
+  /** The kubeconfig paths. If the list is empty, KUBECONFIG or ~/.kube/config is used. */
   readonly kubeconfig: readonly string[];
   /** The window's context. If undefined, the kubeconfig's current context is used. */
   readonly context: string | undefined;
-  /**
-   * The window's namespaces. If undefined, all namespaces are used, or only the context's namespace if the user isn't allowed to
-   * list all.
-   */
+  /** The window's namespaces. Undefined means all namespaces, or the context's namespace if the user lacks cluster-wide access. */
   readonly namespaces: readonly string[] | undefined;
   /** The address on which port forwards listen. */
   readonly forwardAddress: string;
   /** If false, clients of *Connect by Name* need no password. */
   readonly requirePassword?: boolean;
-  /** Patterns of contexts, clusters and servers. If one matches, destructive operations require typing a name. */
+  /** Patterns to match against the context, cluster and server. On a match, the user must type a name to confirm destructive operations. */
   readonly protectedContexts?: readonly string[];
-  /** Patterns of contexts, clusters and servers. If one matches, nothing can be changed. */
+  /** Patterns to match against the context, cluster and server. On a match, all changes are rejected. */
   readonly readOnlyContexts?: readonly string[];
-  /** If false, the contents of Secrets are never read, even if the user completes a key or copies a connection string. */
+  /** If false, the contents of Secrets are never read, not even for key completion or connection strings. */
   readonly readSecrets?: boolean;
 }
 
-/** Operations that menus hide from users who aren't allowed to perform them. */
+/** Operations that are hidden from menus if the user lacks permission for them. */
 export const OPERATIONS = [
   'scale',
   'updateStatefulSet',
@@ -106,19 +103,19 @@ export interface ConnectionState {
   readonly namespaces: readonly string[] | undefined;
   /** The namespace for objects that don't specify one. Undefined if there is no context. */
   readonly namespace: string | undefined;
-  /** The state of the watches for the views. If the states differ, this is the worst one. */
+  /** The worst state among the watches that the views depend on. */
   readonly watch: WatchState;
-  /** Set if nothing can be shown. Determines the welcome view. */
+  /** The error that prevents anything from being shown. It determines which welcome view appears. */
   readonly error: ErrorData | undefined;
-  /** Whether the kubeconfig has changed, so that _Refresh_ would switch to another context, namespace, server or user. */
+  /** True if the kubeconfig has changed and _Refresh_ would switch to a different context, namespace, server or user. */
   readonly isOutdated?: boolean;
-  /** Whether changes are rejected, because of the setting `readOnlyContexts`. */
+  /** Whether the `readOnlyContexts` setting blocks changes. */
   readonly readOnly?: boolean;
-  /** Whether destructive commands require typing a name, because of the setting `protectedContexts`. */
+  /** Whether the `protectedContexts` setting applies. If so, the user must type a name to confirm destructive commands. */
   readonly isProtected?: boolean;
   /** For each namespace, the operations that the user isn't allowed to perform. Incomplete until permissions have been checked. */
   readonly denied?: Readonly<Record<string, readonly Operation[]>>;
-  /** Whether everything was listed and there are no sets. */
+  /** True if listing has finished and found no sets. */
   readonly empty: boolean;
   /** When the data was last known to be live (ms since 1970). */
   readonly liveAt: number | undefined;
@@ -133,7 +130,7 @@ export interface Where extends TargetRef {
 
 export interface RowChange {
   readonly key: string;
-  /** The row if it has changed. */
+  /** The new row. Absent if the row itself hasn't changed. */
   readonly row?: Row;
   /** Whether the row's children were added, removed or reordered. The key '' stands for the root of the view. */
   readonly children: boolean;
@@ -154,11 +151,11 @@ export interface FollowedSet {
 
 export interface StartForward {
   readonly identity: ForwardIdentity<ForwardPlace | EveryPlace>;
-  /** 0 selects any free port. If the requested port is in use, the next free port is used. */
+  /** The local port, or 0 for any free port. If the requested port is in use, the next free port is used. */
   readonly localPort: number;
-  /** Whether to fail if the local port is in use, instead of using another port. */
+  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
   readonly isExact?: boolean;
-  /** Restores the forward with this ID. Fails if the context now refers to another server or user. */
+  /** The ID of a forward to restore. The request fails if the context now refers to a different server or user. */
   readonly restores?: string;
 }
 
@@ -194,7 +191,7 @@ export interface Blocked {
 export interface RowRef {
   readonly target: TargetRef;
   readonly key: string;
-  /** Missing for nodes. */
+  /** The object's namespace. Absent for nodes. */
   readonly namespace?: string;
   /** Whether this is an automatic refresh, which never opens a login page. */
   readonly isRefresh: boolean;
@@ -208,8 +205,8 @@ export interface DryRun {
 export interface ApplyRequest {
   readonly objects: readonly ManifestObject[];
   /**
-   * The cluster that was shown to the user: a result of {@link requests.where}. A change that was confirmed for one cluster is
-   * never sent to another.
+   * The cluster that was shown to the user, as returned by {@link requests.where}.
+   * A change that was confirmed for one cluster is never sent to another.
    */
   readonly where: Where;
   readonly dryRun: boolean;
@@ -221,14 +218,14 @@ export type DiffRequest = Pick<ApplyRequest, 'objects' | 'where'>;
 
 export interface DeletePlanRequest {
   readonly objects: readonly ManifestObject[];
-  /** The server and user of the objects. The default is the window's server and user. */
+  /** The server and user to use. Defaults to the window's server and user. */
   readonly target?: TargetRef;
 }
 
 export interface DeleteRequest {
   readonly plan: DeletePlan;
   readonly claims: 'keep' | 'delete';
-  /** Identifies progress notifications. */
+  /** The ID to use in progress notifications. */
   readonly id: string;
 }
 
@@ -260,7 +257,7 @@ export interface Notification<P> {
   readonly types?: (params: P) => void;
 }
 
-/** A result of {@link knowledge}. Null if nothing is connected or the user has no permission. */
+/** The result of a {@link knowledge} request. Null if no cluster is connected or the user lacks permission. */
 export type Known<T> = T | null;
 
 const request = <P, R>(method: string): Request<P, R> => ({ method });
@@ -272,13 +269,13 @@ export const requests = {
   where: request<void, Where>('where'),
   contexts: request<void, readonly ContextInfo[]>('contexts'),
   namespaces: request<void, readonly string[]>('namespaces'),
-  /** Reports whether a view or any map is visible. Watches run only for visible views and maps. */
+  /** Tells the worker whether a view is visible (for `maps`, whether any map is). Watches run only for visible views and maps. */
   show: request<{ view: ViewName | 'maps'; visible: boolean }, void>('show'),
   /** Returns the children of `key` ('' is the root). Their changes are pushed from now on. */
   children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),
   /** Returns the content of a map, or null if no cluster is selected. Its changes are pushed from now on. */
   openMap: request<MapQuery, MapContent | null>('map/open'),
-  /** Returns the keys that lead from the root to the row of a tile or timeline. Empty if the row no longer exists. */
+  /** Returns the path of row keys from the root to the row that a tile or timeline represents. Empty if the row no longer exists. */
   mapRow: request<{ id: string; name: string }, readonly string[]>('map/row'),
   /** Reads the kubeconfig and lists everything again. */
   refresh: request<void, void>('refresh'),
@@ -344,7 +341,7 @@ export const requests = {
   blockedRollout: request<{ set: SetRef }, Blocked | null>('set/blockedRollout'),
   setPartition: request<SetChange & { from: number; to: number }, void>('set/partition'),
   apply: request<ApplyRequest, readonly ApplyOutcome[]>('apply'),
-  /** Returns what an apply would change, without changing it. */
+  /** Returns what an apply would change, without applying anything. */
   diff: request<DiffRequest, readonly Comparison[]>('diff'),
   planDelete: request<DeletePlanRequest, DeletePlan>('delete/plan'),
   delete: request<DeleteRequest & DryRun, void>('delete/run'),
@@ -362,7 +359,7 @@ export const requests = {
   resizeShell: request<{ id: string; columns: number; rows: number }, void>('shell/resize'),
   closeStream: request<{ id: string }, void>('stream/close'),
 
-  /** Returns the numbers of open resources, to test for leaks. */
+  /** Returns counts of open resources, used to test for leaks. */
   counts: request<void, Readonly<Record<string, number>>>('counts'),
 } as const;
 
@@ -373,15 +370,15 @@ export const requests = {
 export const knowledge = {
   /** The API server's version, e.g. `v1.34.4` */
   version: request<void, Known<string>>('known/version'),
-  /** The names of a kind's objects, in one namespace if the kind is namespaced. The objects' contents aren't read. */
+  /** Lists the names of all objects of a kind, without reading their contents. For a namespaced kind, lists one namespace. */
   names: request<KindRef & { namespace: string | undefined }, Known<Listing<string>>>('known/names'),
   keys: request<{ kind: KeyedKind; namespace: string; name: string }, Known<KnownKeys>>('known/keys'),
   nodeLabels: request<void, Known<Listing<KnownLabel>>>('known/nodeLabels'),
-  /** `podSpec` is the `spec.template.spec` of a DaemonSet as JSON. Returns null if it is invalid. */
+  /** Returns the nodes on which a DaemonSet would run. `podSpec` is its `spec.template.spec` as JSON. Returns null for an invalid spec. */
   landing: request<{ podSpec: unknown }, Known<Landing>>('known/landing'),
 } as const;
 
-/** Worker to main: text of a log or shell. The worker sends the next part after the response. */
+/** Worker to main: a chunk of log or shell output. The worker waits for the response before it sends the next chunk. */
 export const streamData = request<StreamData, void>('stream/data');
 
 export const notifications = {

@@ -9,7 +9,7 @@ const ports = [{ name: 'intra-node', port: 7000 }, { name: 'jmx', port: 7199 }, 
 
 /**
  * Cassandra from the official image. Its `docker-entrypoint.sh` (docker-library/cassandra) writes the CASSANDRA_* variables to
- * cassandra.yaml. Data center and rack require GossipingPropertyFileSnitch, and nodes must join one at a time.
+ * cassandra.yaml. The data center and rack settings require GossipingPropertyFileSnitch. Nodes must join one at a time.
  */
 export function cassandra(): System {
   return {

@@ -21,7 +21,7 @@ export interface ListedSystem extends System {
   readonly group: string;
 }
 
-/** Returns all systems, or those of one kind, in the order in which they are listed. */
+/** Returns the systems in display order, optionally filtered by kind. */
 export function catalogue(kind?: System['kind']): readonly ListedSystem[] {
   const groups: readonly (readonly [string, readonly System[]])[] = [
     [l10n.t('Databases'), [mongodb(), mysql(), postgresql(), redis(), cassandra()]],

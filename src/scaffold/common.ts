@@ -4,8 +4,8 @@ import type { Objects, Question, TextQuestion } from './system.ts';
 import { pieces, type Piece } from './template.ts';
 
 /**
- * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` is the length of the longest suffix that
- * objects add to the name.
+ * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` reserves room for the longest suffix that the
+ * scaffold appends to the name.
  */
 export function placeQuestions(
   kinds: readonly NameKind[],
@@ -50,7 +50,7 @@ export function clusterWideName(name: string, namespace: string): readonly Piece
   return needsQuotes(name) ? ['"', ...parts, '"'] : parts;
 }
 
-/** Returns the Namespace, or nothing for built-in namespaces, which must never be deleted. */
+/** Returns the Namespace object. Built-in namespaces are omitted, because they must never be deleted along with the manifest. */
 export function namespaceDocument(namespace: string): Objects {
   if (namespace === 'default' || namespace.startsWith('kube-')) return [];
   return [
@@ -171,7 +171,7 @@ export function layoutQuestion(): Question {
   };
 }
 
-/** Returns a single-line text as a YAML scalar. */
+/** Formats a single-line string as a YAML scalar. */
 export function textScalar(text: string): string {
   return /^[\w/][\w./@-]*(?::[\w./@-]+)*$/.test(text) && !/^[\d.+-]+$/.test(text) && isPlainScalar(text)
     ? text

@@ -4,7 +4,7 @@ import { placeQuestions } from './common.ts';
 import type { System, Place } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
-/** Fluentd from fluent/fluentd-kubernetes-daemonset, whose image for Elasticsearch is configured with variables. */
+/** Fluentd from fluent/fluentd-kubernetes-daemonset. The Elasticsearch variant of the image is configured through environment variables. */
 export function fluentd(): System {
   return {
     id: 'fluentd',

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 
-/** How to install a system that isn't scaffolded because its own installer creates the DaemonSet. */
+/** Installation instructions for a system whose own installer creates the DaemonSet. Such systems have no scaffold. */
 export interface InstallGuide {
   readonly id: string;
   readonly title: string;

@@ -12,7 +12,7 @@ export interface KnownObject extends ObjectName {
   readonly keys?: readonly string[];
 }
 
-/** Returns the objects in manifests, except those without a name. `where` is the file. */
+/** Returns every named object in the manifests. `where` identifies each object's file. */
 export function objectsOf(
   files: Iterable<{ readonly where: string; readonly manifest: Manifest }>,
 ): readonly KnownObject[] {
@@ -57,7 +57,7 @@ export function suggestions(
 
 const zeroes = (count: number): Uint8Array => new Uint8Array(count);
 
-/** Returns a warning if one of the scaffold's objects already exists. Invalid answers give no warning. */
+/** Returns a warning if one of the scaffold's objects already exists. Skips the check if any answer is invalid. */
 export function existingObject(
   system: System,
   answers: Answers,

@@ -3,9 +3,9 @@ import type { Objects } from './system.ts';
 import { toSnippet, toText } from './template.ts';
 
 export interface ScaffoldFile extends Scaffold {
-  /** For example `mongodb.yaml` or `mongodb/statefulset.yaml`. */
+  /** The file's relative path, such as `mongodb.yaml` or `mongodb/statefulset.yaml`. */
   readonly path: string;
-  /** Whether VS Code opens this file. It contains the StatefulSet or DaemonSet. */
+  /** True for the file that contains the StatefulSet or DaemonSet. VS Code opens this file. */
   readonly main: boolean;
 }
 
@@ -18,7 +18,7 @@ export interface Scaffold {
 export interface ObjectName {
   readonly kind: string;
   readonly name: string;
-  /** Undefined for cluster-wide objects. */
+  /** The object's namespace. Undefined for cluster-wide objects. */
   readonly namespace: string | undefined;
 }
 
@@ -29,8 +29,8 @@ export function nameOf(text: string): ObjectName {
 }
 
 /**
- * Returns the files in `folder`: one for each object, and a `kustomization.yaml` that lists them in the order in which they are applied.
- * `namespace` is a YAML scalar.
+ * Returns the files to create in `folder`. Each object gets its own file, and `kustomization.yaml` lists the files in apply order.
+ * `namespace` must already be formatted as a YAML scalar.
  */
 export function toFiles(
   objects: Objects,

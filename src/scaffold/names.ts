@@ -3,8 +3,8 @@ import * as l10n from '@vscode/l10n';
 export type NameKind = 'Namespace' | 'StatefulSet' | 'DaemonSet' | 'Service' | 'Secret';
 
 /**
- * The maximum length of names. A StatefulSet's pods have a label that consists of its name, a hyphen and a hash of up to 10
- * characters. Label values can have at most 63 characters, so no pods are created if the name has more than 52.
+ * The maximum name length for each kind. Each StatefulSet pod has a label made of the StatefulSet's name, a hyphen and a hash of up to 10
+ * characters. Label values are limited to 63 characters, so a name longer than 52 can prevent pods from being created.
  */
 const maxLength: Readonly<Record<NameKind, number>> = {
   Namespace: 63,
@@ -15,8 +15,8 @@ const maxLength: Readonly<Record<NameKind, number>> = {
 };
 
 /**
- * Returns what is wrong with a name, or undefined if it is valid. `suffixLength` is the length of the longest suffix that objects add to
- * the name.
+ * Returns an error message, or undefined if the name is valid. `suffixLength` reserves room for the longest suffix that the scaffold
+ * appends to the name.
  */
 export function validateName(kind: NameKind, text: string, suffixLength = 0): string | undefined {
   if (text === '') return l10n.t('Enter a name.');
@@ -49,7 +49,7 @@ export function needsQuotes(name: string): boolean {
   return !/^[a-z][a-z0-9.-]*$/.test(name) || /^(true|false|yes|no|on|off|y|n|null)$/.test(name);
 }
 
-/** Returns a valid name as a YAML scalar. */
+/** Formats an already validated name as a YAML scalar. */
 export function nameScalar(name: string): string {
   return needsQuotes(name) ? `"${name}"` : name;
 }

@@ -3,7 +3,7 @@ import { nameScalar } from './names.ts';
 import type { Objects, Place, RenderInput } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
-// Parts that most manifests have in common, indented for their position.
+// YAML fragments that most manifests share. Each fragment is already indented for the place where it is inserted.
 
 export interface Port {
   readonly name: string;
@@ -19,14 +19,14 @@ export function metadata({ name, namespace }: Place, suffix = ''): readonly Piec
 `;
 }
 
-/** Returns the labels by which pods are selected. Systems with several StatefulSets have a `component` for each. */
+/** Returns the labels used to select pods. If a system has several StatefulSets, `component` tells them apart. */
 export function podLabels(name: string, component: string | undefined, indent: number): string {
   const pad = ' '.repeat(indent);
   const own = component === undefined ? '' : `${pad}app.kubernetes.io/component: ${component}\n`;
   return `${pad}app.kubernetes.io/name: ${nameScalar(name)}\n${own}`;
 }
 
-/** Returns the Service for the DNS names of pods. With `peers`, the names also resolve before the pods are ready. */
+/** Returns the headless Service that gives pods their DNS names. With `peers`, the names resolve even before the pods are ready. */
 export function headlessService(
   place: Place,
   ports: readonly Port[],
@@ -74,12 +74,12 @@ export function containerPorts(ports: readonly Port[]): string {
   return `          ports:\n${lines.join('')}`;
 }
 
-/** The Secret with a system's credentials, generated or existing. */
+/** The generated or existing Secret that holds a system's credentials. */
 export interface Credentials {
   readonly name: string;
   /** The generated Secret, if any. */
   readonly objects: Objects;
-  /** A comment that describes the existing Secret and precedes the StatefulSet. '' if the Secret is generated. */
+  /** A YAML comment about the existing Secret, placed above the StatefulSet. Empty if the Secret is generated. */
   readonly note: string;
 }
 
@@ -125,7 +125,7 @@ export function fromField(variable: string, path: string): string {
 `;
 }
 
-/** Returns a budget that keeps the majority of a quorum system available. */
+/** Returns a PodDisruptionBudget that keeps enough members available for a quorum. */
 export function disruptionBudget(place: Place, component?: string): readonly Piece[] {
   return pieces`apiVersion: policy/v1
 kind: PodDisruptionBudget

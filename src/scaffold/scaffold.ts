@@ -8,7 +8,7 @@ import type { Answers, Objects, Question, System } from './system.ts';
 import { documents, toSnippet, toText } from './template.ts';
 
 /**
- * Returns the manifest of `system` as one text. The same answers give the same text, except for generated passwords and ids.
+ * Returns the manifest for `system` as a single string. The same answers produce the same output, except for generated passwords and IDs.
  * @throws `UserError` ('invalid') if an answer isn't valid
  */
 export function scaffold(system: System, answers: Answers, random: RandomBytes): Scaffold {
@@ -17,7 +17,7 @@ export function scaffold(system: System, answers: Answers, random: RandomBytes):
 
 export interface ScaffoldFiles {
   readonly files: readonly ScaffoldFile[];
-  /** The whole manifest as one text, in case the files can't be saved. */
+  /** The whole manifest in one piece, as a fallback if the files can't be saved. */
   readonly whole: Scaffold;
 }
 

@@ -5,7 +5,7 @@ const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
 
 /** Returns a password of letters and digits, so that YAML, shells and connection strings don't need quotes. */
 export function password(random: RandomBytes, length = 24): string {
-  // Bytes above this would make some letters more likely.
+  // Discard bytes at or above this limit, because they would make some characters more likely than others.
   const limit = 256 - (256 % letters.length);
   let result = '';
   while (result.length < length) {

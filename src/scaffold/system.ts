@@ -6,7 +6,7 @@ export interface Place {
   readonly namespace: string;
 }
 
-/** The answers by question id. A missing answer means the question's default. */
+/** The answers by question ID. Unanswered questions use their defaults. */
 export type Answers = Readonly<Record<string, string>>;
 
 /** The kinds whose existing objects are suggested as answers. */
@@ -24,7 +24,7 @@ export interface TextQuestion extends QuestionBase {
   readonly type: 'text';
   /** Suggests the names of existing objects of this kind. */
   readonly suggests?: SuggestedKind;
-  /** Returns what is wrong with the text, or undefined if it is valid. */
+  /** Returns an error message, or undefined if the text is valid. */
   validate(text: string): string | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface System {
   readonly kind: 'StatefulSet' | 'DaemonSet';
   readonly title: string;
   readonly description: string;
-  /** Must include `placeQuestions`. */
+  /** The questions to ask the user. They must include `placeQuestions`. */
   readonly questions: readonly Question[];
   /** Returns all objects except the Namespace. */
   render(input: RenderInput): Objects;

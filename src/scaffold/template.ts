@@ -34,7 +34,7 @@ export function documents(parts: readonly (readonly Piece[])[]): readonly Piece[
   return parts.flatMap((part, i) => (i === 0 ? [...part] : ['---\n', ...part]));
 }
 
-/** Returns the text with the default of each tab stop. */
+/** Returns plain text in which each tab stop is replaced by its default. */
 export function toText(template: readonly Piece[]): string {
   return template.map((piece) => (typeof piece === 'string' ? piece : piece.text)).join('');
 }

@@ -5,12 +5,12 @@ export interface Choice {
   readonly values: readonly string[];
   /** Set if an empty string is invalid. By default, it counts as missing. */
   readonly notEmpty: boolean;
-  /** The versions that introduced some of the values. */
+  /** For each value that was added later, the version that introduced it. */
   readonly later?: Readonly<Record<string, Version>>;
 }
 
 const word = (...values: readonly string[]): Choice => ({ values, notEmpty: false });
-/** For fields that are pointers in Go. An empty string is invalid for them. */
+/** Defines the values of a field that is a pointer in Go. Such a field can't be an empty string. */
 const pointer = (...values: readonly string[]): Choice => ({ values, notEmpty: true });
 
 const pullPolicy = word('Always', 'IfNotPresent', 'Never');

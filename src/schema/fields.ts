@@ -2,13 +2,13 @@ import tables from './tables.json' with { type: 'json' };
 
 export interface Field {
   readonly name: string;
-  /** Whether the field has a single value, a list, a map with any keys, or a map of lists. */
+  /** The shape of the field's value: a single value, a list, a map with arbitrary keys, or a map of lists. */
   readonly holds: 'one' | 'list' | 'map' | 'lists';
   /** The type of the value, or of each item. */
   readonly type: ScalarType | (string & {});
   /** Whether the API reference marks the field as required. The API server requires fewer fields. */
   readonly required: boolean;
-  /** The first and the last minor version that have the field. Undefined if the field is in every version that has the type. */
+  /** The first and last minor versions that support the field. Undefined if the field exists in every version of the type. */
   readonly since?: number;
   readonly until?: number;
 }
@@ -16,7 +16,7 @@ export interface Field {
 export type ScalarType =
   'string' | 'bytes' | 'boolean' | 'int32' | 'int64' | 'double' | 'quantity' | 'intOrString' | 'time' | 'any';
 
-/** Facts about fields. The outer keys are types, and the inner keys are their fields. */
+/** Facts about fields, keyed by type name and then by field name. */
 export type ByField<T> = Readonly<Record<string, Readonly<Record<string, T>>>>;
 
 export const typeNames: readonly string[] = Object.keys(tables);

@@ -4,7 +4,7 @@ import { textIn } from './given.ts';
 import { groupByType, type Typed, type TypedObject } from './typed.ts';
 import type { Version } from './versions.ts';
 
-/** The reason why a version doesn't have a field. The field was added later or removed, or its feature gate is off by default. */
+/** Why a field is unavailable in a version: it was added later, it was removed, or its feature gate is off by default. */
 export type Gap = { readonly since: Version } | { readonly removed: Version } | { readonly gate: string };
 
 /** A field that is set in an object, but doesn't exist in the target version. */
@@ -45,8 +45,8 @@ function findGaps(version: Version): Gaps {
 }
 
 /**
- * Returns whether Kubernetes 1.34 ignores a container's `restartPolicy`. By default, the feature gate ContainerRestartRules is
- * off. In that case, only init containers can have this field, and its only value is `Always`.
+ * Returns whether Kubernetes 1.34 ignores a container's `restartPolicy`. The feature gate ContainerRestartRules is off by default, so only
+ * init containers can set this field, and only to `Always`.
  */
 function losesRestartPolicy({ field, node }: Typed): boolean {
   return field !== 'initContainers' || textIn(node, 'restartPolicy') !== 'Always';

@@ -1,6 +1,6 @@
 import { at, type MapNode, type Path, type ScalarNode, type YamlNode } from '../manifest/nodes.ts';
 
-// Reads fields like the API server, for which `null` is the same as a missing field.
+// These functions treat `null` as a missing field, as the API server does.
 
 /** Returns the node at `path`, unless it is `null`. */
 export function given(node: YamlNode | undefined, ...path: Path): YamlNode | undefined {
@@ -8,14 +8,14 @@ export function given(node: YamlNode | undefined, ...path: Path): YamlNode | und
   return found?.kind === 'scalar' && found.value === null ? undefined : found;
 }
 
-/** Returns a string, '' if the field is missing, or undefined if it has another type. */
+/** Returns the value of a string field. Returns '' if the field is missing, and undefined if it isn't a string. */
 export function textIn(node: YamlNode | undefined, ...path: Path): string | undefined {
   const found = given(node, ...path);
   if (!found) return '';
   return found.kind === 'scalar' && typeof found.value === 'string' ? found.value : undefined;
 }
 
-/** Returns an integer, `unset` if the field is missing, or undefined if it has another type. */
+/** Returns the value of an integer field. Returns `unset` if the field is missing, and undefined if it isn't an integer. */
 export function integerIn(node: YamlNode | undefined, key: string, unset: number): number | undefined {
   const found = given(node, key);
   if (!found) return unset;
@@ -32,7 +32,7 @@ export function isFalse(node: YamlNode | undefined, ...path: Path): boolean {
   return found?.kind === 'scalar' && found.value === false;
 }
 
-/** Returns the length of a list, 0 if the field is missing, or undefined if it has another type. */
+/** Returns the length of a list. Returns 0 if the field is missing, and undefined if it isn't a list. */
 export function lengthIn(map: MapNode, key: string): number | undefined {
   const found = given(map, key);
   if (!found) return 0;

@@ -9,7 +9,7 @@ export interface ImmutableChange extends Difference {
   readonly field: string;
 }
 
-/** Whether the API server rejects a change; `before` and `after` are the roots. */
+/** Returns whether the API server rejects a change. `before` and `after` are the root nodes of the old and new object. */
 type Rejects = (change: Difference, before: MapNode, after: MapNode) => boolean;
 
 const top = ({ path }: Difference): string => path.slice(0, 2).join('.');
@@ -18,7 +18,7 @@ const fields =
   (change) =>
     names.includes(top(change)) || names.includes(String(change.path[0]));
 
-// `Validate…Update` of pkg/apis/*/validation/validation.go.
+// Follows the `Validate…Update` functions in pkg/apis/*/validation/validation.go.
 const rejectsByKind: Readonly<Record<string, Rejects>> = {
   StatefulSet: (change) => change.path[0] === 'spec' && !mutableOfStatefulSet.has(String(change.path[1])),
   DaemonSet: fields('spec.selector'),
@@ -51,7 +51,7 @@ const mutableOfStatefulSet = new Set([
   'minReadySeconds',
 ]);
 
-// The other fields are the volume's source.
+// Fields that aren't listed here define the volume's source.
 const mutableOfVolume = new Set([
   'capacity',
   'accessModes',
@@ -85,7 +85,7 @@ function rejectsForJob(change: Difference, before: MapNode, after: MapNode): boo
   if (change.path[0] !== 'spec') return false;
   switch (change.path[1]) {
     case 'template':
-      // Scheduling and resources of a suspended job can be changed.
+      // While a job is suspended, its scheduling fields and resources can be changed.
       return scalarAt(before, 'spec', 'suspend')?.value !== true;
     case 'completions':
       return stringAt(after, 'spec', 'completionMode') !== 'Indexed';
@@ -113,8 +113,8 @@ function rejectsForService(change: Difference, before: MapNode, after: MapNode):
   const now = addressOf(after);
   switch (path[1]) {
     case 'clusterIP':
-      // The API server keeps the address if the field is removed. If the field was never set, the API server has chosen an address. Such an
-      // address can't change to `None`.
+      // Removing the field is allowed, because the API server keeps the address. If the field was never set, the API server assigned an
+      // address, and that address can't be changed to `None`.
       return now !== undefined && now !== old && (old !== undefined || now === 'None');
     case 'clusterIPs':
       return (

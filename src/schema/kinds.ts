@@ -3,7 +3,7 @@ export interface KnownKind {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespaced: boolean;
-  /** Whether the linter validates objects of this kind. In other kinds, it only follows references. */
+  /** Whether the linter validates objects of this kind. If false, the linter only follows their references. */
   readonly validated: boolean;
 }
 
@@ -65,7 +65,7 @@ const roles = {
   ClusterRoleBinding: 'rbac.authorization.k8s.io/v1',
 };
 
-/** Removed versions with their successors; '' if there is none. See Kubernetes' deprecation guide. */
+/** Maps each removed API version and kind to its successor, or to '' if there is none. See the Kubernetes deprecation guide. */
 const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'extensions/v1beta1': {
     DaemonSet: 'apps/v1',
@@ -90,7 +90,7 @@ const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'rbac.authorization.k8s.io/v1beta1': roles,
 };
 
-/** Returns the successor of a removed version; '' if it has none, undefined if the version never existed. */
+/** Returns the successor of a removed version. Returns '' if there is no successor, and undefined if the version never existed. */
 export function successorOf(apiVersion: string, kind: string): string | undefined {
   const versions = Object.hasOwn(removed, apiVersion) ? removed[apiVersion] : undefined;
   return versions && Object.hasOwn(versions, kind) ? versions[kind] : undefined;

@@ -7,7 +7,7 @@ import { requiredFields } from './required.ts';
 export interface SchemaPlace {
   readonly type: string;
   readonly holds: Field['holds'];
-  /** The field that contains the value. For an item, this is the field with its list or map. */
+  /** The field that contains the value. For an item in a list or map, the field that contains that list or map. */
   readonly field: Field;
   /** The type that has the field: `Container`. */
   readonly owner: string;
@@ -49,7 +49,7 @@ function entryOf(place: SchemaPlace, key: string): SchemaPlace | undefined {
   return field && { type: field.type, holds: field.holds, field, owner: place.type };
 }
 
-/** Returns whether the API server rejects objects of this type without the field. */
+/** Returns whether the API server requires the field in objects of this type. */
 export function isRequired(type: string, field: Field): boolean {
   return requiredFields[type]?.includes(field.name) ?? field.required;
 }

@@ -6,15 +6,15 @@ export interface Range {
   readonly max?: number;
   /** Limits the range to this version and later ones. */
   readonly since?: Version;
-  /** The higher minimum of earlier versions. `until` is the last of them. */
+  /** A higher minimum that applies to versions up to and including `until`. */
   readonly earlier?: { readonly min: number; readonly until: Version };
   /** Set if 0 counts as missing. */
   readonly orZero?: boolean;
   /** Set if people write the number in octal. */
   readonly octal?: boolean;
   /**
-   * Set if the API server accepts numbers below the range. With `one-second`, it then uses one second. With `keeps-all`, it keeps all
-   * revisions.
+   * Set if the API server accepts numbers below the minimum. Such a number means one second (`one-second`) or that all revisions are kept
+   * (`keeps-all`).
    */
   readonly lax?: 'one-second' | 'keeps-all';
 }

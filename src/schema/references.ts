@@ -3,17 +3,19 @@
  * the cluster and the finding `reference-missing`.
  */
 export interface Reference {
-  /** The kind of the named object. If there are several, the field `kind` next to the name selects one. */
+  /** The kind of the referenced object. If several kinds are possible, the sibling field `kind` selects one. */
   readonly kind: string | readonly string[];
-  /** What fails without the object: pods don't start, claims stay pending, or pods have no DNS names. */
+  /**
+   * What breaks if the object is missing. Pods don't start (`pods`), claims stay pending (`claims`), or pods get no DNS names (`names`).
+   */
   readonly breaks?: 'pods' | 'claims' | 'names';
-  /** The field with the keys that are used. `key` contains a single key. `items` is a list, and each item has a `key`. */
+  /** The field that selects keys from the referenced object. `key` contains a single key. `items` is a list, and each item has a `key`. */
   readonly keys?: 'key' | 'items';
   /** Set if a missing object isn't worth a finding, because it is optional or usually defined elsewhere. */
   readonly mayBeMissing?: true;
 }
 
-/** The references by type and field. The field contains a name, or objects that have a `name`. */
+/** All references, keyed by `Type.field`. Each field contains either a name or objects that have a `name`. */
 export const references: Readonly<Record<string, Reference>> = {
   'SecretKeySelector.name': { kind: 'Secret', breaks: 'pods', keys: 'key' },
   'SecretEnvSource.name': { kind: 'Secret', breaks: 'pods' },
@@ -64,8 +66,8 @@ export const references: Readonly<Record<string, Reference>> = {
 };
 
 /**
- * Returns the kind that a field refers to. `selected` is the value of the field `kind` next to it. Returns undefined for kinds
- * that aren't in the table.
+ * Returns the kind that a field refers to, or undefined if that kind isn't in the table. `selected` is the value of the sibling field
+ * `kind`.
  */
 export function kindOf({ kind }: Reference, selected: string | undefined): string | undefined {
   if (typeof kind === 'string') return kind;

@@ -34,8 +34,8 @@ export interface Difference {
 }
 
 /**
- * Compares two maps of a Kubernetes type like the API server: null, empty and default values equal missing ones, and quantities are
- * compared by amount (`1Gi` equals `1024Mi`).
+ * Compares two maps of a Kubernetes type the way the API server does. Null, empty and default values count as missing. Quantities are
+ * compared by amount, so `1Gi` equals `1024Mi`.
  */
 export function* differences(
   type: string,
@@ -73,7 +73,7 @@ function* inside(
 
 type Pair = readonly [step: string | number, before: YamlNode | undefined, after: YamlNode | undefined];
 
-/** Returns how to compare two values: by their fields, by pairs of items, or as a whole (undefined). */
+/** Returns how to compare two values: field by field, item by item, or as a whole (undefined). */
 function partsOf(field: Field, before: YamlNode, after: YamlNode): 'fields' | readonly Pair[] | undefined {
   if (before.kind === 'map' && after.kind === 'map' && after.entries.length > 0) {
     if (field.holds === 'one') return fieldsOf(field.type) ? 'fields' : undefined;
@@ -93,7 +93,7 @@ function valueOf(type: string, key: string, field: Field | undefined, node: Yaml
   return value === undefined ? '' : JSON.stringify(value);
 }
 
-/** Returns the same string for values that the API server treats as equal. Returns '' for a value that it treats as missing. */
+/** Returns a canonical string, so that values match if the API server treats them as equal. Returns '' if the value counts as missing. */
 function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   if (!node) return '';
   if (node.kind === 'scalar') {
@@ -120,7 +120,7 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   return written.length === 0 ? '' : `{${written.join()}}`;
 }
 
-/** Returns the same string for lists with the same items in any order. */
+/** Returns a canonical string that doesn't depend on the order of list items. */
 export function unordered(value: Json): string {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
   const parts = Object.entries(value).map(([key, one]) =>

@@ -1,6 +1,6 @@
 import { kinds } from './kinds.ts';
 
-/** The kinds in API groups without a dot, by version. Only Kubernetes defines kinds in these groups. */
+/** The built-in kinds by API version, for groups whose names have no dot. Only Kubernetes defines kinds in these groups. */
 const builtIn: Readonly<Record<string, readonly string[]>> = {
   v1: [
     'Binding',
@@ -32,7 +32,7 @@ const builtIn: Readonly<Record<string, readonly string[]>> = {
 
 const groups: ReadonlySet<string> = new Set(['', 'apps', 'batch', 'autoscaling', 'policy', 'extensions']);
 
-/** Returns whether API servers have this kind in this version. `unlikely` means that only a custom API server could have the group. */
+/** Returns whether API servers serve this kind in this version. `unlikely` means that only a custom API server could serve the group. */
 export function isServed(apiVersion: string, kind: string): 'yes' | 'no' | 'unlikely' | 'unknown' {
   const group = apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
   if (group.includes('.')) return isServedInDomain(apiVersion, group, kind);

@@ -2,13 +2,13 @@ import { mapsAt, type MapNode, type ScalarNode } from '../manifest/nodes.ts';
 import { lengthIn, textIn, textsIn } from './given.ts';
 import type { Typed } from './typed.ts';
 
-/** The spec of a Service with the API server's defaults. */
+/** The spec of a Service, with the API server's defaults applied. */
 export interface ServiceParts {
   readonly node: MapNode;
-  /** '' if the type is invalid. */
+  /** The Service's type, or '' if it is invalid. */
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'ExternalName' | '';
   readonly ports: readonly MapNode[];
-  /** Contains `clusterIP` if `clusterIPs` is missing. */
+  /** The addresses in `clusterIPs`. Falls back to `clusterIP` if that list is missing. */
   readonly clusterIPs: readonly (ScalarNode & { readonly value: string })[];
   readonly headless: boolean;
 }

@@ -5,17 +5,17 @@ import { knownKind } from './kinds.ts';
 
 /** A map in a manifest, with its Kubernetes type. */
 export interface Typed {
-  /** `Container`, `PodSpec`, … */
+  /** The type name, such as `Container` or `PodSpec`. */
   readonly type: string;
   readonly node: MapNode;
-  /** The map that contains this one. Undefined for an object. */
+  /** The map that contains this one. Undefined for the object's root. */
   readonly owner: Typed | undefined;
-  /** The field of `owner` that contains this map: `initContainers`. '' for an object. */
+  /** The field of `owner` that contains this map, such as `initContainers`. Empty for the object's root. */
   readonly field: string;
 }
 
 export interface TypedObject {
-  /** Outer maps first. */
+  /** All maps in the object. Each map comes before the maps that it contains. */
   readonly all: readonly Typed[];
   readonly byType: ReadonlyMap<string, readonly Typed[]>;
 }
@@ -64,8 +64,8 @@ function collect(typed: Typed, all: Typed[], seen: Set<MapNode>): void {
 }
 
 /**
- * Returns the items of a list, the values of a map, or a single value, as the field requires. Returns nothing if the value has another
- * form.
+ * Returns the items of a list, the values of a map, or a single value, depending on the field's schema. Returns an empty list if the value
+ * has the wrong shape.
  */
 export function held(field: Field, value: YamlNode): readonly YamlNode[] {
   if (field.holds === 'one') return [value];
@@ -82,7 +82,7 @@ export function within(typed: Typed, type: string): Typed | undefined {
   return undefined;
 }
 
-/** Returns whether a part belongs to a pod itself, not to the template of a workload. The API server validates some fields only there. */
+/** Returns whether a part belongs to a Pod object rather than a pod template. The API server validates some fields only in Pods. */
 export function isInPod(part: Typed): boolean {
   return within(part, 'PodSpec')?.owner?.type === 'Pod';
 }

@@ -23,7 +23,7 @@ export type TreeNode = RowNode | ActionNode;
 /** VS Code shows updates only after 200 ms without another update, so this interval must be longer. */
 const UPDATE_INTERVAL = 220;
 
-/** Displays the rows of the worker and updates only those that change. */
+/** Displays rows from the worker and updates only those that change. */
 export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #view: ViewName;
   readonly #worker: WorkerClient;
@@ -164,7 +164,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return this.#rows > 0;
   }
 
-  /** Returns undefined if the parent was never expanded. */
+  /** Returns the node with this key, or undefined if its parent was never expanded. */
   find(key: string): RowNode | undefined {
     return this.#nodes.get(key);
   }

@@ -12,7 +12,7 @@ import { connectionText, type ConnectionText } from './connectionText.ts';
 import { StatusItem } from './statusItem.ts';
 import { RowTree, type RowNode, type TreeNode } from './rowTree.ts';
 
-/** How long views mention that the worker was restarted, in ms. */
+/** How long (ms) views show the notice that the worker was restarted. */
 const NOTICE = 60_000;
 
 /** How long views wait for a connection before they show that they are connecting, in ms. */
@@ -67,7 +67,7 @@ export class Views implements Disposable {
     this.#notify([restarted, lostForwardsText(lost)].join(' ').trim(), lost.length === 0);
   }
 
-  /** Shows a message above the views until the next refresh, or for at most a minute if it is temporary. */
+  /** Shows a message above the views until the next refresh. A temporary message disappears after a minute at the latest. */
   #notify(text: string | undefined, isTemporary: boolean): void {
     clearTimeout(this.#noticeTimer);
     this.#notice = text;
@@ -98,8 +98,8 @@ export class Views implements Disposable {
   }
 
   /**
-   * Returns the selected rows, or only the focused row if it isn't selected. Extensions can't read the focus, but they can toggle
-   * the selection of the focused row.
+   * Returns the selected rows. If the focused row is outside the selection, returns only that row. Extensions can't read the focus, so this
+   * method finds the focused row by toggling its selection.
    */
   async chosenRows(name: ViewName): Promise<readonly RowNode[]> {
     const view = this.#trees.get(name)?.view;
@@ -198,7 +198,7 @@ export class Views implements Disposable {
 
   #setConnection(state: ConnectionState): void {
     clearTimeout(this.#connecting);
-    // Most connections take less time. A message would only flicker, and delay the first rows (see `setMessage`).
+    // Most connections succeed quickly. An immediate message would only flicker and delay the first rows (see `setMessage`).
     const isBrief = state.watch.is === 'connecting' && state.watch.plugin === undefined;
     if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), PATIENCE);
     else this.#showConnection(state);

@@ -5,7 +5,7 @@ import { claimFailureText, eventText } from './eventText.ts';
 import { reasonText } from './reasonText.ts';
 import { schedulerText } from './schedulerText.ts';
 
-/** Returns a short text for tree rows, which starts with the cause. {@link reasonText} returns the complete text. */
+/** Returns a short text for tree rows, with the cause first. {@link reasonText} returns the complete text. */
 export function causeText(reason: Reason): string {
   switch (reason.code) {
     case 'unschedulable':

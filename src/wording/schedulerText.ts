@@ -9,8 +9,8 @@ interface Rejection {
 type Text = (nodes: number, all: number, detail: string) => string;
 
 /**
- * The scheduler's checks in their order. Nodes that fail a later check are better candidates, so later reasons are more useful. Volume
- * checks are an exception: they come earlier here, because the node with the volume may fail another check.
+ * The scheduler's checks, in the order in which they run. A node that fails a later check came closer to fitting, so later reasons are more
+ * useful. Volume checks are listed earlier than they run, because the node with the volume may have failed a different check.
  */
 const CHECKS: readonly (readonly [pattern: RegExp, text: Text])[] = [
   // This reason is the least useful, because control-plane nodes usually have taints on purpose.

@@ -9,7 +9,7 @@ import type { Answers } from './answers.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
-/** ms for which the result of a permission check is cached. */
+/** How long (ms) the result of a permission check is cached. */
 const REMEMBERED = 60_000;
 
 /** Checks whether an operation can be offered, before a command shows its dialog. */

@@ -45,9 +45,9 @@ interface Deps {
 }
 
 /**
- * Returns the connection string for a port forward at `address`, with the user and password of the container. A setting can forbid reading
- * them from Secrets. They are never stored.
- * @throws UserError if there is no pod, or if the protocol of its image is unknown
+ * Returns the connection string for a port forward at `address`, including the user name and password configured in the container.
+ * These credentials are never stored, and a setting can prevent them from being read from Secrets.
+ * @throws UserError if there is no pod, or if the image's protocol is unknown
  */
 export async function connectionString(
   { sessions, forwards }: Deps,
@@ -73,8 +73,7 @@ export async function connectionString(
 }
 
 /**
- * Returns the connection string for a client that reaches all pods of a StatefulSet through a proxy. It contains the pods' names in the
- * cluster.
+ * Returns a connection string that reaches all pods of a StatefulSet through a proxy, using their cluster DNS names.
  * @throws UserError if clients of this image can't use a proxy
  */
 export async function setConnectionString(
@@ -134,7 +133,7 @@ async function assertNames(
   });
 }
 
-/** Returns the container with the port. If no container lists it, returns the first one whose image is known. */
+/** Returns the container that declares the port. Falls back to the first container with a known image. */
 function findContainer(containers: readonly RawContainer[], remotePort: number | string) {
   const portOf = ({ ports = [] }: RawContainer): number | undefined =>
     ports.find(({ containerPort, name }) => containerPort === remotePort || name === remotePort)

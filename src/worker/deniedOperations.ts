@@ -4,7 +4,7 @@ import type { Permission } from '../cluster/types.ts';
 import { OPERATIONS, type Operation } from '../protocol/protocol.ts';
 import type { Session } from './session.ts';
 
-/** ms for which an answer is cached. */
+/** How long (ms) an answer is cached. */
 const REMEMBERED = 60_000;
 
 const statefulSets = { group: 'apps', resource: 'statefulsets' };
@@ -37,7 +37,7 @@ interface RulesReview {
   readonly status?: { readonly resourceRules?: readonly ResourceRule[]; readonly incomplete?: boolean };
 }
 
-/** The operations that the user isn't allowed to perform in the namespaces on screen, so that menus don't offer them. */
+/** Tracks which operations the user is denied in each visible namespace, so that menus can hide them. */
 export class DeniedOperations implements Disposable {
   readonly #onChange: () => void;
   readonly #abort = new AbortController();
@@ -55,7 +55,7 @@ export class DeniedOperations implements Disposable {
     );
   }
 
-  /** Reads the denied operations unless they are known. Until then, everything counts as allowed. */
+  /** Loads the denied operations unless they are cached. Until they have loaded, everything counts as allowed. */
   async load(session: Session, namespace: string): Promise<void> {
     const all = this.#known.get(session) ?? new Map<string, { at: number; denied: readonly Operation[] }>();
     this.#known.set(session, all);
@@ -100,7 +100,7 @@ async function deniedIn(
   );
 }
 
-/** Returns whether a rule allows an operation, at least for objects with certain names. */
+/** Returns whether a rule allows an operation. A rule that is limited to certain resource names counts, too. */
 function allows(rule: ResourceRule, { verb, group = '', resource, subresource }: Permission): boolean {
   const has = (list: readonly string[] | undefined, ...wanted: readonly string[]): boolean =>
     list?.some((one) => one === '*' || wanted.includes(one)) === true;

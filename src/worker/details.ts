@@ -32,7 +32,7 @@ interface Deps {
   readonly rows: (session: Session) => RowService;
 }
 
-/** ms for which a session continues after a response. A visible document sends its next request before this time is over. */
+/** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
 const LEASE = 20_000;
 /** The maximum number of events or Services that are read. */
 const MOST = 500;
@@ -148,7 +148,7 @@ async function readDetails(
   signal: AbortSignal,
 ): Promise<Details> {
   const object = objectOf(row);
-  // The events of a set explain why its pod is missing.
+  // If the pod is missing, the set's events explain why.
   const about = object ?? ('set' in row && row.set ? row.set : undefined);
   const list = async (plural: string, fieldSelector?: string): Promise<Part<RawObject>> => {
     const path = `/api/v1/namespaces/${encodeURIComponent(about?.namespace ?? '')}/${plural}`;
@@ -187,7 +187,7 @@ function nodeOf(row: Row, sources: RowSources): NodeRow | undefined {
   return node?.kind === 'node' ? node : undefined;
 }
 
-/** Returns an error instead of the items if this part can't be read, for example without permission. */
+/** Returns the items, or an error if they can't be read (for example, because the user lacks permission). */
 async function part<T>(items: Promise<readonly T[]>): Promise<Part<T>> {
   try {
     return { items: await items };

@@ -100,9 +100,7 @@ async function followPod(
   return { last, error: error?.code === 'not-found' ? undefined : error };
 }
 
-/**
- * Resolves with the pod that replaces a deleted one. For a StatefulSet, it has the same name. For a DaemonSet, it runs on the same node.
- */
+/** Resolves with the replacement for a deleted pod: the pod with the same name (StatefulSet) or on the same node (DaemonSet). */
 export function successor(
   { store }: Session,
   { namespace, name, uid }: PodRef,

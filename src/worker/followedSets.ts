@@ -7,7 +7,7 @@ import { Alarm } from './alarm.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
-/** ms between messages */
+/** The interval (ms) between messages. */
 const INTERVAL = 100;
 
 export interface FollowedSetsDeps {
@@ -18,8 +18,8 @@ export interface FollowedSetsDeps {
 }
 
 /**
- * Sends the rows of the sets in visible manifests whenever one of them changes. Only works while the window's session is connected, and
- * doesn't keep it running.
+ * Tracks the sets defined in visible manifests, and sends their rows whenever a row changes.
+ * Works only while the window's session is connected, and doesn't keep that session running.
  */
 export class FollowedSets implements Disposable {
   readonly #deps: FollowedSetsDeps;

@@ -19,7 +19,7 @@ export class ForwardRows implements Disposable {
   readonly #sources: Sources;
   readonly #push: Coalescer;
   readonly #subscriptions: readonly Disposable[];
-  /** The last pushed rows as text, by key. */
+  /** The rows that were last pushed, serialized and indexed by key. */
   #pushed = new Map<string, string>();
 
   constructor(sources: Sources, clock: Clock, send: (changes: readonly RowChange[]) => void) {

@@ -20,7 +20,9 @@ import { type Sessions } from './sessions.ts';
 import type { SetForwards } from './setForwards.ts';
 import type { Store } from './store.ts';
 
-/** Creates the window's port forwards. Each forward keeps its server and user. When its pod is re-created, it connects to the new pod. */
+/**
+ * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.
+ */
 export function makeForwards(sessions: Sessions, clock: Clock): Forwards {
   return new Forwards({
     clock,
@@ -86,8 +88,9 @@ export async function startForward(
 }
 
 /**
- * Checks the permission for port forwarding. WebSockets require `get` or `create`, depending on the server's version, so both are
- * checked. If the server doesn't respond, restored forwards pass the check, because they wait for the server.
+ * Checks that the user is allowed to forward ports.
+ * WebSockets require `get` or `create`, depending on the server's version, so both are checked.
+ * If the server doesn't respond, a forward that is being restored passes the check and waits for the server.
  */
 export async function assertMayForward(
   session: Session,
@@ -142,7 +145,7 @@ function podsAt(store: Store, { namespace, place }: ForwardIdentity): readonly P
   return pod && (place.kind === 'pod' || isOf(pod, 'StatefulSet', namespace, place.set)) ? [pod] : [];
 }
 
-/** Compares the set by name instead of UID. If a set is deleted and applied again, its UID changes, but its pods keep their identities. */
+/** Matches the set by name rather than UID. A set that is deleted and applied again gets a new UID, but its pods keep their identities. */
 function isOf({ meta, revision }: Pod, kind: SetObject['kind'], namespace: string, set: string): boolean {
   if (meta.namespace !== namespace) return false;
   // Pods have no owner while their StatefulSet is re-created to change its immutable fields.

@@ -11,9 +11,9 @@ import type { Answers } from './answers.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
-/** ms for which a response is cached. */
+/** How long (ms) a response is cached. */
 const CACHE_TIME = 10_000;
-/** The maximum number of node labels, and of values for each. */
+/** The maximum number of node labels, and the maximum number of values per label. */
 const MAX_LABELS = 300;
 const MAX_VALUES = 50;
 

@@ -51,7 +51,7 @@ export class KubeconfigFiles {
     return this.#newer === reading ? read : undefined;
   }
 
-  /** Uses this kubeconfig. If it is undefined, the files are read again. */
+  /** Switches to this kubeconfig. Pass undefined to have the files read again. */
   use(kubeconfig: Kubeconfig | undefined): void {
     this.#used = kubeconfig && Promise.resolve(kubeconfig);
     this.#newer = undefined;
@@ -61,7 +61,7 @@ export class KubeconfigFiles {
     return loadKubeconfig(this.#paths(), { readFile: (path) => readFile(path, 'utf8') });
   }
 
-  /** Returns whether a file was created, changed, replaced or removed since the last call or `load`. */
+  /** Returns whether a file was created, changed, replaced or removed since the last call to this method or to `load`. */
   async haveChanged(): Promise<boolean> {
     const [before, now] = await Promise.all([this.#modified, modifiedAt(this.#paths())]);
     this.#modified = Promise.resolve(now);
@@ -70,8 +70,8 @@ export class KubeconfigFiles {
 }
 
 /**
- * Returns whether a kubeconfig leads to the same context, namespace, server and user as `known`. If `context` is undefined, uses the
- * current context of the kubeconfig.
+ * Returns whether a kubeconfig resolves to the same context, namespace, server and user as `known`.
+ * If `context` is undefined, uses the kubeconfig's current context.
  */
 export function leadsTo(known: Target, kubeconfig: Kubeconfig, context: string | undefined): boolean {
   const target = targetIn(kubeconfig, context);

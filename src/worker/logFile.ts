@@ -7,7 +7,7 @@ import { UserError } from '../base/errors.ts';
 
 /** The maximum size in bytes. */
 const LIMIT = 1 << 30;
-/** The number of bytes that are read at once, and the maximum length of a line. */
+/** The size of each read in bytes. This is also the maximum line length. */
 const CHUNK = 1 << 20;
 const NEWLINE = 10;
 
@@ -64,7 +64,7 @@ export class LogFile implements Disposable {
     this.#end += bytes.length;
   }
 
-  /** Returns all lines in parts, oldest first. Yields undefined in place of lines that were overwritten. */
+  /** Yields all lines in batches, oldest first. Yields undefined in place of lines that were overwritten. */
   async *forwards(): AsyncGenerator<readonly string[] | undefined> {
     this.#readers++;
     try {
@@ -87,7 +87,7 @@ export class LogFile implements Disposable {
     }
   }
 
-  /** Returns the lines between two offsets in parts, the latest part first. Lines within a part are in order. */
+  /** Yields the lines between two offsets in batches, newest batch first. Within a batch, the lines keep their original order. */
   async *backwards(begin: number, end: number): AsyncGenerator<readonly string[]> {
     this.#readers++;
     try {
@@ -115,7 +115,7 @@ export class LogFile implements Disposable {
     if (this.#readers === 0) void this.#file.close();
   }
 
-  /** The offset of the first byte that no running `append` overwrites. */
+  /** The offset of the oldest byte that is safe to read, even while an `append` is in progress. */
   get #start(): number {
     return Math.max(0, this.#end - this.#limit + (this.#limit >> 4));
   }

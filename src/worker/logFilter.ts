@@ -17,7 +17,10 @@ export interface LineFilter extends Disposable {
   select(lines: readonly string[]): Promise<readonly boolean[]>;
 }
 
-/** Returns undefined for ''. @throws UserError for an invalid filter */
+/**
+ * Compiles a log filter. Returns undefined if the filter is empty.
+ * @throws UserError for an invalid filter
+ */
 export function compileFilter(filter: string, clock: Clock): LineFilter | undefined {
   const { isExcluding, text, flags } = parseFilter(filter);
   if (text === '') return undefined;

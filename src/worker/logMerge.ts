@@ -4,13 +4,13 @@ import type { LogLine } from '../cluster/logLines.ts';
 
 /** The maximum number of characters that a source can buffer while it waits for other sources. */
 const ROOM = 256 << 10;
-/** After a source has sent lines, other sources wait this long (ms) for its next ones. */
+/** After a source sends lines, the other sources wait this long (ms) for it to send more. */
 const LATE = 250;
 /** Other sources wait this long (ms) for the first line of a new source. */
 const OPENING = 2_000;
-/** The maximum time in ms that a line waits, because a source may have a wrong clock or send very slowly. */
+/** The maximum time (ms) to hold back a line. A limit is needed because a source may have a wrong clock or be very slow. */
 const PATIENCE = 5_000;
-/** ms between deliveries. They are more frequent when a buffer is full. */
+/** The interval (ms) between deliveries. They are more frequent when a buffer is full. */
 const INTERVAL = 50;
 
 export interface MergeSource extends Disposable {
@@ -29,7 +29,7 @@ interface Source {
   awaitedUntil: number;
   /** When the first line started to wait for other sources. */
   heldSince: number | undefined;
-  /** Whether other sources no longer wait for this one. */
+  /** True if this source has fallen so far behind that the others no longer wait for it. */
   isBehind: boolean;
   hasEnded: boolean;
   resume: (() => void)[];
@@ -45,7 +45,7 @@ export class LogMerge implements Disposable {
   readonly #sources = new Set<Source>();
   #timer: { readonly at: number; readonly own: Disposable } | undefined;
   #delivering: Promise<void> | undefined;
-  /** The latest time of a delivered line. */
+  /** The newest timestamp delivered so far. */
   #latest = 0;
 
   /** `deliver` must not reject. It is called again only after the previous call has resolved. */
@@ -164,7 +164,7 @@ export class LogMerge implements Disposable {
     return taken;
   }
 
-  /** Returns the source whose next lines may be older than those of all others. */
+  /** Returns the source that is furthest behind and may still send older lines than the others. */
   #slowest(now: number): Source | undefined {
     let slowest: Source | undefined;
     for (const source of this.#sources) {

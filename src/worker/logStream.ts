@@ -29,15 +29,15 @@ interface Deps {
 }
 
 interface Place {
-  /** Stays the same when the pod is re-created. */
+  /** An identifier that stays the same when the pod is re-created. */
   readonly key: string;
   readonly pod: PodRef;
   readonly container: string | undefined;
-  /** The node of a DaemonSet's pod. If the node is deleted, the pod isn't re-created. */
+  /** For a DaemonSet pod, the node that it runs on. If the node is deleted, the pod isn't re-created. */
   readonly node?: string | undefined;
 }
 
-/** The merged log of some pods, or of all present and future pods of a set. */
+/** The merged log of the given pods, or of all current and future pods of a set. */
 export class LogStream implements Disposable {
   readonly #deps: Deps;
   readonly #request: OpenLog;
@@ -141,7 +141,7 @@ export class LogStream implements Disposable {
     }
   }
 
-  /** Makes room for other logs by no longer waiting for pods on deleted nodes. */
+  /** Stops waiting for pods on deleted nodes, to make room for other logs. */
   #leaveGone(present: readonly Place[]): void {
     const keys = new Set(present.map(({ key }) => key));
     for (const { key, node, own } of this.#places.values()) {
@@ -212,7 +212,7 @@ function placeKey(pod: Pod, { kind }: SetRef): string {
   return kind === 'StatefulSet' ? pod.meta.name : `${pod.meta.owner?.uid}/${pod.targetNode}`;
 }
 
-/** Returns whether lines of different containers must be distinguished. */
+/** Returns whether each line must be labeled with its container. */
 function isEachNamed(of: OpenLog['of']): boolean {
   return 'set' in of ? of.containers.length > 1 : of.pods.some(({ containers }) => containers.length > 1);
 }

@@ -8,14 +8,14 @@ import type { LogPart, LogView } from '../model/logs.ts';
 import type { LogFile } from './logFile.ts';
 import { compileFilter, type LineFilter } from './logFilter.ts';
 
-/** ms between updates of the editor. */
+/** The interval (ms) between updates of the editor. */
 const INTERVAL = 500;
 /**
- * The limits of one update. Nobody can read more in that time, and replacing a long text several times per second would slow down the
- * editor.
+ * The maximum size of one update.
+ * Nobody can read more between two updates, and replacing a long text several times per second would slow down the editor.
  */
 const PART = { lines: 1_000, characters: 1 << 20 };
-/** The limits of the shown text. The number of characters only matters for extremely long lines. */
+/** The maximum size of the displayed text. The character limit matters only for extremely long lines. */
 const SHOWN = { lines: 5_000, characters: 2 << 20 };
 const PAUSED = { lines: 50_000, characters: 8 << 20 };
 
@@ -27,11 +27,11 @@ interface Deps {
   readonly clock: Clock;
   /** Whether the pod's name precedes each line. */
   readonly isMerged: boolean;
-  /** Resolves once the part has been processed, and must not reject. */
+  /** Sends a part to the editor. Resolves once the part has been processed, and must not reject. */
   readonly send: (part: LogPart) => Promise<void>;
 }
 
-/** A view, and the part of it that the editor has received. */
+/** A view of the log, and how much of it the editor has received. */
 interface Shown {
   readonly view: LogView;
   readonly filter: LineFilter | undefined;
@@ -43,11 +43,11 @@ interface Shown {
   isStopped?: boolean;
 }
 
-/** Stores the lines of a log and sends those that the user wants to see: the latest ones that match a filter. */
+/** Stores the lines of a log, and sends the editor the latest lines that match the user's filter. */
 export class LogViewer implements Disposable {
   readonly #deps: Deps;
   readonly #soon: Coalescer;
-  /** Undefined after `dispose`. */
+  /** The current view. Undefined after `dispose`. */
   #shown: Shown | undefined;
   #sending = Promise.resolve();
 
@@ -124,8 +124,8 @@ export class LogViewer implements Disposable {
   }
 
   /**
-   * Returns the next part for the editor. If too many lines arrive at once, it contains only the latest ones. After catching up, returns
-   * the whole text again, with the skipped lines.
+   * Returns the next part for the editor. If too many lines arrive at once, the part contains only the latest lines.
+   * Once the editor has caught up, returns the whole text again, including the skipped lines.
    */
   async #next(shown: Shown): Promise<LogPart> {
     const wasBehind = shown.isBehind;

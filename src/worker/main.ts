@@ -7,7 +7,7 @@ import { serve } from './serve.ts';
 
 // The entry point of the worker thread.
 if (!parentPort) throw new Error('This is a worker');
-// The main thread's translations, absent in English.
+// The translations from the main thread. Absent if the display language is English.
 const { texts } = (workerData ?? {}) as { readonly texts?: Readonly<Record<string, string>> };
 if (texts) l10n.config({ contents: texts });
 const connection = createMessageConnection(

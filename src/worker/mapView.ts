@@ -28,11 +28,11 @@ export class MapView {
   readonly #history: PodHistory;
   readonly #labels: readonly string[];
   readonly #groupBy: string;
-  /** The tiles or timelines that were last sent, as JSON by name. */
+  /** The JSON that was last sent for each tile or timeline, by name. */
   readonly #shown = new Map<string, string>();
   /** The nodes to compute again. A set is always computed as a whole. */
   readonly #dirty = new Set<string>();
-  /** When (ms since 1970) each node changes without an event. In a map of a set, the only key is ''. */
+  /** When each node's tile next changes with time alone (ms since 1970). If the map shows a set, the only key is ''. */
   readonly #until = new Map<string, number>();
   #isDirty = false;
   /** The UID of the set in the last result. '' if there was none. */
@@ -87,7 +87,7 @@ export class MapView {
     return { ...this.#facts(sources), ...changed, removed };
   }
 
-  /** The next time (ms since 1970) at which the map changes without an event. */
+  /** When the map next changes with time alone (ms since 1970). */
   get until(): number {
     let next = Infinity;
     for (const until of this.#until.values()) next = Math.min(next, until);

@@ -11,7 +11,7 @@ import type { ResourceName } from './resources.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
-/** ms between updates */
+/** The interval (ms) between updates. */
 const INTERVAL = 100;
 
 interface Deps {
@@ -45,7 +45,7 @@ export class Maps implements Disposable {
     this.#store.add({ dispose: () => this.#watched?.subscription.dispose() });
   }
 
-  /** Returns the content of a map, whose changes are sent from now on. Undefined if no cluster is selected. */
+  /** Returns the content of a map and starts sending its changes. Returns undefined if no cluster is selected. */
   open(query: MapQuery): MapContent | undefined {
     this.#queries.set(query.id, query);
     this.#watch();

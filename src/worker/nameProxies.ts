@@ -31,7 +31,7 @@ interface Running extends Disposable {
 
 /** The default port of SOCKS. */
 const PORT = 1080;
-/** The user name for clients that require one. The proxy accepts any. */
+/** The user name for clients that require one. The proxy accepts any name. */
 const USERNAME = 'kubesets';
 
 export function serveNames(answers: Answers, deps: Deps): NameProxies {
@@ -45,8 +45,8 @@ export function serveNames(answers: Answers, deps: Deps): NameProxies {
 }
 
 /**
- * The window's proxies for connections to Services and pods by name. Each proxy keeps the server and user for which it was started. It
- * closes when its context refers to another server or user.
+ * The window's *Connect by Name* proxies.
+ * Each proxy stays bound to its original server and user, and closes if its context switches to a different server or user.
  */
 export class NameProxies implements Disposable {
   readonly #deps: Deps;

@@ -5,9 +5,9 @@ import type { Occupant, PlaceWatch } from '../forward/types.ts';
 import type { Session } from './session.ts';
 
 /**
- * Watches the pod of a port forward, even if its session is replaced by a new one for the same target. `session` returns undefined if the
- * context has another target. `occupantAt` returns undefined while the pods are being listed again. Until the list is complete, the last
- * known pod is used.
+ * Watches a port forward's pod, even across a change of session, as long as the target stays the same.
+ * `session` returns undefined if the context now has a different target.
+ * `occupantAt` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
  */
 export function watchPlace(
   session: () => Session | undefined,

@@ -8,7 +8,7 @@ import { isInRange } from '../model/slots.ts';
 import type { Store } from './store.ts';
 import type { Touched } from './touched.ts';
 
-/** Records the phases of the StatefulSet pods in a store, so that a map can show what happened before it was opened. */
+/** Records the phase changes of a store's StatefulSet pods, so that a newly opened map can show their history. */
 export class PodRecorder implements Disposable {
   readonly history = new PodHistory();
   readonly #store: Store;
@@ -35,7 +35,7 @@ export class PodRecorder implements Disposable {
       const key = podKey(pod.meta.namespace, pod.meta.name);
       const old = before.get(pod.meta.uid);
       const slot = this.#slotOf(pod);
-      // Until a pod changes, its timestamps are sufficient to show its past.
+      // Until a pod changes, its history can be derived from its timestamps.
       if (!slot || !(old || this.history.has(key))) continue;
       const known = old && phaseOf(old, slot.set, now);
       this.history.changed(key, phaseOf(pod, slot.set, now), now, known);

@@ -7,11 +7,11 @@ import type { Row } from '../model/rows.ts';
 import type { Usage } from '../model/usage.ts';
 import type { Session } from './session.ts';
 
-/** ms between requests. Clusters update their metrics about as often. */
+/** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */
 const INTERVAL = 20_000;
-/** ms until the next request if the cluster serves no metrics. */
+/** How long to wait (ms) before trying again if the cluster serves no metrics. */
 const RETRY = 60_000;
-/** The pause between requests is at least this many times as long as the last request took. Only matters in large clusters. */
+/** The minimum pause between requests, as a multiple of the last request's duration. Matters only in large clusters. */
 const PAUSES = 20;
 
 /**
@@ -81,7 +81,7 @@ export class PodUsage implements Disposable {
         return pod && usageOf(this.#metrics, [pod]);
       }
       case 'node': {
-        // The total of a node is only known if all namespaces are shown.
+        // A node's total usage is known only if all namespaces are shown.
         const node = namespaces ? undefined : store.node(row.name);
         return node && daemonSetUsage(this.#metrics, node, store.podsOn(row.name));
       }

@@ -8,18 +8,19 @@ import type { Pod } from '../model/objects.ts';
 import { trimWarning } from '../model/trim.ts';
 import type { Session } from './session.ts';
 
-/** ms after which the events of a starting pod are read. */
+/** How long to wait (ms) before reading the events of a pod that is starting. */
 const PATIENCE = 3_000;
-/** ms until a pod's events are read again. */
+/** How often (ms) to reread a pod's events. */
 const INTERVAL = 20_000;
-/** ms until the events of an urgent pod are read again. */
+/** How often (ms) to reread the events of an urgent pod. */
 const SHORT_INTERVAL = 2_000;
-/** The maximum number of pods whose events are read. More pods don't fit on a screen. */
+/** The maximum number of pods to read events for. No more than this fit on a screen. */
 const MOST = 50;
 
 /**
- * Reads the Warning events of visible pods if nothing else explains why they aren't ready. For example, a volume can't be mounted or a
- * probe fails. Events aren't watched, because this would cost more than all other watches together in a large cluster.
+ * Reads the Warning events of visible pods when nothing else explains why they aren't ready.
+ * Events can reveal a failed mount or probe, for example.
+ * Events aren't watched, because in a large cluster that would cost more than all other watches combined.
  */
 export class PodWarnings implements Disposable {
   readonly #session: Session;

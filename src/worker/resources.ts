@@ -21,9 +21,9 @@ interface Resource {
   readonly prefix: string;
   readonly namespaced: boolean;
   readonly query: Readonly<Record<string, string>>;
-  /** Whether nothing can be shown without this resource. */
+  /** True if the views need this resource to show anything at all. */
   readonly essential: boolean;
-  /** The fields that `trim` uses, if the resource can have thousands of objects. */
+  /** The protobuf fields that `trim` needs. Set for resources that can have thousands of objects. */
   readonly protobuf?: Message;
   trim(raw: unknown): WatchedObject;
 }

@@ -20,7 +20,7 @@ import type { ResourceName } from './resources.ts';
 import type { Session } from './session.ts';
 import type { Touched } from './touched.ts';
 
-/** ms between pushes */
+/** The interval (ms) between pushes. */
 const INTERVAL = 50;
 
 /** A pod (by UID) that isn't ready. */
@@ -36,9 +36,9 @@ interface Unready {
 
 /** The children that were last sent for a row. */
 interface Shown {
-  /** Each child as JSON by its key, in order. */
+  /** The JSON of each child, by key and in display order. */
   readonly rows: ReadonlyMap<string, string>;
-  /** When (ms since 1970) one of the rows changes without an event, for example because it shows an age. */
+  /** When a row next changes with time alone (ms since 1970), for example because it shows an age. */
   readonly until: number;
   readonly unready: readonly Unready[];
 }
@@ -250,8 +250,8 @@ export class RowService implements Disposable {
   }
 
   /**
-   * Requests the usage of pods, and the events of pods that aren't ready. Events are only needed if the pod is expanded or nothing else
-   * explains the problem.
+   * Requests resource usage for pods, and events for pods that aren't ready.
+   * Events are needed only if the pod's row is expanded or nothing else explains the problem.
    */
   #requestDetails(): void {
     const wanted = TREES.filter((view) => !this.#hidden.has(view)).flatMap((view) => {

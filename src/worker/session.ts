@@ -41,7 +41,7 @@ export class Session implements Disposable {
   readonly #changed = new Emitter<void>();
   #chosen: readonly string[] | undefined;
   #extra: readonly string[] = [];
-  /** Set if the user can't list this resource in all namespaces. Then only the context's namespace is shown. */
+  /** A resource that the user can't list cluster-wide. If set, only the context's namespace is shown. */
   #confinedBy: ResourceName | undefined;
   #confinement = new AbortController();
   #running = false;
@@ -128,8 +128,8 @@ export class Session implements Disposable {
   }
 
   /**
-   * Returns why the store doesn't have all objects of a resource, or undefined if it has them. If `namespace` is undefined, checks all
-   * namespaces.
+   * Returns why the store's list of a resource is incomplete, or undefined if it is complete.
+   * If `namespace` is undefined, checks all namespaces.
    */
   unlisted(resource: ResourceName, namespace?: string): 'loading' | 'unknown' | undefined {
     const sources = this.#sourcesOf(resource, namespace);
@@ -226,7 +226,7 @@ export class Session implements Disposable {
           this.hasAnswered = true;
           this.store.forget(key, resource);
         }
-        // The server responds again, so other watches needn't wait.
+        // The server is responding again, so the other watches can retry immediately.
         if (is === 'live') for (const other of this.#sources.values()) other.watched.hurry();
         this.#stateChanged();
       }),
@@ -260,7 +260,7 @@ export class Session implements Disposable {
     this.#changed.fire();
   }
 
-  /** Returns an essential resource that the user can't list in all namespaces. */
+  /** Returns an essential resource that the user can't list cluster-wide. */
   #deniedEverywhere(): ResourceName | undefined {
     if (this.#confinedBy || this.#chosen) return undefined;
     return [...this.#sources.values()].find(
@@ -319,7 +319,7 @@ export class Session implements Disposable {
   }
 }
 
-/** Returns whether the user is allowed to list a resource in all namespaces, or false if this can't be determined. */
+/** Returns whether the user is allowed to list a resource cluster-wide. Returns false if this can't be determined. */
 async function mayList(client: Client, resource: ResourceName, signal: AbortSignal): Promise<boolean> {
   const { prefix, plural } = resources[resource];
   const group = prefix.startsWith('/apis/') ? (prefix.split('/')[2] ?? '') : '';

@@ -18,9 +18,9 @@ interface Deps {
   readonly log: Log;
 }
 
-/** ms for which watches continue after a view is hidden, because the user may show it again soon. */
+/** How long (ms) watches continue after a view is hidden, because the user may show it again soon. */
 const LINGER = 60_000;
-/** ms between checks for a changed kubeconfig. */
+/** The interval (ms) between checks for a changed kubeconfig. */
 const RECHECK = 2_000;
 
 /**
@@ -132,7 +132,7 @@ export class Sessions implements Disposable {
     return session;
   }
 
-  /** Returns the window's session after it has listed these resources or failed to. Starts it if necessary. */
+  /** Returns the window's session once listing these resources has succeeded or failed. Starts the session if necessary. */
   async live(names: readonly ResourceName[], signal: AbortSignal): Promise<Session> {
     for (;;) {
       const session = await this.own();
@@ -152,8 +152,8 @@ export class Sessions implements Disposable {
   }
 
   /**
-   * Returns the session of a context. It has the server and user that are currently in the kubeconfig.
-   * @throws UserError (`conflict`) if `wanted` has another server or user
+   * Returns the session for a context, using the server and user that the kubeconfig currently specifies.
+   * @throws UserError (`conflict`) if `wanted` refers to a different server or user
    */
   async of(wanted: Wanted): Promise<Session> {
     const session = sameTarget(this.#session(await this.#files.load(), wanted.context), wanted);
@@ -167,7 +167,7 @@ export class Sessions implements Disposable {
     return session?.store.targetId === targetId ? session : undefined;
   }
 
-  /** Keeps a session until the result is disposed. With `namespace`, also keeps this namespace watched. */
+  /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
   pin({ store: { context } }: Session, namespace?: string): Disposable {
     const pins = this.#pins.get(context) ?? new Map<string | undefined, number>();
     this.#pins.set(context, pins);
@@ -177,7 +177,7 @@ export class Sessions implements Disposable {
       const left = (pins.get(namespace) ?? 1) - 1;
       if (left > 0) pins.set(namespace, left);
       else pins.delete(namespace);
-      // The context has another server or user now, so this pin no longer counts.
+      // The context now refers to a different server or user, so this pin no longer counts.
       if (this.#pins.get(context) !== pins) return;
       if (pins.size === 0) this.#pins.delete(context);
       const session = this.#sessions.get(context);
@@ -220,8 +220,8 @@ export class Sessions implements Disposable {
   }
 
   /**
-   * Until a cluster has responded, applies changes to the kubeconfig automatically. After that, a change that affects a session applies
-   * only when the user runs *Refresh*. Otherwise, the view could suddenly show another cluster.
+   * Applies kubeconfig changes automatically until a cluster has responded.
+   * After that, changes that affect a session wait until the user runs *Refresh*, so that the view never switches clusters unexpectedly.
    */
   async #followFiles(): Promise<void> {
     this.#recheck?.dispose();
@@ -247,7 +247,7 @@ export class Sessions implements Disposable {
     this.#changed.fire();
   }
 
-  /** Replaces each session whose context has another server or user now. */
+  /** Replaces each session whose context now refers to a different server or user. */
   async #reviewOthers(): Promise<void> {
     const kubeconfig = await this.#files.load();
     for (const { store } of this.all) {
@@ -268,7 +268,7 @@ export class Sessions implements Disposable {
     return choosing;
   }
 
-  /** `newest` returns false if this method was called again. Then only the later call counts. */
+  /** `newest` returns false once a later call to this method has superseded this one. */
   async #createSession(newest: () => boolean): Promise<Session> {
     let session: Session | undefined;
     let failure: unknown;
@@ -299,7 +299,7 @@ export class Sessions implements Disposable {
     return session;
   }
 
-  /** Returns the session of a context. Ends the previous one if the context is now defined differently. */
+  /** Returns the session for a context. If the context's definition has changed, ends the old session first. */
   #session(kubeconfig: Kubeconfig, context: string): Session {
     const target = kubeconfig.target(context);
     const known = this.#sessions.get(context);

@@ -14,7 +14,7 @@ import type { Sessions } from './sessions.ts';
 
 /** The maximum number of pods, because each needs a local port. */
 const MAX_PODS = 100;
-/** ms between checks for added and removed pods. */
+/** The interval (ms) between checks for added and removed pods. */
 const INTERVAL = 1_000;
 const INTERVAL_AFTER_FAILURE = 60_000;
 
@@ -116,7 +116,7 @@ class SetForward implements Disposable {
     };
   }
 
-  /** Whether a forward has ended by itself. For example, its context may have another server or user now. */
+  /** Whether a forward has ended on its own, for example because its context now refers to a different server or user. */
   get isClosed(): boolean {
     const { sessions, forwards } = this.#deps;
     if (!sessions.get(this.#wanted.identity)) return true;
@@ -142,7 +142,7 @@ class SetForward implements Disposable {
     }
   }
 
-  /** Starts forwards to added pods, and stops those to ordinals and nodes that no longer belong to the set. */
+  /** Starts forwards for new pods. Stops any forward whose ordinal or node no longer belongs to the set. */
   async #align(isExact: boolean): Promise<void> {
     const { sessions, forwards } = this.#deps;
     const { identity } = this.#wanted;
@@ -184,7 +184,7 @@ interface Places {
   readonly isComplete: boolean;
 }
 
-/** Returns the ordinals or nodes of a set, with and without a pod. Undefined if the set doesn't exist or is still loading. */
+/** Returns a set's ordinals or nodes, including those without a pod. Returns undefined if the set doesn't exist or is still loading. */
 function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryPlace>): Places | undefined {
   const { setKind, set: name } = place;
   const { store } = session;

@@ -92,7 +92,7 @@ export class Store implements StoreView, Disposable {
     if (resource === 'nodes') this.#nodesKnown = false;
   }
 
-  /** Replaces a pod's warnings, which aren't watched. */
+  /** Replaces a pod's warnings. They are fetched on demand rather than watched. */
   setWarnings(involved: string, warnings: readonly Warning[]): void {
     this.#replaceWarnings(involved, warnings);
     const pod = this.pod(involved);
@@ -368,8 +368,8 @@ export class Store implements StoreView, Disposable {
   }
 
   /**
-   * Returns the pods that mount a claim. To save memory, claims from templates aren't indexed. Instead, their pod is found by its
-   * name, which is the end of the claim's name.
+   * Returns the pods that mount a claim. To save memory, claims created from templates aren't indexed.
+   * Such a claim's name ends with the pod's name, so the pod is looked up by name instead.
    */
   #podsMounting({ meta: { namespace, name } }: Claim): readonly Pod[] {
     const found = [...this.#podsByClaim.get(`${namespace}/${name}`)];
@@ -381,7 +381,7 @@ export class Store implements StoreView, Disposable {
   }
 }
 
-/** Returns whether a change to a node affects the DaemonSet controller's decision, or the reason for it. */
+/** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */
 function isPlacementChanged(set: DaemonSet, before: Node, after: Node): boolean {
   const [old, now] = [place(set.placement, before), place(set.placement, after)];
   return old !== now && JSON.stringify(old) !== JSON.stringify(now);

@@ -5,7 +5,7 @@ export function nameKey(set: SetObject): string {
   return `${set.kind}/${set.meta.namespace}/${set.meta.name}`;
 }
 
-/** Returns the key of a template's claims: namespace and `<template>-<set>`. */
+/** Returns the key shared by all claims created from one template: `<namespace>/<template>-<set>`. */
 export function baseKey(namespace: string, base: string): string {
   return `${namespace}/${base}`;
 }

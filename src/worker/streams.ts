@@ -13,7 +13,7 @@ import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 import { TextSender } from './textSender.ts';
 
-/** ms between messages with little text. The delay must not be noticeable in a shell. */
+/** The interval (ms) between messages when there is little output. The delay must not be noticeable in a shell. */
 const INTERVAL = 10;
 
 interface Stream {
@@ -32,7 +32,7 @@ export function serveStreams(
   { sessions, clock }: { readonly sessions: Sessions; readonly clock: Clock },
 ): Disposable & { readonly count: number } {
   const open = new Map<string, Stream>();
-  /** Includes ended logs, because their lines can still be filtered and saved. */
+  /** The logs by ID. Logs that have ended stay here, because their lines can still be filtered and saved. */
   const logs = new Map<string, LogStream>();
   const logOf = (id: string): LogStream => {
     const log = logs.get(id);
@@ -74,7 +74,8 @@ export function serveStreams(
     void connection.sendNotification(notifications.streamEnd.method, { id: stream.id, error });
   };
   /**
-   * While the stream is open, keeps the context's session running and some namespaces watched. If the session ends, the stream ends, too.
+   * Keeps the context's session running and the required namespaces watched while the stream is open.
+   * If the session ends, so does the stream.
    */
   const hold = async (
     stream: Stream,

@@ -4,7 +4,7 @@ import type { Pod } from '../model/objects.ts';
 export interface Touched {
   /** UIDs of sets whose rows may have changed, including the rows below them. */
   readonly sets: ReadonlySet<string>;
-  /** Namespaces whose rows may have changed: those of the sets, and of retained claims. */
+  /** Namespaces whose rows may have changed because they contain an affected set or retained claim. */
   readonly namespaces: ReadonlySet<string>;
   /** Names of nodes that have changed, or whose pods have changed. */
   readonly nodes: ReadonlySet<string>;

@@ -11,7 +11,7 @@ import { folderOf } from './scope.ts';
 const workloads: readonly NameKind[] = ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'];
 const labels: readonly NameKind[] = ['labelKey', 'labelValue'];
 
-// The kinds of names that the fields of a kustomization can contain. Other fields contain files, images and so on.
+// For each kustomization field, the kinds of names that it can contain. Fields that aren't listed contain files, images and so on.
 const fields = new Map<string, readonly NameKind[] | 'anything'>([
   ['commonLabels', labels],
   ['labels', labels],
@@ -26,8 +26,8 @@ const fields = new Map<string, readonly NameKind[] | 'anything'>([
 const patches: ReadonlySet<string> = new Set(['patches', 'patchesStrategicMerge', 'patchesJson6902']);
 
 /**
- * Finds a file that probably uses the name, but that a rename can't change. This can be a template or invalid YAML in the same folder, or a
- * kustomization with patches.
+ * Finds a file that probably uses the name but can't be updated by a rename. It can be a template or an invalid YAML file in the same
+ * folder, or a kustomization with patches.
  */
 export function namedElsewhere(
   one: Occurrence,

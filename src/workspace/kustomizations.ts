@@ -21,7 +21,7 @@ interface Kustomization extends WrittenKustomization {
  * ignored.
  */
 export class Kustomizations {
-  /** The kustomizations that list a file as a resource or patch. */
+  /** For each file, the kustomizations that list it as a resource or patch. */
   readonly #naming = new Map<string, Kustomization[]>();
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
@@ -66,8 +66,8 @@ export class Kustomizations {
   }
 
   /**
-   * Returns one predicate for each level of kustomizations around a file, from the innermost to the outermost. Each predicate matches the
-   * files that its level applies.
+   * Returns one predicate for each level of kustomizations that include the file, innermost first. Each predicate tests whether another
+   * file is applied at that level.
    */
   beside(uri: string): readonly ((other: string) => boolean)[] {
     return this.#ringsOf(uri).map((ring) => (other) => ring.some(({ applied }) => applied.has(other)));
@@ -94,7 +94,7 @@ export class Kustomizations {
     return namespace;
   }
 
-  /** Returns whether the file is a patch. Files next to a kustomization also count as patches, unless they are its resources. */
+  /** Returns whether the file is a patch. A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
   isPatch(uri: string): boolean {
     if (this.#naming.get(uri)?.some(({ patches }) => patches.has(uri))) return true;
     return (this.#inFolder.get(folderOf(uri)) ?? []).some(({ resources }) => !resources.has(uri));

@@ -21,7 +21,7 @@ export interface NameContext extends Partial<Pick<Occurrence, 'namespace' | 'of'
   readonly file: ManifestFile;
 }
 
-/** The names in some files and what they refer to. Cheap to create, because the names of each file are cached. */
+/** Resolves the names in a set of files. Cheap to create, because the names in each file are cached. */
 export class Names {
   readonly files: readonly ManifestFile[];
   readonly kustomizations: Kustomizations;
@@ -58,7 +58,7 @@ export class Names {
     return found.sort((a, b) => size(a) - size(b))[0];
   }
 
-  /** Returns all definitions of a kind that can be referenced from a place. */
+  /** Returns all definitions of this kind that are visible from the given context. */
   defined(kind: NameKind, { file, namespace, of, pod }: NameContext): readonly Occurrence[] {
     const byName = new Map<string, Occurrence[]>();
     for (const { all } of this.#files) {
@@ -75,7 +75,7 @@ export class Names {
     return [...byName.values()].flatMap((same) => this.#closest(file, same));
   }
 
-  /** Returns the definitions that a reference can mean. For a definition, returns all definitions of the same name. */
+  /** Returns the definitions that a reference may point to. Given a definition, returns all definitions of the same name. */
   definitions(one: Occurrence): readonly Occurrence[] {
     return memo(this.#definitionsByOccurrence, one, () =>
       this.#isName(one) ? this.#findDefinitions(one) : [],
@@ -83,8 +83,8 @@ export class Names {
   }
 
   /**
-   * Returns all occurrences with the same meaning, including this one. Names without a definition only have the same meaning
-   * within one namespace or folder.
+   * Returns all occurrences that refer to the same thing, including the given occurrence. If the name has no definition, only occurrences
+   * in the same namespace or folder count.
    */
   same(one: Occurrence): readonly Occurrence[] {
     const all = this.#ofKey(keyOf(one)).filter((other) => this.#isName(other));
@@ -183,7 +183,10 @@ export class Names {
     return [...this.#closest(file, found), ...sure].map(({ object }) => object);
   }
 
-  /** Returns the workloads that have the first label in `pairs`, as candidates for the complete check. If `pairs` is empty, returns all workloads that have labels. */
+  /**
+   * Narrows the search to workloads that have the first label in `pairs`. The caller checks the rest of the selector. If `pairs` is empty,
+   * returns all workloads that have labels.
+   */
   #labelled(pairs: Selecting['pairs']): readonly Occurrence[] {
     for (const [of, name] of pairs) {
       if (name !== '') return this.#definitionsOf(keyOf({ kind: 'labelValue', name, of }));
@@ -253,7 +256,7 @@ function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {
 
 function isNearby(one: Occurrence, other: Occurrence): boolean {
   if (one.pod ?? other.pod) return one.pod === other.pod;
-  // Without a definition, a label or port has a meaning only in its own object.
+  // A label or port that has no definition matches only within the same object.
   if (one.selecting ?? other.selecting) return one.object === other.object;
   if (isClusterWide(one.kind)) return true;
   if (one.namespace !== undefined && one.namespace === other.namespace) return true;

@@ -4,16 +4,18 @@ import type { KubeObject } from '../manifest/parse.ts';
 import { kindNamed } from '../schema/kinds.ts';
 import type { ManifestFile } from './file.ts';
 
-/** The kind of an object, or of a name within an object. A `volume` can come from a claim template. */
+/** What a name identifies: either an object kind or something inside an object. A `volume` can come from a claim template. */
 export type NameKind =
   'SecretKey' | 'ConfigMapKey' | 'volume' | 'container' | 'port' | 'labelKey' | 'labelValue' | (string & {});
 
 /** The pods that a selector applies to. */
 export interface Selecting {
-  /** Labels that all the pods have. */
+  /** The labels that every selected pod has. */
   readonly pairs: ReadonlyMap<string, string>;
   readonly matches: (labels: ReadonlyMap<string, string>) => boolean;
-  /** Undefined if the selector applies to all namespaces. An undefined item matches objects without a namespace. */
+  /**
+   * The namespaces that the selector applies to, or undefined for all namespaces. An undefined item matches objects without a namespace.
+   */
   readonly namespaces: readonly (string | undefined)[] | undefined;
   /** Set if the selector applies only to the pods of this object. */
   readonly own?: KubeObject;
@@ -32,19 +34,19 @@ export interface Mention {
   readonly range: TextRange;
   /** The range of `*anchor`. */
   readonly alias?: TextRange;
-  /** The scalar that contains the name. For a name that is a key, the map entry. */
+  /** The scalar that contains the name, or the map entry if the name is a key. */
   readonly written: ScalarNode | MapEntry;
   /** Set if the name is only a part of the scalar. */
   readonly part?: true;
   /** The namespace of the named object. For a key or label, the namespace of its object. */
   readonly namespace: string | undefined;
-  /** The pod spec with the volume, container or port. */
+  /** The pod spec that contains the volume, container or port. */
   readonly pod?: MapNode;
   /** For a key, the name of its Secret or ConfigMap. For the value of a label, the label's key. */
   readonly of?: string;
-  /** The selectors of the pods that can define a referenced label or port. A pod must match one of them. */
+  /** For a reference to a label or port, selects the pods that can define it. A pod must match at least one of the selectors. */
   readonly selecting?: readonly Selecting[];
-  /** Set if the text might be a host name. This condition decides whether it is one. */
+  /** Set if the text might be a host name. It counts as a host name only if this condition holds. */
   readonly host?: HostCondition;
 }
 
@@ -60,12 +62,12 @@ export function isClusterWide(kind: NameKind): boolean {
   return kindNamed(kind)?.namespaced === false;
 }
 
-/** Returns a key by which mentions of the same name can be found. They can still have different meanings. */
+/** Returns a lookup key for mentions of the same name. Mentions with the same key can still refer to different things. */
 export function keyOf({ kind, name, of = '' }: Pick<Mention, 'kind' | 'name' | 'of'>): string {
   return `${kind}\n${of}\n${name}`;
 }
 
-/** Returns the range in the text. For an alias, this is the alias itself. */
+/** Returns where a mention appears in the text. For an alias, returns the range of the alias, not of the anchor. */
 export function placeOf({ alias, range }: Pick<Mention, 'alias' | 'range'>): TextRange {
   return alias ?? range;
 }

@@ -13,10 +13,10 @@ export interface NamedObject {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string | undefined;
-  /** The map that contains the name in `field`. */
+  /** The map that holds the reference. `field` is the key of the entry with the name. */
   readonly holder: MapNode;
   readonly field: string;
-  /** The maps whose field `key` contains a key of the named object. */
+  /** The maps that select a key from the referenced object through their `key` field. */
   readonly keys: readonly MapNode[];
 }
 
@@ -25,7 +25,7 @@ const rows = Object.entries(references).map(([name, reference]) => {
   return { type, field, reference };
 });
 
-/** Yields the references of an object, in the order of the table `references`. `typed` returns the object's parts of a type. */
+/** Yields an object's references in the order of the `references` table. `typed` looks up the object's parts by type. */
 export function* namedObjects(
   object: KubeObject,
   typed: (type: string) => readonly Typed[],
@@ -46,7 +46,7 @@ export function* namedObjects(
   }
 }
 
-/** Returns where the names are. The field contains a name, or objects that have a `name`. */
+/** Returns the location of each name in a field. The field contains either a name or objects that have a `name`. */
 function placesOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
   const value = node.byKey.get(field)?.value;
   if (value?.kind === 'scalar') return [{ holder: node, field }];
@@ -78,14 +78,14 @@ export function isDefined(scope: Scope, named: NamedObject): boolean {
   );
 }
 
-/** Returns whether something in scope creates the object: kustomize, an operator, a StatefulSet. */
+/** Returns whether something in scope creates the object, such as kustomize, an operator or a StatefulSet. */
 export function isCreated(scope: Scope, { object, kind, name, namespace, holder }: NamedObject): boolean {
   switch (kind) {
     case 'Secret':
       return (
         scope.by('Kustomization', generatedSecrets, name).length > 0 ||
         [...kindsOfMakers].some((maker) => scope.by(maker, madeSecrets, name).length > 0) ||
-        // cert-manager creates the certificates of an Ingress that has one of its annotations.
+        // cert-manager creates the certificates for any Ingress that has a cert-manager annotation.
         certificateAnnotations.some((key) => at(object.node, 'metadata', 'annotations', key))
       );
     case 'ConfigMap':
@@ -93,7 +93,7 @@ export function isCreated(scope: Scope, { object, kind, name, namespace, holder 
     case 'PersistentVolumeClaim':
       return templateOfClaim(scope, { name, namespace }) !== undefined;
     case 'StorageClass':
-      // A claim can use a class without a StorageClass object if a volume has the same class.
+      // The StorageClass object doesn't have to exist if a volume has the same class name as the claim.
       return holder.byKey.has('volumeName') || scope.by('PersistentVolume', classOfVolume, name).length > 0;
     default:
       return false;
@@ -110,7 +110,7 @@ function namesAt(node: MapNode, generator: string): (string | undefined)[] {
 
 type Field = readonly [kind: string, path: readonly string[]];
 
-/** The fields with the names of Secrets that operators create. */
+/** The fields in custom resources that name a Secret for an operator to create. */
 export const makersOfSecrets: readonly Field[] = [
   ['SealedSecret', ['metadata', 'name']],
   ['ExternalSecret', ['metadata', 'name']],

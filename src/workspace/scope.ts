@@ -146,7 +146,7 @@ interface Indexed {
   readonly index: Index;
 }
 
-// The key is the manifest of the first file, because an edit creates a new array but usually keeps the first manifest.
+// Caches indexes by the first file's manifest. An edit creates a new array of files, but usually keeps the first manifest.
 const indexes = new WeakMap<Manifest, Indexed>();
 
 function indexOf(files: readonly ManifestFile[]): Index {
@@ -178,8 +178,8 @@ export class Scope {
   readonly #ownUnlike = new Map<string, readonly LocatedWorkload[]>();
 
   /**
-   * Creates the scope of a file. Lookups return its own objects first. `files` may include the file itself. Pass the same files
-   * for each scope, so that they are indexed only once.
+   * Creates the scope of the file `own`. Lookups return that file's objects first. `files` may include `own`. Pass the same files to each
+   * scope, so that they are indexed only once.
    */
   constructor(own: ManifestFile, files: readonly ManifestFile[]) {
     this.#own = indexOf([own]);
@@ -258,9 +258,9 @@ export class Scope {
   }
 
   /**
-   * Selects the candidates that a file most likely refers to. A workspace often has several environments with the same names. Prefers
-   * candidates in the same file, then in the nearest kustomization that includes it, then in the same folder. Otherwise, accepts a
-   * candidate only if it is the only one.
+   * Selects the candidates that a file most likely refers to, because environments in a workspace often reuse the same names. Prefers
+   * candidates in the same file, then in the nearest kustomization that includes the file, then in the same folder. Otherwise, accepts a
+   * candidate only if there are no others.
    */
   closest<T extends { readonly file: ManifestFile }>(found: readonly T[], from = this.#uri): readonly T[] {
     return closest(found, from, this.kustomizations);

@@ -24,7 +24,7 @@ const templates: Readonly<Record<string, Path>> = {
 
 const computed = new WeakMap<KubeObject, Workload>();
 
-/** Returns the object as a workload if it has one of Kubernetes' own kinds. */
+/** Returns the object as a workload if its kind is a built-in workload kind. */
 export function workloadOf(object: KubeObject): Workload | undefined {
   const path = Object.hasOwn(templates, object.kind) ? templates[object.kind] : undefined;
   if (!path) return undefined;

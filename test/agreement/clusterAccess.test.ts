@@ -254,7 +254,7 @@ test("uses a plugin's new client certificate for requests and WebSockets", posix
     const status = {
       clientCertificateData: await pem(user.certData, user.certFile),
       clientKeyData: await pem(user.keyData, user.keyFile),
-      // The certificate has already expired. In this case, the client reuses it for five seconds.
+      // The credential has already expired, so the client reuses it for only five seconds.
       expirationTimestamp: new Date(0).toISOString(),
     };
     await writeFile(file, credential(status));

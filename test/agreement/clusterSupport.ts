@@ -70,7 +70,7 @@ export const claimTemplate = `  volumeClaimTemplates:
 export class TestProxy implements AsyncDisposable {
   readonly #server = createServer();
   readonly #sockets = new Set<Socket>();
-  /** The target and the Proxy-Authorization header of each tunnel, separated by a space. */
+  /** One entry per tunnel, in the form `<target> <Proxy-Authorization header>`. */
   readonly tunnels: string[] = [];
 
   async start(): Promise<this> {

@@ -2,7 +2,7 @@ import type { VerbDeps } from '../../src/commands/verb.ts';
 import type { DryRun, requests } from '../../src/protocol/protocol.ts';
 import type { TestWorker } from '../support/worker.ts';
 
-/** Returns dependencies for commands, including the real worker. Each request that isn't a dry run waits for `before`. */
+/** Returns dependencies for commands, including the real worker. `before` is awaited before each request, except dry runs. */
 export function commandDeps(
   { client, settings }: TestWorker,
   before: (method: string) => Promise<void> | void = () => undefined,

@@ -62,7 +62,7 @@ test('applies a CustomResourceDefinition and one of its resources from one manif
   assert.deepEqual(await run(false), ['created', 'created']);
   assert.deepEqual(await run(true), ['unchanged', 'unchanged']);
 
-  // A changed definition, together with a resource that requires the change.
+  // Change the definition, and apply it together with a resource that uses the new field.
   const changed = [
     backup.resource('at: noon, keep: 3'),
     backup.definition('at: {type: string}, keep: {type: integer}'),

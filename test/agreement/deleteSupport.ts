@@ -55,14 +55,14 @@ export class RecordedWorker implements AsyncDisposable {
     this.worker = worker;
   }
 
-  /** `namespace` applies to objects that don't specify one. */
+  /** Starts the worker behind a recording proxy. `namespace` is the default namespace. */
   static async start(cluster: Cluster, namespace: string): Promise<RecordedWorker> {
     const proxy = new RecordingProxy(await targetOf(cluster.kubeconfig));
     const kubeconfig = await proxy.start(namespace);
     return new RecordedWorker(proxy, new TestWorker({ kubeconfig: [kubeconfig] }));
   }
 
-  /** Returns the requests that changed something since the previous call, such as `DELETE StatefulSet shop/db`. */
+  /** Returns the write requests sent since the previous call, such as `DELETE StatefulSet shop/db`. */
   changes(): readonly string[] {
     return this.proxy.changes
       .splice(0)
@@ -92,7 +92,7 @@ export interface SetOptions {
   readonly replicas?: number;
   readonly templates?: readonly string[];
   readonly whenDeleted?: 'Delete' | 'Retain';
-  /** The name of an additional claim to mount, which doesn't come from a claim template. */
+  /** The name of a standalone claim to mount in addition to the claim templates. */
   readonly mounts?: string;
   readonly ephemeral?: boolean;
 }

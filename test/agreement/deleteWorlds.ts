@@ -16,7 +16,7 @@ import {
 
 const place = fc.constantFrom('main' as const, 'other' as const);
 
-/** Generates the objects in the cluster, the objects in the manifest, and changes during the command. */
+/** Generates a scenario that describes the cluster, the manifest, and what happens while the command runs. */
 export const worldArbitrary = fc.record({
   sets: fc.uniqueArray(
     fc.record({
@@ -42,11 +42,11 @@ export const worldArbitrary = fc.record({
     { weight: 1, arbitrary: fc.subarray(['one', 'two', 'three']) },
   ),
   volume: fc.boolean(),
-  /** For each object in the cluster: true if the manifest contains it. */
+  /** One flag per object in the cluster. True puts the object in the manifest. */
   written: fc.infiniteStream(fc.oneof({ weight: 3, arbitrary: fc.constant(true) }, fc.constant(false))),
-  /** True if the manifest's objects in the default namespace have no `metadata.namespace`. */
+  /** If true, the manifest omits `metadata.namespace` from objects in the default namespace. */
   bare: fc.boolean(),
-  /** Few plans include namespaces, because deleting one takes 10 s. */
+  /** The Namespace objects in the manifest. Usually empty, because deleting a namespace takes 10 s. */
   namespaces: fc.constantFrom<readonly ('main' | 'other')[]>(
     [],
     [],
@@ -56,10 +56,7 @@ export const worldArbitrary = fc.record({
     ['other'],
     ['main', 'other'],
   ),
-  /**
-   * Additional objects of the manifest. Some of them don't exist in the cluster. `repeated` adds an object of the manifest a
-   * second time.
-   */
+  /** Extra objects to add to the manifest. Some of them don't exist in the cluster. `repeated` lists an object twice. */
   extras: fc.subarray(['kind', 'version', 'object', 'set', 'repeated'] as const),
   button: fc.nat(1),
   event: fc.constantFrom(undefined, undefined, 'cancelled' as const, 'replaced' as const),

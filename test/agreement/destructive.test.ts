@@ -30,7 +30,7 @@ after(() => cluster.stop());
 
 /** The expected results of a command, according to its confirmation. */
 interface Outcome {
-  /** The expected requests, such as `DELETE StatefulSet shop/db`. All of them must have been sent unless the command was interrupted. */
+  /** The expected requests, such as `DELETE StatefulSet shop/db`. The command must send all of them unless it is interrupted. */
   readonly requests: readonly string[];
   /** Requests that may be missing, because the controller may have deleted the object first. */
   readonly allowed: readonly string[];
@@ -284,7 +284,7 @@ async function checkDeletePod(product: RecordedWorker, world: World, plan: World
     return now !== undefined && now !== pod.uid && live?.status.readyReplicas === set.replicas;
   });
   await check(product, before, world.snapshot, outcome);
-  // Repeating the command must not delete the object that replaced the deleted one.
+  // Repeating the command must not delete the replacement.
   await assert.rejects(run(), { code: 'conflict' });
   await check(product, await world.snapshot(), world.snapshot, { ...outcome, isListed: () => false });
 }

@@ -23,8 +23,8 @@ const { restartSet } = await import('../../src/commands/restartSet.ts');
 const { rollBack } = await import('../../src/commands/revisions.ts');
 const { unblockRollout } = await import('../../src/commands/unblockRollout.ts');
 
-// Runs commands that replace pods, on random StatefulSets. Exactly the pods that the dialog listed must be replaced, and the API
-// server must receive no other changes. destructive.test.ts does the same for commands that delete objects.
+// Runs the commands that replace pods against random StatefulSets. Each command must replace exactly the pods listed in its dialog, and
+// change nothing else. destructive.test.ts does the same for commands that delete objects.
 
 const { KUBESETS_SEED, KUBESETS_ROUNDS } = process.env;
 const ROUNDS = Number(KUBESETS_ROUNDS ?? 1);
@@ -129,7 +129,7 @@ function manifest(
   };
 }
 
-/** Returns the names of the pods that are deleted or re-created according to the dialog. `all` are the pods of the set. */
+/** Returns the names of the pods that the dialog lists as deleted or re-created. `all` contains every pod in the set. */
 function listedPods(dialog: string, all: readonly string[]): readonly string[] {
   const count = /(\d+) pods(?: will be deleted one at a time|, one after the other)/.exec(dialog)?.[1];
   if (count !== undefined) {

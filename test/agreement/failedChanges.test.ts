@@ -157,7 +157,7 @@ async function create(): Promise<void> {
   for (const { kind, metadata } of items) uids.set(`${kind} ${metadata.name}`, metadata.uid);
 }
 
-/** Runs a command with the real worker and a fake editor. Each change by the command waits for `meanwhile`. */
+/** Runs a command with the real worker and a fake editor. Awaits `meanwhile` before each change that the command makes. */
 async function run(
   worker: TestWorker,
   { make, arg, answers }: Command,
@@ -258,7 +258,7 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
   }
 
   await configure({});
-  /** Answers the questions of all commands, changes the cluster, and then lets the commands continue. */
+  /** Runs each command through its prompts and pauses it. Then calls `meanwhile` to change the cluster, and resumes the commands. */
   const interrupt = async (
     column: (typeof columns)[number],
     meanwhile: () => Promise<void>,
@@ -304,7 +304,7 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
   for (const [label, uid] of successors) if (!label.startsWith('Node')) assert.ok(left.includes(uid), label);
 });
 
-/** Returns Markdown with a list of the results that all commands share, and a table of the other results. */
+/** Formats the results as Markdown. Results that are the same for every command go in a list, and the rest go in a table. */
 function results(): string {
   const texts = (column: string): readonly string[] =>
     [...table.values()].map((cells) => cells.get(column) ?? '');

@@ -19,8 +19,8 @@ interface Pod {
 }
 
 /**
- * Replaces the EndpointSlice controller, which ignores simulated pods because of their loopback addresses. While a pod is ready,
- * the Service `db` has an endpoint for it.
+ * Stands in for the EndpointSlice controller, which ignores simulated pods because of their loopback addresses. Gives the Service `db` an
+ * endpoint whenever the pod is ready.
  */
 async function fakeEndpoints(namespace: string, uid: string): Promise<AsyncDisposable> {
   const set = async (ready: boolean): Promise<void> =>

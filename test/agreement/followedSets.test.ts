@@ -25,7 +25,7 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
     const descriptions = (): readonly (string | undefined)[] | undefined =>
       updates.at(-1)?.sets.map(({ row }) => row && present(row).description);
     await eventually('2 of 2 are ready', () => descriptions()?.[0] === '2/2 ready');
-    // The selected namespace applies to objects that don't specify one.
+    // Objects without a namespace default to the selected namespace.
     assert.deepEqual(descriptions(), ['2/2 ready', '2/2 ready', undefined]);
     const [namespace] = await worker.children('sets');
     assert.ok(namespace);

@@ -123,7 +123,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         openTunnel: (...args) => (used.tunnels++, real.openTunnel(...args)),
         openChannel: (...args) => (used.channels++, real.openChannel(...args)),
       };
-      // The client keeps some resources after its first use. They are part of the baseline.
+      // The first request allocates resources that the client keeps, so send one before taking the baseline.
       await client.json({ path: '/version' });
       await until('idle connections to close', 20_000, () => client.counts().sockets === 0);
       const atStart = resources();
@@ -175,8 +175,8 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       assert.equal(late, 0, `${late} of ${rounds} took longer than 1 s`);
 
       forward.dispose();
-      // Don't count the connection from the simulated kubelet to its target. Unlike a real kubelet, it keeps this connection
-      // until the target closes it.
+      // Don't count the connection from the simulated kubelet to its target. Unlike a real kubelet, the simulated one waits for the target
+      // to close the connection.
       const open = (): string => JSON.stringify({ forward: forward.counts(), client: client.counts() });
       const nothing = JSON.stringify({
         forward: { listeners: 0, connections: 0, websockets: 0, timers: 0 },

@@ -6,7 +6,7 @@ import { knowledge } from '../../src/protocol/protocol.ts';
 import { startCluster, testNamespace, type Cluster } from '../cluster/cluster.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
 
-// Tests the facts about a cluster that help users to write manifests. Uses a separate cluster, because the tests depend on its
+// Tests the cluster facts that the editor uses to help with writing manifests. Uses a separate cluster, because the tests need specific
 // nodes and storage classes.
 
 const kinds = {
@@ -290,7 +290,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
     await using all = await world(cluster.kubeconfig, false);
     assert.equal(await all.live.names(kinds.namespace), undefined);
     assert.equal(all.worker.client.running, false);
-    // The worker may already be running for another reason. This request must not connect to a cluster.
+    // Even if the worker is already running for another reason, this request must not connect to a cluster.
     assert.equal(
       await all.worker.client.request(knowledge.names, { ...kinds.namespace, namespace: undefined }),
       null,

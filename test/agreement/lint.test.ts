@@ -22,7 +22,7 @@ const seeds = asked
 
 const judge = judgeOf('lint');
 
-/** The scaffolds, and the examples on the pages about rules. */
+/** The scaffolds and the examples from the rule documentation. */
 const documents = [
   ...[...readRuleDocs().values()].flatMap(({ incorrect, correct }) => [incorrect, correct]),
   ...[...catalogue('StatefulSet'), ...catalogue('DaemonSet')].flatMap((system) =>

@@ -14,7 +14,7 @@ const undecided = [
   'mongodb-two-probes-in-one',
 ];
 
-/** Returns for each document whether the linter reports errors. */
+/** Returns one flag per document, which is true if the linter reports an error. */
 function refusedByUs(text: string): readonly boolean[] {
   const errors = findingsOf(text).filter(
     // The server rejects duplicate keys. The linter only warns about them, because kubectl sends just the last one.
@@ -51,7 +51,7 @@ describe("the tutorial's manifests with typical mistakes", () => {
     return errors;
   }
 
-  /** kubectl itself rejects kinds that the server doesn't have. */
+  /** Returns kubectl's error for a document. kubectl rejects unknown kinds before they reach the server. */
   async function kubectlError(document: string): Promise<string> {
     const args = ['create', '-n', namespace.name, '--validate=strict', '--dry-run=server', '-f', '-'];
     const { code, stderr } = await cluster.kubectl(args, { input: document });

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../cluster/cluster.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
 
-/** The time for which the idle cluster is observed, in ms. */
+/** How long to observe the idle cluster, in ms. */
 const QUIET = Number(process.env['KUBESETS_QUIET'] ?? 100) * 1000;
 
 const daemonSet = JSON.stringify({

@@ -35,7 +35,7 @@ class Writer {
   /** Errors that can't be explained by a replaced pod. */
   readonly unexpected: unknown[] = [];
   connections = 0;
-  /** The last number. No number is sent twice, because an insert without a response may have been committed. */
+  /** The last number sent. Numbers are never reused, because an unacknowledged insert may still have been committed. */
   #last = 0;
   #isRunning = true;
   readonly #connectionString: string;

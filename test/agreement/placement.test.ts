@@ -164,7 +164,7 @@ function setManifest(template: Template, i: number): object {
 interface World {
   readonly nodes: readonly Node[];
   readonly sets: readonly DaemonSet[];
-  /** The pods, by the UID of their DaemonSet and the name of their node. */
+  /** The pods, keyed by DaemonSet UID and then by node name. */
   readonly pods: ReadonlyMap<string, ReadonlyMap<string, Pod>>;
 }
 
@@ -198,7 +198,7 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
     return { nodes: (nodes ?? []).map(trimNode), sets: (sets ?? []).map(trimDaemonSet), pods: byOwner };
   }
 
-  /** Returns the state that must be stable: taints and labels of nodes, the DaemonSets' status, and the existing pods. */
+  /** Returns a fingerprint of the nodes, DaemonSets and pods, to detect when the cluster has stopped changing. */
   function gist({ nodes, sets, pods }: World): string {
     return JSON.stringify([
       nodes.map((n) => [n.meta.labels, n.taints, n.unschedulable]),
@@ -227,7 +227,7 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
   const patch = (i: number, change: object, ...more: string[]): Promise<string> =>
     cluster.must(['patch', 'node', nodeName(i), '-p', JSON.stringify(change), ...more]);
 
-  /** Sets the given condition, which the node lifecycle controller converts to a taint. Clears the other conditions of this kind. */
+  /** Sets a pressure condition on a node and clears the others. The node lifecycle controller converts the condition to a taint. */
   async function press(i: number, { pressure }: NodeFacts): Promise<void> {
     const conditions = PRESSURES.map((type) => ({
       type,
@@ -279,7 +279,7 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         seen[kind] = (seen[kind] ?? 0) + 1;
         if (shouldRun) wanted += 1;
         else if (is !== undefined) strays += 1;
-        // A pod that is expected to be kept must not have been replaced.
+        // If the prediction is `kept`, the pod must be the same one as before.
         const right = (is !== undefined) === expected && (kind !== 'kept' || is === was);
         if (right && (reasons.length === 0) === shouldRun) continue;
         wrong.push(
@@ -342,8 +342,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         await change(i, (i + round) % 5, facts, nodes.get(nodeName(i)) as Node);
       }
       await settled();
-      // The controller doesn't update a DaemonSet's status for a node that is no longer eligible but keeps its pod (syncNodeUpdate in
-      // daemon_controller.go). Any change to the DaemonSet triggers an update.
+      // When a node becomes excluded but keeps its pod, the controller doesn't update the DaemonSet's status (syncNodeUpdate in
+      // daemon_controller.go). Annotate the DaemonSets to force an update.
       await cluster.must([
         'annotate',
         'daemonsets',

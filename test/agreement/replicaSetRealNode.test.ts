@@ -63,7 +63,7 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     cluster.must(['-n', namespace, 'wait', '--timeout=300s', ...args]);
 
   before(async () => {
-    // There are no simulated nodes, because the Job that initiates the replica set would fit on them.
+    // Start without simulated nodes. Otherwise, the Job that initiates the replica set could be scheduled on one.
     cluster = await startCluster({ nodes: 0, realNode: true });
     const answers = { name: 'db', namespace, replicas: 'replicaSet', size: '1Gi' };
     const { text } = scaffold(mongodb(), answers, (count) => randomBytes(count));

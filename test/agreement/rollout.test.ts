@@ -66,8 +66,8 @@ interface World extends AsyncDisposable {
   row(): Promise<StatefulSetRow | undefined>;
   blocked(): Promise<Blocked | null>;
   /**
-   * Returns true if the controller waits for `pod` to become ready. With `template`, the pod must have the latest template. With
-   * `outdated`, it must have an older one.
+   * Returns true if the controller is waiting for `pod` to become ready. The pod must use the latest template if `by` is `template`, or an
+   * older template if `by` is `outdated`.
    */
   isStuck(by: Blocked['by'], pod: string): Promise<boolean>;
   /** Returns the ready pods with the version of their image, such as `db-0:1 db-1:2`. */

@@ -49,7 +49,7 @@ const mounted = (name: string, path: string): string => `${container}          v
 const indented = (text: string, by: number): string =>
   text.replace(/^(?=.)/gm, ' '.repeat(by)).replace(/\n?$/, '\n');
 
-/** For each kind of snippet: a function that inserts the snippet into a minimal document. */
+/** Maps each kind of snippet to a function that wraps it in a minimal document. */
 const around: readonly (readonly [RegExp, (part: string) => string])[] = [
   [/^k8s-claim-template$/, (part) => set('StatefulSet', indented(part, 2), mounted('data', '/data'))],
   [/\(in the spec of a StatefulSet\)/, (part) => set('StatefulSet', indented(part, 2), container)],

@@ -78,7 +78,7 @@ const record = (text: string, tag = 'F'): string =>
 const lines = (from: number, count: number): string[] =>
   Array.from({ length: count }, (_, i) => `line ${from + i}`);
 
-/** Returns the maximum increase of memory until `done`, in MB. */
+/** Waits until `done` returns true. Returns the peak memory growth during that time, in MB. */
 async function growth(done: () => boolean | Promise<boolean>): Promise<number> {
   const before = process.memoryUsage.rss();
   let most = before;

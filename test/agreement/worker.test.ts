@@ -137,7 +137,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
           return row.ready === replicas && row.replicas === replicas;
         });
       }
-      // The slowest change has a higher limit than the median, because a busy machine can delay single events.
+      // Allow more time for the worst case than for the median, because a busy machine can delay individual events.
       times.sort((a, b) => a - b);
       const [, , median = Infinity, , worst = Infinity] = times;
       assert.ok(median <= 250 && worst <= 2000, `${times.join(', ')} ms after the write`);

@@ -36,7 +36,7 @@ export async function run(): Promise<BenchResult[]> {
   const hover = await measured(async (n) => {
     if (hoverAt(still, (beginnings[(n * 37) % beginnings.length] ?? 0) + 1, docs)) hovers++;
   });
-  // Empty answers would make the measurement meaningless.
+  // The measurement is meaningless if the results are empty.
   if (offers < TIMES || hovers < TIMES / 2) throw new Error(`${offers} offers, ${hovers} hovers`);
   return [
     ...figures('completion', completion, 'parsing and suggestions after a keystroke, with 20 other files'),
@@ -44,7 +44,7 @@ export async function run(): Promise<BenchResult[]> {
   ];
 }
 
-/** Returns the processor time of each answer, in ms. */
+/** Returns the CPU time of each call, in ms. */
 async function measured(once: (n: number) => Promise<void>): Promise<number[]> {
   const times: number[] = [];
   for (let n = 0; n < TIMES + WARM_UP; n++) {

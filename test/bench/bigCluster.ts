@@ -9,7 +9,7 @@ const STATEFUL_SETS = 500;
 const REPLICAS = 100;
 export const PODS = NODES * DAEMON_SETS + STATEFUL_SETS * REPLICAS;
 
-/** Limits slightly below those of an etcd transaction, in bytes and operations. */
+/** Batch limits that keep each transaction within etcd's maximum size and number of operations. */
 const MAX_BYTES = 1_000_000;
 const MAX_OPERATIONS = 128;
 
@@ -20,7 +20,7 @@ type Entry = readonly [key: string, value: string];
  * through the API would take an hour. They never change afterwards. Needs 12 GB of memory.
  */
 export async function startBigCluster(): Promise<Cluster> {
-  // With the value that other tests use, the API server would need twice the memory.
+  // With the GOGC value that other tests use, the API server would need twice the memory.
   process.env['GOGC'] = '100';
   const cluster = await startCluster({ nodes: 0 }).finally(() => delete process.env['GOGC']);
   const state = await readJson<ClusterState>(cluster.stateFile);
@@ -159,7 +159,7 @@ const spec = {
   schedulerName: 'default-scheduler',
 };
 
-/** Returns a running pod in which `<name>`, `<namespace>`, `<uid>`, `<creationTimestamp>`, `<node>` and `<hash>` have to be replaced. */
+/** Returns a running pod with the placeholders `<name>`, `<namespace>`, `<uid>`, `<creationTimestamp>`, `<node>` and `<hash>`. */
 function pod(kind: string, set: string, setUid: unknown): object {
   const since = '<creationTimestamp>';
   const selector = { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['<node>'] }] };

@@ -6,10 +6,7 @@ import { manifest } from './manifest.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
-/**
- * The length of each manifest in lines, and how many keystrokes to measure with our linter (`keystrokes`) and with yaml-language-server
- * (`peers`).
- */
+/** The manifest sizes to test. `keystrokes` is the number of samples for our linter, and `peers` is the number for yaml-language-server. */
 const sizes = [
   { lines: 100, keystrokes: 300, peers: 60 },
   { lines: 1_000, keystrokes: 300, peers: 30 },
@@ -24,7 +21,7 @@ metadata: {name: web}
 spec: {replicaz: 1, serviceName: web, selector: {}, template: {}}
 `;
 
-/** Measures parsing and linting when a file is opened and after each of many keystrokes, compared with yaml-language-server. */
+/** Compares our parsing and linting time with yaml-language-server's, both on opening a file and after each keystroke. */
 export async function run(): Promise<BenchResult[]> {
   const library = await installPeer();
   const schema = await kubernetesSchema();

@@ -31,7 +31,7 @@ interface Texts {
   };
 }
 
-/** Installs the package if it is missing, and returns its folder. Only this benchmark needs its 27 MB. */
+/** Installs the package on demand, because it takes 27 MB and only this benchmark needs it. Returns its folder. */
 export async function installPeer(): Promise<string> {
   const library = join(folder, 'node_modules/yaml-language-server');
   if (existsSync(library)) return library;
@@ -62,10 +62,7 @@ interface Definition {
   readonly 'x-kubernetes-group-version-kind'?: readonly { group: string; version: string; kind: string }[];
 }
 
-/**
- * Returns the same strict JSON schema that is published for Kubernetes, but generated from the OpenAPI document of a running API
- * server.
- */
+/** Generates a strict JSON schema from a running API server's OpenAPI document. It matches the published Kubernetes schema. */
 export async function kubernetesSchema(): Promise<Schema> {
   const { definitions } = JSON.parse(await openApi()) as OpenApi;
   const oneOf: object[] = [];

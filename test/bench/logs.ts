@@ -22,7 +22,7 @@ const ROUNDS = 3;
 /** The number of new lines that are written one by one. */
 const SINGLE = 20;
 const SECONDS = 10;
-/** Lines per second and pod. */
+/** The number of lines that each pod writes per second. */
 const RATE = 200;
 const PEER = 'kubectl logs';
 

@@ -34,7 +34,7 @@ const changeNodes = (count: number): string => `new Promise((resolve) => {
   requestAnimationFrame(frame);
 })`;
 
-/** Measures the page of the map in a browser while 100 nodes per second change. */
+/** Benchmarks the map's page in a browser, with 100 node changes per second. */
 export async function run(): Promise<BenchResult[]> {
   await bundles({ production: true, watch: false });
   const tiles = Array.from({ length: NODES }, (_, i): Tile => {

@@ -10,9 +10,7 @@ import type { BenchResult } from './types.ts';
 
 const PORT = 5432;
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 5);
-/**
- * The number of rounds before the measurement. Transferring data takes three times as much CPU time until Node.js has compiled the code.
- */
+/** The number of warm-up rounds. Until Node.js has compiled the code, transfers take three times as much CPU time. */
 const WARM_UP = 3;
 const QUERIES = 300;
 const MIB = 64;

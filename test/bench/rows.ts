@@ -20,8 +20,8 @@ const PACE = 5;
 type Seen = Map<string, number>;
 
 /**
- * Measures how long the changed row takes to reach the main thread after the server has responded to a write. Also measures how long
- * `kubectl get --watch` takes to print the change. A quota of 0 pods ensures that each write of `replicas` causes only one event.
+ * Measures the delay between the server's response to a write and the updated row reaching the main thread. Compares it with `kubectl get
+ * --watch`. A quota of 0 pods ensures that each write to `replicas` causes only one event.
  */
 export async function run(): Promise<BenchResult[]> {
   const cluster = await startCluster({ nodes: 4 });

@@ -18,7 +18,7 @@ import type { BenchResult } from './types.ts';
 const ROUNDS = 3;
 
 interface Loaded {
-  /** Seconds until each of these arrives: the namespaces, the sets of one namespace, the pods of one set, and all pods. */
+  /** The time until the namespaces arrive, in seconds. The next three fields time one namespace's sets, one set's pods, and all pods. */
   readonly namespaces: number;
   readonly sets: number;
   readonly pods: number;

@@ -1,4 +1,4 @@
-/** A result of `npm run bench`, with the result of a comparable tool from the same run, if there is one. */
+/** A result of `npm run bench`. It may include the result of a comparable tool from the same run. */
 export interface BenchResult {
   readonly name: string;
   readonly unit: string;

@@ -16,7 +16,7 @@ interface Kind {
   draw(draw: Draw): Omit<Fault, 'ms'> & { readonly ms?: number };
 }
 
-/** The duration in ms of faults that must be detected. A dead connection must be detected within 20 s. */
+/** How long a fault lasts if the worker is expected to detect it, in ms. The worker has 20 s to detect a dead connection. */
 const long = 24_000;
 
 const network: readonly Kind[] = [

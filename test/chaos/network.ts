@@ -81,7 +81,10 @@ export class FaultyNetwork implements AsyncDisposable {
     this.#release = Promise.withResolvers<void>();
   }
 
-  /** Silently drops the data of existing connections, or of new ones until {@link release}. Both sides still consider them open. */
+  /**
+   * Silently drops all data while both sides still consider the connection open. If `links` includes new connections, this applies to every
+   * connection opened before {@link release}.
+   */
   lose(links: Links, share = 1): void {
     if (links !== 'existing') this.#losesNew = true;
     if (links !== 'new') for (const link of this.#some(share)) this.#lose(link);

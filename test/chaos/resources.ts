@@ -4,18 +4,18 @@ import type { TestWorker } from '../support/worker.ts';
 import type { SleepyWorker } from './sleepyWorker.ts';
 import { limit, within } from './within.ts';
 
-/** The maximum number of unused tunnels that a port forward keeps for half a minute. */
+/** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 4;
 /** The number of additional timers and connections for reading events. Events are read only while some pods aren't ready. */
 const forEvents = 1;
-/** The time in ms after which a port forward must have released its unused tunnels. */
+/** How long to wait for a port forward to release its idle tunnels, in ms. */
 const patience = limit + 10_000;
 /** The number of bytes by which the heap may grow over many rounds. Changed objects and compiled code need some memory. */
 const growth = 10e6;
 
 type Counts = Readonly<Record<string, number>>;
 
-/** The worker's heap size, and its open sockets, timers and other resources. Both the worker and Node.js count these resources. */
+/** Tracks the worker's heap size and open resources, such as sockets and timers. Uses counts from both the worker and Node.js. */
 export class Resources {
   readonly #worker: TestWorker;
   readonly #sleepy: SleepyWorker;
@@ -32,12 +32,12 @@ export class Resources {
     this.#first = await this.#now();
   }
 
-  /** Returns resources that weren't released after a round, or undefined. */
+  /** Describes the resources that a round leaked. Returns undefined if there are none. */
   check(): Promise<string | undefined> {
     return within(patience, () => this.#more(spareTunnels));
   }
 
-  /** Returns resources or memory that weren't released after the last round, or undefined. */
+  /** Describes any resource or memory leak after the last round. Returns undefined if there is none. */
   async end(): Promise<string | undefined> {
     const open = await within(patience, () => this.#more(forEvents));
     const grown = (await this.#now()).heap - (this.#first?.heap ?? 0);

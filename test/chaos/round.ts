@@ -101,7 +101,7 @@ class Use {
     return [...faults, ...(hanging === undefined ? [] : [hanging])].join('; ') || undefined;
   }
 
-  /** A `live` state requires data from the server within the last 20 s. */
+  /** Checks that the worker reports `live` only if it has received data in the last 20 s. */
   #look(): void {
     const { worker, sleepy, network } = this.#world;
     if (worker.state?.watch.is !== 'live' || sleepy.awakeSince === undefined) return;

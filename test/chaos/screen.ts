@@ -27,7 +27,7 @@ export class Screen {
     await Promise.all(rows.filter((row) => row.expandable).map((row) => this.open(row.key)));
   }
 
-  /** Ignores errors, because an ended session has no rows. The comparison detects other failures. */
+  /** Reloads a row's children. Ignores errors, because the session may have ended. The later comparison catches other failures. */
   #again(key: string): void {
     this.open(key).catch(() => undefined);
   }

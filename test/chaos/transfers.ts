@@ -40,9 +40,9 @@ async function send(socket: Socket, total: number, ms: number): Promise<void> {
 }
 
 /**
- * The program in the pod. After `down <bytes> <ms>`, it sends this many bytes within this time. After `up <bytes>` and the bytes
- * themselves, it sends `done`. Then it closes the connection. With a simulated kubelet, the client only notices this after it has closed
- * its own side.
+ * Starts the server that acts as the pod. `down <bytes> <ms>` makes it send that many bytes over that time. `up <bytes>` makes it read that
+ * many bytes and reply `done`. It then closes the connection. With a simulated kubelet, the client sees the close only after closing its
+ * own side.
  */
 export async function patternServer(): Promise<{ readonly port: number; close(): void }> {
   const sockets = new Set<Socket>();
@@ -114,7 +114,7 @@ export class Transfer {
     return this.#end === 'complete';
   }
 
-  /** The first violation, if any. */
+  /** Describes the problem if data was corrupted or silently truncated. */
   get fault(): string | undefined {
     if (this.#got.corrupt || this.#answer === 'corrupt') return 'got wrong bytes';
     // A broken connection must cause an error.

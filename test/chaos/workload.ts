@@ -5,7 +5,7 @@ import { nodeObject } from '../cluster/nodes.ts';
 import type { Draw } from './draw.ts';
 
 export const namespaces = ['chaos-a', 'chaos-b', 'chaos-c'] as const;
-/** The port of all pods. On `db-0`, it is connected to a server that this test runs. */
+/** The port that every pod exposes. On `db-0`, it leads to a server run by this test. */
 export const podPort = 8080;
 
 interface SetSpec {
@@ -56,7 +56,7 @@ const template = (name: string) => ({
   spec: { containers: [{ name: 'main', image: 'main:1', ports: [{ containerPort: podPort }] }] },
 });
 
-/** The StatefulSet for the port forward and the log, on a node that no step changes. */
+/** Returns the StatefulSet used for the port forward and the log. It runs on a node that the steps never change. */
 export function database(): object {
   const set = statefulSet({ name: 'db', replicas: 1, claims: true }) as {
     spec: { template: { spec: object } };

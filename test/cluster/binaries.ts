@@ -25,7 +25,7 @@ export interface Binaries {
   readonly scheduler: string;
   readonly kubectl: string;
   readonly kwok: string;
-  /** Empty if the kubelet wasn't requested and isn't available. */
+  /** The path of the kubelet. May be empty unless the kubelet was requested. */
   readonly kubelet: string;
 }
 
@@ -65,7 +65,7 @@ async function isExecutable(path: string): Promise<boolean> {
 
 const [major, minor] = ownRelease.split('.');
 
-/** The required version output of each binary. KWOK and etcd have their own versions. */
+/** How to query each binary's version, and the output to expect. KWOK and etcd are versioned separately from Kubernetes. */
 const wanted: Readonly<
   Record<keyof Binaries, { readonly args: readonly string[]; readonly version: RegExp }>
 > = {
@@ -227,10 +227,10 @@ const controlPlane = ['apiServer', 'controllerManager', 'scheduler'] as const;
 
 /** The Kubernetes version that conda-forge has for Linux. Installing it takes seconds, while other versions must be built. */
 const readyVersion = '1.34';
-/** The programs that must be built for every version. */
+/** The programs that must be built even when Kubernetes comes from conda-forge. */
 const notReady = ['etcd', 'kwok'] as const;
 
-/** Returns a version that is available much sooner than the default version. Returns undefined if there is none. */
+/** Returns a prebuilt Kubernetes version if using it avoids a long build. Otherwise, returns undefined. */
 export async function quickVersion(): Promise<string | undefined> {
   if (process.env['KUBERNETES_VERSION']) return undefined;
   return (await needsBuild()) && (await isReady()) ? readyVersion : undefined;
@@ -253,7 +253,7 @@ async function readyBinaries(log: Log): Promise<Omit<Binaries, 'etcd' | 'kwok'>>
   };
 }
 
-/** Builds the control plane of another release, which works with the etcd, kubectl and KWOK from go.mod. Takes about 5 minutes, once. */
+/** Builds the control plane of another release. The first build takes about 5 minutes. etcd, kubectl and KWOK still come from go.mod. */
 async function otherRelease(release: string, log: Log): Promise<Partial<Binaries>> {
   const folder = join(cacheFolder, 'cluster', `v${release}`);
   const paths = controlPlane.map((name) => join(folder, files[name] + executable));
@@ -272,8 +272,7 @@ async function otherRelease(release: string, log: Log): Promise<Partial<Binaries
 }
 
 /**
- * Returns the go.mod of a module that builds a release's control plane. The module needs other modules of the same release, which
- * Kubernetes' own go.mod lists.
+ * Returns a go.mod for building a release's control plane. It pins the Kubernetes modules listed in the upstream go.mod to that release.
  */
 export async function moduleOf(release: string): Promise<string> {
   const go = await requireGo(`Kubernetes ${release}`);
@@ -308,7 +307,7 @@ export function releaseOf(version: string): string {
 export async function ensureBinaries(log: Log, kubelet = false, version?: string): Promise<Binaries> {
   if (version === readyVersion && (await isReady())) {
     const [ready, own] = [readyBinaries(log), ownBinaries(log, notReady)];
-    // Finish the build even if the installation fails, because every version needs it.
+    // Let the build finish even if the installation fails, because every Kubernetes version needs etcd and KWOK.
     await Promise.allSettled([ready, own]);
     return { ...(await own), ...(await ready) };
   }

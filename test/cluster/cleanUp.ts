@@ -25,9 +25,7 @@ export async function removeRun(dir: string): Promise<void> {
   await rm(dir, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
 }
 
-/**
- * Ends the remaining processes of a run whose supervisor has ended. Processes without the run's folder in their arguments aren't affected.
- */
+/** Kills the processes that a dead supervisor left behind. Only kills processes that have the run's folder in their arguments. */
 async function endProcesses(dir: string, pids: readonly number[]): Promise<void> {
   const ours = async (): Promise<readonly number[]> => {
     const answers = await Promise.all(
@@ -42,10 +40,7 @@ async function endProcesses(dir: string, pids: readonly number[]): Promise<void>
   });
 }
 
-/**
- * Ends the processes and removes the folders of earlier runs whose supervisor was killed. Doesn't affect active runs. Returns the removed
- * folders.
- */
+/** Cleans up the processes and folders left behind by killed supervisors. Doesn't affect active runs. Returns the removed folders. */
 export async function cleanUp(): Promise<readonly string[]> {
   const removed: string[] = [];
   for (const name of await readdir(runsFolder)) {

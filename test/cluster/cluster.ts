@@ -33,11 +33,11 @@ import {
 export interface ClusterOptions {
   /** The number of simulated nodes. The default is 4, one of each kind in `nodeObjects`. */
   readonly nodes?: number;
-  /** Whether simulated pods with the image `mongo` get a real server on their own volume (see `LocalDatabases`). */
+  /** If true, each simulated pod with the image `mongo` gets a real server that uses the pod's volume (see `LocalDatabases`). */
   readonly databases?: boolean;
   /** Whether to add a node `real-1` that runs real containers. Requires root on Linux: see `realNodeSupport`. */
   readonly realNode?: boolean;
-  /** For example `1.34`. By default, `KUBERNETES_VERSION` or the version in go.mod. */
+  /** The Kubernetes version, such as `1.34`. Defaults to `KUBERNETES_VERSION` or the version in go.mod. */
   readonly kubernetes?: string;
   readonly apiServerFlags?: readonly string[];
   /** Receives progress messages. By default, they are written to standard error. */
@@ -49,7 +49,7 @@ export interface ClusterOptions {
 export interface PortMapping {
   readonly namespace: string;
   readonly port: number;
-  /** A TCP server on 127.0.0.1. */
+  /** The port of a TCP server on 127.0.0.1. */
   readonly targetPort: number;
 }
 
@@ -59,7 +59,7 @@ const toStandardError: Log = (line) => process.stderr.write(`${line}\n`);
 export class Cluster {
   readonly dir: string;
   readonly kubeconfig: string;
-  /** `https://127.0.0.1:port` */
+  /** The API server's URL, in the form `https://127.0.0.1:port`. */
   readonly server: string;
   /** The path of the state file. Another process can use this cluster if `KUBESETS_CLUSTER` is set to this path. */
   readonly stateFile: string;
@@ -164,7 +164,7 @@ export class Cluster {
     return this.#order(`resume ${name}`);
   }
 
-  /** Compacts etcd, as happens every five minutes. Watches that resume from an older version get 410 Gone. */
+  /** Compacts etcd, as the API server does every five minutes. Watches that resume from an older version get 410 Gone. */
   async compact(): Promise<void> {
     const ask = async (path: string, body: object): Promise<unknown> => {
       const answer = await fetch(`${this.#state.etcd}/v3/kv/${path}`, {
@@ -202,14 +202,16 @@ export class Cluster {
     return path;
   }
 
-  /** Connects a port of all simulated pods in a namespace to a local server. Port forwards to other ports fail as with a real kubelet. */
+  /**
+   * Maps a port on every simulated pod in a namespace to a local server. Forwarding any other port fails, as it would with a real kubelet.
+   */
   async mapPort({ namespace, port, targetPort }: PortMapping): Promise<void> {
     const forwards = [{ ports: [port], target: { address: '127.0.0.1', port: targetPort } }];
     const spec = { selector: { matchNamespaces: [namespace] }, forwards };
     await this.apply(kwokObject('ClusterPortForward', { name: `${namespace}-${port}` }, spec));
   }
 
-  /** Uses a file as the log of one simulated pod, or of all pods in a namespace. The file must have the format of container runtimes. */
+  /** Serves a file as the log of one simulated pod, or of all pods in a namespace. The file must be in the CRI log format. */
   async mapLogs({
     namespace,
     name,

@@ -25,7 +25,7 @@ export interface ComponentOptions {
   readonly apiServerFlags: readonly string[];
 }
 
-/** The flag with which the API server rejects pods whose ServiceAccount doesn't exist, as real clusters do. */
+/** Makes the API server reject pods whose ServiceAccount doesn't exist, as real clusters do. */
 export const checkServiceAccounts = '--enable-admission-plugins=ServiceAccount';
 
 export function pkiFolder(dir: string): string {
@@ -80,8 +80,8 @@ export function apiServer({ dir, ports, binaries, apiServerFlags }: ComponentOpt
         join(pki, 'admin.key'),
       ],
       ...['--kubelet-preferred-address-types', 'InternalIP'],
-      // With this certificate, the server can forward requests to other API servers, such as metrics-server. They trust the user name in
-      // the headers of these requests.
+      // This certificate lets the server forward requests to extension API servers, such as metrics-server. Those servers then trust the
+      // user name in the request headers.
       ...['--requestheader-client-ca-file', join(pki, 'ca.crt'), '--requestheader-allowed-names', 'admin'],
       ...['--requestheader-username-headers', 'X-Remote-User'],
       ...['--requestheader-group-headers', 'X-Remote-Group'],

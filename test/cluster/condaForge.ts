@@ -48,8 +48,8 @@ async function install(folder: string, name: string, version: string, log: Log):
     });
   }
   log(`Installing ${name} ${version} from conda-forge (less than a minute)…`);
-  // Several processes can install the same package. Some programs only work in the folder in which they were installed, so it is linked
-  // instead of renamed.
+  // Install into a private folder, because other processes may be installing the same package. Then link to the folder instead of renaming
+  // it, because some programs break when they are moved.
   const own = `${folder}.${process.pid}`;
   await mkdir(dirname(folder), { recursive: true });
   try {

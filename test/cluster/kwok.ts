@@ -2,9 +2,8 @@
 export const simulatedNode = { key: 'kwok.x-k8s.io/node', value: 'fake' } as const;
 
 /**
- * Annotations that delay the simulation of a pod. They can be in a pod or pod template. The values are Go durations such as `1500ms`.
- * During `create`, the pod is Pending without an address. During `ready`, it is ContainerCreating. During `terminate`, it is Terminating
- * (default: {@link terminatingMs}).
+ * Pod annotations that slow down a simulated pod. The values are Go durations such as `1500ms`. `create` keeps the pod Pending without an
+ * address. `ready` keeps it in ContainerCreating. `terminate` keeps it Terminating (default: {@link terminatingMs}).
  */
 export const delays = {
   create: 'kubesets.test/create-delay',
@@ -12,13 +11,13 @@ export const delays = {
   terminate: 'kubesets.test/terminate-delay',
 } as const;
 
-/** The label of a simulated node that isn't ready. */
+/** This label makes a simulated node not ready. */
 export const notReadyLabel = 'kubesets.test/not-ready';
 
-/** The label of a pod whose containers run but never become ready. */
+/** With this label, a pod's containers run but never become ready. */
 export const unreadyLabel = 'kubesets.test/unready';
 
-/** The annotation of a simulated pod with a local process. It is set when the process accepts connections. */
+/** This annotation is set on a simulated pod once its local process accepts connections. */
 export const listensAnnotation = 'kubesets.test/listens';
 
 /** Returns whether this is the official MongoDB image. If the cluster runs databases, pods with this image get a real server. */
@@ -28,7 +27,7 @@ export function isDatabaseImage(image: string): boolean {
 
 const databaseImage = '^(docker[.]io/)?(library/)?mongo(:|@|$)';
 
-/** The time for which a pod is Terminating by default, in ms. */
+/** How long a pod stays Terminating by default, in ms. */
 export const terminatingMs = 300;
 
 const api = 'kwok.x-k8s.io/v1alpha1';

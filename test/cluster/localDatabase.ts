@@ -61,7 +61,7 @@ export class LocalDatabases {
   readonly #keeper: Keeper;
   readonly #binary: string;
   readonly #dir: string;
-  /** The uid of the pod that each server runs for, by `namespace/name`. */
+  /** The UID of each pod that has a server, keyed by `namespace/name`. */
   readonly #served = new Map<string, string>();
   /** The last operation on each pod, by `namespace/name`. Operations on one pod must run one after the other. */
   readonly #queue = new Map<string, Promise<void>>();
@@ -128,7 +128,7 @@ export class LocalDatabases {
       args: [
         ...['--dbpath', folder, '--port', String(port), '--bind_ip', '127.0.0.1', '--nounixsocket'],
         ...['--wiredTigerCacheSizeGB', '0.25', '--setParameter', 'diagnosticDataCollectionEnabled=false'],
-        // The path is in the run's folder, which identifies the process as ours.
+        // Having the run's folder in its arguments identifies the process as ours.
         ...['--pidfilepath', join(this.#dir, `${processName(key)}.pid`)],
         ...(user === undefined ? [] : ['--auth']),
       ],
@@ -204,7 +204,7 @@ function forwardPath(namespace: string, name: string): string {
   return `/apis/kwok.x-k8s.io/v1alpha1/namespaces/${namespace}/portforwards/${name}`;
 }
 
-/** Waits until the server is ready, and creates the user unless there is one. MongoDB allows this without a password for the first user. */
+/** Waits until the server is ready, and creates the user if needed. MongoDB allows creating the first user without authentication. */
 async function initialize(port: number, user?: string, password?: string): Promise<void> {
   await using client = new MongoClient(`mongodb://127.0.0.1:${port}/?directConnection=true`);
   await client.connect();

@@ -64,9 +64,12 @@ const kinds: readonly (readonly [string, NodeOptions])[] = [
 ];
 
 /**
- * Returns `count` nodes. The first four are `worker-1`, `control-plane-1` with the usual taint, `database-1` with the label `disk=ssd` and
- * the taint `dedicated=database:NoSchedule`, and the cordoned `cordoned-1`. The others are workers, starting with `worker-2`. `every`
- * applies to all nodes.
+ * Returns `count` nodes, and applies the options in `every` to all of them. The nodes are, in order:
+ * - `worker-1`
+ * - `control-plane-1`, with the usual taint
+ * - `database-1`, with the label `disk=ssd` and the taint `dedicated=database:NoSchedule`
+ * - `cordoned-1`, which is cordoned
+ * - more workers, starting with `worker-2`
  */
 export function nodeObjects(count: number, every: NodeOptions = {}): readonly object[] {
   return Array.from({ length: count }, (_, i) => {

@@ -6,16 +6,16 @@ import { join } from 'node:path';
 /** The folder of this library, with the control plane's go.mod. */
 export const clusterSource = import.meta.dirname;
 
-/** The repository's ignored folder for builds and caches. */
+/** The folder for builds and caches. Git ignores it. */
 export const cacheFolder = join(clusterSource, '..', '..', '.cache');
 
-/** The parent of the clusters' data folders. It must be short, because the path of a Unix socket is limited to about 100 characters. */
+/** The folder that holds each cluster's data folder. Keep the path short, because Unix socket paths are limited to about 100 characters. */
 export const runsFolder = tmpdir();
 
-/** The prefix of data folders, by which the clean-up finds them. */
+/** The clean-up recognizes data folders by this prefix. */
 export const runPrefix = 'kubesets-run-';
 
-/** The file with the path of the cluster that `npm run cluster -- up` started. */
+/** The file in which `npm run cluster -- up` records its cluster's data folder. */
 export const upFile = join(cacheFolder, 'cluster', 'up.json');
 
 export function buildKey(...files: readonly string[]): string {

@@ -33,7 +33,7 @@ export interface Subject {
   readonly addresses?: readonly string[];
 }
 
-/** The paths, without extension, of a certificate (`.crt`) and its key (`.key`), both PEM. */
+/** The paths of a certificate (`.crt`) and its key (`.key`), both in PEM format. */
 export interface CertificateFiles {
   readonly cert: string;
   readonly key: string;

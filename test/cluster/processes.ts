@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Returns this many free TCP ports on 127.0.0.1. Other programs can take them before they are used. */
+/** Returns `count` free TCP ports on 127.0.0.1. The ports aren't reserved, so another program may take them first. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, async () => {
@@ -45,8 +45,8 @@ export async function commandLine(pid: number): Promise<string | undefined> {
 }
 
 /**
- * Returns whether `pid` is a process of the run with the data folder `dir`. The arguments of these processes contain the random name of the
- * folder. Therefore, another process that reuses the ID is never mistaken for one of them.
+ * Returns whether a process belongs to the run whose data folder is `dir`. Looks for the folder's random name in the process's arguments,
+ * so a reused PID never matches.
  */
 export async function belongsTo(pid: number, dir: string): Promise<boolean> {
   return (await commandLine(pid))?.includes(dir) ?? false;

@@ -76,7 +76,9 @@ async function runGo(go: string, args: readonly string[], cwd: string, output: s
   });
 }
 
-/** Returns the unique objects of the kinds that the linter validates, in a stable order that compresses well. */
+/**
+ * Returns the recorded objects without duplicates, in a stable order that compresses well. Omits kinds that the linter doesn't validate.
+ */
 function unique(recording: string): readonly Manifest[] {
   return [...new Set(recording.split('\n'))]
     .filter(Boolean)

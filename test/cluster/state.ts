@@ -9,7 +9,7 @@ export interface SupervisorOptions {
   /** The number of simulated nodes. See `nodeObjects` for their kinds. */
   readonly nodes: number;
   readonly realNode?: NodeFiles;
-  /** The server for simulated MongoDB pods. Without it, they are simulated like other pods. */
+  /** The `mongod` command to run for simulated MongoDB pods. If omitted, these pods get no real server. */
   readonly mongo?: string;
   readonly apiServerFlags: readonly string[];
 }
@@ -28,9 +28,9 @@ export interface ClusterState {
 export const stateFile = (dir: string): string => join(dir, 'state.json');
 export const failureFile = (dir: string): string => join(dir, 'failure.txt');
 export const optionsFile = (dir: string): string => join(dir, 'options.json');
-/** The IDs of the run's processes, starting with the supervisor. The next start uses them for the clean-up. */
+/** The file that lists the run's PIDs, starting with the supervisor's. The next run uses it to clean up. */
 export const pidsFile = (dir: string): string => join(dir, 'pids.json');
-/** The paths of the provisioned volumes, one per line. */
+/** The file that lists the paths of the provisioned volumes, one per line. */
 export const volumesFile = (dir: string): string => join(dir, 'volumes.txt');
 
 /** Writes a file atomically. */

@@ -97,8 +97,8 @@ async function growLog(file: string): Promise<void> {
 }
 
 /**
- * The memory of simulated nodes if there is a real node. Databases request more (1Gi in the scaffolds), so the scheduler places them on the
- * real node. The pods of DaemonSets fit on all nodes.
+ * The memory of each simulated node when the cluster also has a real node. Databases request more (1Gi in the scaffolds), so they are
+ * scheduled on the real node. DaemonSet pods fit on all nodes.
  */
 const small = '768Mi';
 
@@ -259,7 +259,7 @@ async function end(code: number): Promise<void> {
 }
 
 if (mode !== '--keep') process.stdin.resume().once('close', () => void end(0));
-// Ctrl-C also signals this process, but it must only stop when its owner ends.
+// Ignore Ctrl-C. The supervisor must keep running until its owner exits.
 process.on('SIGINT', () => undefined);
 process.on('SIGTERM', () => void end(0));
 process.on('uncaughtException', (error) => {

@@ -4,7 +4,7 @@ import { build, type Plugin } from 'esbuild';
 
 const root = join(import.meta.dirname, '../..');
 
-/** Keeps the original paths in `import.meta`, through which test libraries find their files. */
+/** Keeps the original paths in `import.meta`, because test libraries use them to find their files. */
 const originalPaths: Plugin = {
   name: 'original-paths',
   setup(builder) {

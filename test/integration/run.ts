@@ -14,12 +14,12 @@ export type Host =
   | { readonly is: 'vscode'; readonly executable: string; readonly what: string }
   | { readonly is: 'none'; readonly why: string; readonly remedy: string };
 
-/** The time without progress after which the download of VS Code fails, in ms. */
+/** How long the VS Code download may stall before it fails, in ms. */
 const downloadTimeout = 15_000;
 
 /**
- * Returns the VS Code for the tests. This is `VSCODE_EXECUTABLE` if it is set. Otherwise, it is a downloaded desktop version, or the server
- * if the download fails. To choose between these two, set `VSCODE_TEST_HOST` to `desktop` or `server`.
+ * Returns the VS Code to test with. Uses `VSCODE_EXECUTABLE` if it is set. Otherwise, downloads the desktop version, and falls back to the
+ * server if that fails. Set `VSCODE_TEST_HOST` to `desktop` or `server` to force either one.
  */
 export async function findHost(): Promise<Host> {
   const given = process.env['VSCODE_EXECUTABLE'];
@@ -53,7 +53,7 @@ export async function findHost(): Promise<Host> {
   };
 }
 
-/** Reports the lines that are added to a file. The returned function stops this. */
+/** Reports lines as they are appended to a file. Call the returned function to stop. */
 function follow(file: string, say: (text: string) => void): () => Promise<void> {
   let at = 0;
   const look = async (): Promise<void> => {
@@ -71,8 +71,8 @@ function follow(file: string, say: (text: string) => void): () => Promise<void> 
 }
 
 /**
- * Runs the integration tests in test/integration/suite. If `restricted` is set, runs those in test/integration/restricted instead, with VS
- * Code in Restricted Mode. Passes the report to `say` while it is written. The exit code doesn't affect the result.
+ * Runs the integration tests in test/integration/suite. If `restricted` is set, runs test/integration/restricted in Restricted Mode
+ * instead. Streams the report to `say`. Ignores VS Code's exit code.
  */
 export async function runIntegration(options: {
   readonly executable: string;

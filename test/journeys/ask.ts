@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 
-/** Returns a local port's response to a line, or undefined if the port can't be reached or closes the connection without a response. */
+/** Sends a line to a local port and returns the response. Returns undefined if the connection fails or closes without a response. */
 export function ask(port: number, line: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(line));

@@ -23,7 +23,7 @@ export async function eventually<T>(look: () => Promise<T>, timeout = 60_000): P
   }
 }
 
-/** The actions of a user in a VS Code window. Each waits for the required elements, up to the page's default timeout. */
+/** Drives a VS Code window like a user. Each action waits for the elements it needs, up to the page's default timeout. */
 export class Driver {
   readonly page: Page;
   readonly #artifacts: string;
@@ -207,7 +207,7 @@ export class Driver {
     return items;
   }
 
-  /** Finds an item of the open menu by its label. Its accessible name also contains the keyboard shortcut. */
+  /** Finds an item in the open menu by its label. The accessible name won't do, because it includes the keyboard shortcut. */
   menuItem(label: string): Locator {
     const text = this.page.getByText(label, { exact: true }).and(this.page.locator('.action-label'));
     return this.page.getByRole('menuitem').filter({ has: text });

@@ -85,7 +85,7 @@ journey(
     await listed(/replica\b/, /\bdat\b/, /remove the quotes/);
     await window.screenshot('findings');
 
-    // The code of a finding links to the rendered page of its rule.
+    // A finding's rule code links to the rendered documentation for that rule.
     await page.locator('.markers-panel a', { hasText: 'unknown-field' }).click();
     const rulePage = page.frameLocator('iframe.webview').frameLocator('#active-frame');
     await rulePage.getByRole('heading', { name: 'unknown-field' }).waitFor();

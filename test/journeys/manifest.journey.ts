@@ -13,7 +13,7 @@ after(() => rm(folder, { recursive: true, force: true }));
 const namespace = await testNamespace(cluster, 'manifest');
 after(() => namespace.remove());
 
-// A manifest with typical mistakes of beginners.
+// A manifest with typical beginner mistakes.
 const faulty = `apiVersion: v1
 kind: Service
 metadata:
@@ -207,7 +207,7 @@ journey(
       ]);
     });
     await window.palette('View: Hide Panel');
-    // Findings that can be intentional require a decision.
+    // If the flagged setting could be intentional, the user must choose the fix.
     await window.cursorAt('mongodb\n  namespace');
     await window.quickFix(/Make it headless/);
     await eventually(async () => assert.match(await window.editorText(), /clusterIP: None/));
@@ -219,7 +219,7 @@ journey(
     assert.match(fixed, /mountPath: \/var\/log\n {10}readOnly: true/);
     await window.screenshot('fixed');
 
-    // For other files, explains why they can't be applied.
+    // If a file can't be applied, the command explains why.
     assert.match(
       await refusal(window, 'notes.yaml'),
       /No Kubernetes objects in this file\. Each document needs/,

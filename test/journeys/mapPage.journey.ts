@@ -5,7 +5,7 @@ import { openMapPage } from '../support/mapBrowser.ts';
 import { eventually } from './driver.ts';
 import { noWindow } from './window.ts';
 
-// Tests the page of the map in a browser, because this is faster than in VS Code.
+// Tests the map's page in a plain browser, which is faster than VS Code.
 
 const skip = noWindow() ?? false;
 const ZONE = 'topology.kubernetes.io/zone';

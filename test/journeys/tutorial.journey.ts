@@ -222,7 +222,7 @@ journey(
     assert.ok(await refused(port), 'the port is closed');
     await cluster.removeNode('worker-9');
     await eventually(async () => assert.deepEqual(await inventory(), before), 60_000);
-    // The progress of the deletion disappears a few seconds after the last object.
+    // The progress notification disappears a few seconds after the last object is deleted.
     await eventually(async () => assert.deepEqual(await window.toasts(), []));
     await window.screenshot('clean');
   },

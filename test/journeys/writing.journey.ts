@@ -128,7 +128,7 @@ journey(
       assert.match(text, /kind: StatefulSet\nmetadata:\n {2}name: web\n/);
     });
 
-    // CodeLenses show commands, and the nodes on which the DaemonSet will run in the connected cluster.
+    // CodeLenses show commands. They also show which nodes in the connected cluster will run the DaemonSet.
     const lens = page.locator('.codelens-decoration a');
     await window.goTo(30);
     await lens

@@ -25,8 +25,8 @@ export class Agreement {
   rejected = 0;
   found = 0;
   /**
-   * The number of documents in which the linter finds an error and the server names a field. `located` counts those in which both name the
-   * same field.
+   * The number of documents where the linter reports an error and the server's error names a field. `located` counts how many of those
+   * agree on the field.
    */
   named = 0;
   located = 0;
@@ -64,7 +64,7 @@ export class Agreement {
     else this.elsewhere.push(difference);
   }
 
-  /** `recall` and `location` are fractions. They are 1 if there are no cases. */
+  /** The fraction of rejected documents that the linter also flags, or 1 if none were rejected. */
   get recall(): number {
     return this.rejected === 0 ? 1 : this.found / this.rejected;
   }
@@ -83,7 +83,7 @@ export class Agreement {
   }
 }
 
-/** Creates a judge with its own namespace before the tests of a file start. Tests get it from the returned function. */
+/** Creates a judge with its own namespace before the file's tests start. Returns a getter for the judge. */
 export function judgeOf(namespaceName: string): () => Judge {
   let cluster: Cluster | undefined;
   let namespace: TestNamespace | undefined;
@@ -122,8 +122,8 @@ function apiErrors(text: string, version: Version): readonly Finding[] {
 }
 
 /**
- * Normalizes a field path from the server or the linter. In the server's paths, indices can be missing or shifted. They also contain the
- * names of embedded Go structs, and keys in brackets.
+ * Normalizes a field path from the server or the linter. The server's paths can have missing or shifted indices, names of embedded Go
+ * structs, and keys in brackets.
  */
 function plain(path: string): string {
   return path
@@ -137,7 +137,7 @@ function plain(path: string): string {
     .replace('spec.clusterIPs', 'spec.clusterIP');
 }
 
-/** Returns whether the paths match, or one contains the other, such as `labels` and a label. */
+/** Returns whether two paths are equal or one is nested in the other, such as `labels` and `labels.app`. */
 function isAt(path: string, field: string): boolean {
   return path === field || path.startsWith(`${field}.`) || (field.startsWith(`${path}.`) && path !== '');
 }
@@ -154,7 +154,7 @@ export function* mutants(bases: readonly string[], seed: number, count: number):
   }
 }
 
-/** Returns the documents of a file without their namespaces, because the judge has its own. */
+/** Splits a file into documents. Removes their namespaces, because the judge uses its own namespace. */
 export function documentsOf(file: string): readonly string[] {
   return parse(file).documents.flatMap(({ range }) => {
     const text = file.slice(range.start, range.end);

@@ -3,7 +3,7 @@ import type { Answers, System } from '../../src/scaffold/system.ts';
 /** Questions whose answers don't affect pods, apart from the name of a Secret. */
 const besidePods = ['layout', 'password'];
 
-/** Returns all combinations of a system's choices, with default texts. */
+/** Returns every combination of answers to a system's multiple-choice questions. Text questions keep their defaults. */
 export function allAnswers(system: System): readonly Answers[] {
   return combinations(system, () => true);
 }

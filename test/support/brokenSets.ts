@@ -39,7 +39,7 @@ const quota = (hard: object): object => ({
   spec: { hard },
 });
 
-/** A simulated pod that doesn't become ready by itself, so that the test can write its status. */
+/** Pod metadata that keeps a simulated pod from becoming ready, so that the test can write its status. */
 const stays = { annotations: { [delays.ready]: '1h' } };
 const unready = { labels: { [unreadyLabel]: 'true' } };
 

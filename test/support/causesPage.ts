@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster/cluster.ts';
 
-/** The texts with which the Sets view and kubectl describe a pod that is missing or not ready. */
+/** How the Sets view and kubectl each describe a pod that is missing or not ready. */
 export interface Comparison extends KubectlOutput {
   readonly name: string;
   /** Matches texts that name the cause. */

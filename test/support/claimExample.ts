@@ -19,7 +19,7 @@ resources:
   requests:
     storage: 1Gi`;
 
-/** Returns a StatefulSet with a claim template `data` and a Service, as an example for a rule's page. It has no findings itself. */
+/** Returns an example StatefulSet with a Service and a claim template named `data`. By default, it has no findings. */
 export function claimExample(parts: Parts = {}): string {
   const {
     image,

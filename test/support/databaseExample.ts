@@ -15,7 +15,7 @@ interface Parts {
 
 const indented = (text: string, by: number): string => text.trimEnd().replace(/^(?=.)/gm, ' '.repeat(by));
 
-/** Returns the StatefulSet of a database with its Secret, headless Service and claim template, as an example for a rule's page. */
+/** Returns an example database StatefulSet with its Secret, headless Service and claim template. */
 export function databaseExample(parts: Parts): string {
   const { name, image, env, container, mountPath, mount, pod, spec, replicas } = parts;
   const fields = [

@@ -12,7 +12,7 @@ interface Parts {
 const indented = (text: string | undefined, by: number): string =>
   text === undefined ? '' : text.trimEnd().replace(/^(?=.)/gm, ' '.repeat(by)) + '\n';
 
-/** Returns a small complete set as an example for a rule's page. It has no findings itself. */
+/** Returns a small but complete example set. By default, it has no findings. */
 export function setExample(kind: 'StatefulSet' | 'DaemonSet', parts: Parts = {}): string {
   const { name = 'web', image = 'registry.example/web:1.4.2' } = parts;
   return `apiVersion: apps/v1

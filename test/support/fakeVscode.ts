@@ -17,7 +17,7 @@ interface Item {
 export const fake = {
   /** All shown messages and dialogs, as VS Code received them. */
   shown: [] as { readonly what: string; readonly text: string }[],
-  /** Buttons, labels of items, and texts to type. */
+  /** The queued answers. Each is a button title, an item label, or text to type. */
   answers: [] as string[],
   clipboard: '',
   statusItem: {
@@ -29,7 +29,7 @@ export const fake = {
   },
   /** The text of each file by its path. */
   files: {} as Readonly<Record<string, string>>,
-  /** The results of `inspect` for settings below `kubesets`. */
+  /** The value that `inspect` returns for each `kubesets.*` setting. */
   settings: {} as Readonly<Record<string, object>>,
   reset(...answers: readonly string[]): void {
     this.shown = [];

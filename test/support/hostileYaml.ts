@@ -48,7 +48,7 @@ const pieces =
 export interface Hostile {
   readonly place: string;
   readonly piece: string;
-  /** The text after the repetitions. It can make a match fail, so that an expression starts to backtrack. */
+  /** The suffix after the repeated text. It can make a match fail, which forces a regular expression to backtrack. */
   readonly end: string;
 }
 

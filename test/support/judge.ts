@@ -64,8 +64,8 @@ export class Judge {
   }
 
   /**
-   * Validates one document without a namespace. With `really`, creates the object and deletes it again. Returns undefined if the result
-   * would be meaningless. This is the case for kinds without a field table, and for errors that depend on this cluster.
+   * Validates a document, which must not specify a namespace. With `really`, creates and deletes the object instead of doing a dry run.
+   * Returns undefined if the kind has no field table, or if the error is specific to this cluster.
    */
   async verdict(text: string, really = false): Promise<Verdict | undefined> {
     const document = parse(text).documents[0];
@@ -76,7 +76,7 @@ export class Judge {
     const dry = really ? '' : '&dryRun=All';
     const own = `${path}/${encodeURIComponent(object.name ?? '')}`;
     const { status, body } = await this.#send('POST', `${path}?fieldValidation=Strict${dry}`, text);
-    // An earlier case has created an object with this name, which is being deleted.
+    // An object with this name from an earlier case is still being deleted.
     if (status === 409 && this.#created.has(own)) {
       await delay(50);
       return this.verdict(text, really);

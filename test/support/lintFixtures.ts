@@ -6,7 +6,7 @@ import { lint } from '../../src/lint/lint.ts';
 import type { Finding } from '../../src/lint/rule.ts';
 import { parse } from '../../src/manifest/parse.ts';
 
-/** The tutorial's manifests, each with a typical mistake of beginners. */
+/** The folder with the tutorial's manifests, each with a typical beginner mistake. */
 export const folder = join(import.meta.dirname, '../fixtures/manifests');
 
 export interface LintFixture {
@@ -38,7 +38,7 @@ function usualHints(name: string): ReadonlySet<string> {
   return new Set(correct.filter(({ severity }) => severity === 'hint').map(({ code }) => code));
 }
 
-/** Returns the expected files of a fixture by name: its findings, and the manifest after *Fix all*. */
+/** Returns a fixture's snapshot files, keyed by file name. They contain the findings and the result of *Fix all*. */
 export function expectedFiles({ name, text }: LintFixture): ReadonlyMap<string, string> {
   const lines = new LineMap(text);
   const usual = usualHints(name);

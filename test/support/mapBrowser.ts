@@ -7,7 +7,7 @@ import { browserPath } from '../vscode/window.ts';
 const root = join(import.meta.dirname, '../..');
 const origin = 'https://map.test';
 
-/** The page of the map from `dist` in a browser without VS Code. */
+/** Runs the map's page from `dist` in a browser, without VS Code. */
 export class MapBrowser implements AsyncDisposable {
   readonly page: Page;
   readonly #browser: Browser;

@@ -86,7 +86,7 @@ const oddities = [
 /** Changes a manifest at random. The same random numbers produce the same changes. */
 export class Mutator {
   readonly #random: () => number;
-  /** Values by field name. They come from other manifests, or are commonly confused with the right ones. */
+  /** Replacement values, keyed by field name. They are either common mistakes or values from other manifests. */
   readonly #seen = new Map<string, string[]>();
 
   constructor(random: () => number, bases: readonly string[]) {

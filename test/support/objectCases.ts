@@ -1,4 +1,5 @@
-// Objects that belong to StatefulSets and DaemonSets, each with one or two changes. The API server provides the expected results.
+// Test cases for objects that are used alongside StatefulSets and DaemonSets. Each case changes one or two fields. The API server provides
+// the expected results.
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 interface Draft {
@@ -61,7 +62,7 @@ const bases: Readonly<Record<string, Draft>> = {
   }),
 };
 
-/** Changes by path, separated with dots. `undefined` and `null` remove a field. */
+/** Maps dotted field paths to new values. `undefined` and `null` remove a field. */
 type Change = Readonly<Record<string, Json>>;
 
 const metric = (type: string, rest: Draft): Change => ({ 'spec.metrics': [{ type, ...rest }] });
@@ -797,7 +798,7 @@ function pairs(sources: Draft): readonly Draft[] {
   ];
 }
 
-/** Kinds of projected sources, including those behind disabled feature gates, which the server drops. */
+/** The kinds of projected sources. The server drops those whose feature gate is disabled. */
 const projections: Draft = {
   secret: { name: 'a' },
   configMap: { name: 'a' },

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { applyEdits, type TextEdit } from '../../src/base/text.ts';
 
-// Random texts: manifests, parts of YAML syntax in any order, and edits that break both.
+// Generators for manifests, jumbled fragments of YAML syntax, and random edits that break them.
 
 const manifests: readonly string[] = [
   'apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: db\nspec:\n  serviceName: db\n  selector: {matchLabels: {app: db}}\n  template:\n    metadata: {labels: {app: db}}\n    spec:\n      containers:\n        - name: db\n          image: mongo:7 # x\n          ports: [{containerPort: 27017}]\n  volumeClaimTemplates:\n    - metadata: {name: data}\n',
@@ -115,8 +115,8 @@ export function* versions(start: string, edits: readonly RandomEdit[]): Generato
 }
 
 /**
- * The number of random edits for a property test. Each run makes `each` edits in one file. CI uses 100,000 edits, and other runs use 5,000.
- * `KUBESETS_EDITS` overrides this number. Expensive tests use only a `share` of it.
+ * Returns the number of runs for a property test, and the edits per run (`each`). The total is 100,000 edits in CI and 5,000 elsewhere,
+ * unless `KUBESETS_EDITS` is set. Expensive tests pass `share` to run a fraction of the total.
  */
 export function amount(share = 1): { readonly numRuns: number; readonly each: number } {
   const each = 50;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { changes } from '../../src/cluster/api.ts';
 import type { Target } from '../../src/cluster/types.ts';
 
-/** A request that changes something, as the API server received it. */
+/** A write request, as the API server received it. */
 export interface Change {
   readonly method: string;
   readonly path: string;
@@ -25,7 +25,7 @@ export class RecordingProxy implements AsyncDisposable {
   readonly changes: Change[] = [];
   /** The paths and queries of all GET requests. */
   readonly reads: string[] = [];
-  /** While this is true, the proxy doesn't forward requests that change something, and closes their connections. */
+  /** While true, the proxy drops write requests and closes their connections. */
   isCut = false;
   readonly #server = createServer((incoming, response) => void this.#forward(incoming, response));
   readonly #upstream: URL;

@@ -154,8 +154,8 @@ spec:
 `;
 
 /**
- * The same objects with a claim template for each volume. Because the template replaces the volume, the API server only checks the types of
- * the volume's fields.
+ * The same objects, with each volume shadowed by a claim template of the same name. The API server only checks field types in a shadowed
+ * volume.
  */
 const hidden = sets.replace(
   /  volumeClaimTemplates:\n(?:  - .*\n    .*\n)*/,
@@ -227,7 +227,7 @@ function valuesOf(type: string, name: string, field: Field): readonly (string | 
   return values;
 }
 
-/** Returns the object as JSON, with one field's value in YAML. */
+/** Serializes the object as JSON, and inserts `value` as raw YAML at `path`. */
 function withValue(object: unknown, path: Path, value: string | undefined): string {
   const copy = structuredClone(object) as Record<string, unknown>;
   let at = copy;

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import ts from 'typescript';
 import { growsLinearly } from '../support/growth.ts';
 
-// Matches expressions with lookarounds or backreferences. ESLint (`redos/no-vulnerable`) checks all expressions except these.
+// Detects lookarounds and backreferences. ESLint (`redos/no-vulnerable`) can't check regular expressions that use them.
 const unchecked = /\(\?<?[=!]|\\[1-9]/;
 
 function literalsIn(file: string): readonly RegExp[] {

@@ -13,7 +13,7 @@ import { fileOf, find } from './lint/support.ts';
 
 const NAME = 'referenced-object';
 
-/** Yields each kind that contains a type, with the shortest path of fields to it. */
+/** Yields each kind that contains `type`, along with the shortest field path to that type. */
 function* pathsTo(type: string): Generator<{ readonly kind: KnownKind; readonly path: readonly string[] }> {
   for (const kind of kinds) {
     const seen = new Set<string>();

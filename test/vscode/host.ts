@@ -56,7 +56,7 @@ async function install(log: (line: string) => void): Promise<void> {
 }
 
 export interface Server {
-  /** `127.0.0.1:port` */
+  /** The server's address, in the form `127.0.0.1:port`. */
   readonly authority: string;
   /** The server rejects requests without this token, because a window gives access to a shell. */
   readonly token: string;

@@ -26,7 +26,7 @@ export interface Window {
   readonly page: Page;
   /** The folder for the server's data and logs. `close` removes it. */
   readonly temp: string;
-  /** The suite's exit code, 3 if the browser crashed, or 4 if the server did. */
+  /** Resolves with the suite's exit code. The code is 3 if the browser crashed, and 4 if the server crashed. */
   readonly exit: Promise<number>;
   close(): Promise<void>;
 }

@@ -180,8 +180,8 @@ export const claimUnused: Rule = {
 const nearby = new WeakMap<Scope, readonly LocatedSet[]>();
 
 /**
- * Guesses which StatefulSet a claim belongs to, based on their names. If no name fits, returns the first candidate, provided that
- * it is the only one or in the same file as the claim.
+ * Guesses from a claim's name which StatefulSet it belongs to. Falls back to the first candidate if there are no others, or if that
+ * candidate is in the claim's file.
  */
 function setFor({ name = '', namespace }: KubeObject, scope: Scope, uri: string): LocatedSet | undefined {
   let sets = nearby.get(scope);

@@ -52,7 +52,7 @@ function hasClusterName(text: string): boolean {
   return words?.some((word) => /\.svc(?:\.|$)/.test(word)) ?? false;
 }
 
-/** Returns the first variable or argument of a container that contains the name of a Service. */
+/** Returns the first container variable or argument that mentions a Service by name. */
 function serviceName({ scope, object }: RuleContext, podSpec: MapNode): ScalarNode | undefined {
   for (const list of ['initContainers', 'containers']) {
     for (const { map } of mapsAt(podSpec, list)) {

@@ -46,7 +46,7 @@ export const databaseVersionChanged: Rule = {
   },
 };
 
-/** Systems whose updates can't skip a major version. */
+/** Systems that must be upgraded one major version at a time. */
 const stepwise = new Set(['mongodb', 'mysql', 'elasticsearch', 'cassandra']);
 
 function versionChange(
@@ -103,7 +103,7 @@ function dataPathOf({ container, facts }: Known): string | undefined {
   if (facts.system === 'kafka') {
     const set = container.env.some(({ name }) => name === 'KAFKA_LOG_DIRS' || name === 'KAFKA_LOG_DIR');
     const apache = (container.image ?? '').includes('apache/kafka');
-    // Without the variable, the image of Apache Kafka stores its data in /tmp.
+    // Without this variable, the Apache Kafka image stores its data in /tmp.
     return set ? literal(container, 'KAFKA_LOG_DIRS') : apache ? undefined : image;
   }
   if ((versionOf(container.image ?? '')?.[0] ?? 18) >= 18) return undefined;
@@ -243,8 +243,8 @@ const elsewhere =
   /--?(?:dbpath|datadir|data-dir|data-path|dir|config|path\.data|dev|save)\b|-D\s|\.conf\b|\.ya?ml\b/i;
 
 /**
- * Returns the path of the only mounted claim if it doesn't contain the database's data. Ignores containers whose command,
- * arguments, variables or configuration files could have moved the data.
+ * If the container's only mount is a claim that misses the data directory, returns the mount path. Skips containers that may be configured
+ * to store their data elsewhere.
  */
 function mountedAstray({ claimTemplates }: SetView, { container, facts }: Database): ScalarNode | undefined {
   const { node, mounts } = container;

@@ -118,8 +118,7 @@ export const mysqlUserRoot: Rule = {
   },
 };
 
-// The volume paths of the image: `old` up to version 17, `root` since version 18. See docker-library/postgres#1364, #1370 and
-// #1400.
+// The image's volume is at `old` up to version 17, and at `root` from version 18. See docker-library/postgres#1364, #1370 and #1400.
 const old = '/var/lib/postgresql/data';
 const root = '/var/lib/postgresql';
 

@@ -122,7 +122,7 @@ function namesIn({ value }: ScalarNode): readonly string[] {
   ];
 }
 
-/** Returns whether a variable could be one that Kubernetes defines for each Service in the namespace. */
+/** Returns whether a name looks like one of the variables that Kubernetes injects for each Service in the namespace. */
 function isServiceVariable(name: string): boolean {
   return /_(?:SERVICE_HOST$|SERVICE_PORT(?:$|_)|PORT(?:$|_\d+_(?:TCP|UDP|SCTP)(?:$|_)))/.test(name);
 }
@@ -257,7 +257,7 @@ function keyOf(variable: string): string {
   return words.replace(/^-/, '').replace(/-$/, '');
 }
 
-/** Adds the value to the Secret. Returns undefined if the key has another value. */
+/** Adds the value to the Secret. Returns undefined if the key already has a different value. */
 function addToSecret(
   { object, file, scope, document }: RuleContext,
   name: string,

@@ -93,7 +93,7 @@ function* emptyItems(context: RuleContext): Generator<Problem> {
 
 const lists = new Map<string, ReadonlyMap<string, string>>();
 
-/** Returns the list fields whose items have required fields, with the type of the items. */
+/** Maps each of a type's list fields to its item type. Includes only item types that have required fields. */
 function listsOf(type: string): ReadonlyMap<string, string> {
   let known = lists.get(type);
   if (!known) {
@@ -112,7 +112,7 @@ const podSpecs: Readonly<Record<string, Path>> = {
 for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job'])
   (podSpecs as Record<string, Path>)[kind] = ['spec', 'template', 'spec'];
 
-/** Reports missing containers, or the first missing field on the path to them. */
+/** Reports a missing `containers` field. If a parent field is missing too, reports the outermost one instead. */
 function* withoutContainers(context: RuleContext): Generator<Problem> {
   const { object, partial } = context;
   const path = podSpecs[object.kind];
@@ -207,7 +207,7 @@ function* fixes({ file, object }: RuleContext, unknown: UnknownField, location: 
   yield without(text, typed.node, entry.key);
 }
 
-/** Kinds that an unknown field may come from, most likely first. */
+/** The kinds that an unknown field may have been copied from, most likely first. */
 const likelyKinds = [
   'StatefulSet',
   'Deployment',
@@ -237,7 +237,7 @@ function meant({ typed, entry }: UnknownField): string | undefined {
   return meantField(typed.type, entry.key) ?? longerField(typed.type, entry.key);
 }
 
-/** Returns whether an unknown field exists elsewhere in the object. If so, `misplaced-field` reports it. */
+/** Returns whether an unknown field would be valid elsewhere in the object. If so, `misplaced-field` reports it. */
 export function isMisplaced(unknown: UnknownField): boolean {
   const { typed, entry } = unknown;
   const near = meantField(typed.type, entry.key);

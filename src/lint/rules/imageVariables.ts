@@ -51,7 +51,7 @@ export const envAndFile: Rule = {
   },
 };
 
-/** Maps the variables of Bitnami's images to those of the official images. '' if there is no equivalent. */
+/** Maps Bitnami image variables to their equivalents in the official images, or to '' if there is none. */
 const bitnami: ReadonlyMap<string, string> = new Map(
   Object.entries({
     'mongodb MONGODB_ROOT_USER': 'MONGO_INITDB_ROOT_USERNAME',
@@ -77,7 +77,7 @@ const bitnami: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** Names that only the image's entrypoint reads. An unknown name of this form is probably a typo. */
+/** Variable prefixes that only the image's entrypoint uses. An unknown variable with such a prefix is probably a typo. */
 const officialNames: Readonly<Record<string, RegExp>> = {
   mongodb: /^MONGO_?INIT/i,
   postgres: /^POSTGRES_/,
@@ -213,7 +213,7 @@ export const serviceLinksClash: Rule = {
   *check(context) {
     for (const { set, facts, container } of known(context, ...Object.keys(prefixes))) {
       const prefix = prefixes[facts.system];
-      // Only Confluent's image of ZooKeeper reads ZOOKEEPER_ variables.
+      // Only Confluent's ZooKeeper image reads ZOOKEEPER_ variables.
       if (facts.system === 'zookeeper' && !(container.image ?? '').includes('cp-zookeeper')) continue;
       if (!set.podSpec || scalarAt(set.podSpec, 'enableServiceLinks')?.value === false) continue;
       const clash = context.scope

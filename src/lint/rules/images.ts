@@ -43,10 +43,7 @@ export const imageEndOfLife: Rule = {
   },
 };
 
-/**
- * Returns the release line of a version and the end of its support. A version below all known lines gets the date of the oldest
- * line.
- */
+/** Returns a version's release line and end-of-life date. A version older than all known lines gets the oldest line's date. */
 function endOf(
   { ended }: ImageFacts,
   version: readonly number[] | undefined,
@@ -70,7 +67,7 @@ interface Move {
   readonly same?: boolean;
   readonly message: () => string;
   readonly severity?: Severity;
-  /** Whether images without a version are still in the old repository. */
+  /** True if only versioned images moved. Unversioned images are still in the old repository. */
   readonly pinned?: boolean;
 }
 
@@ -191,7 +188,7 @@ const part = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*$/;
 const tag = /^\w[\w.-]{0,127}$/;
 const digest = /^[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}$/;
 
-// Names that are replaced before the file is applied.
+// Matches placeholders that are substituted before the file is applied.
 const placeholder = /[${}<>%()]|@@|^@|@$|__|^[A-Z][A-Z0-9_]*$|^(?:REPLACE|CHANGE|YOUR|TODO)/i;
 
 export const imageUnreadable: Rule = {
@@ -203,7 +200,7 @@ export const imageUnreadable: Rule = {
     const containers = [...context.typed('Container'), ...context.typed('EphemeralContainer')];
     for (const { container, image, text } of imagesIn(containers)) {
       if (text === '' || isImageName(text) || placeholder.test(text)) continue;
-      // In pods, the API server already rejects surrounding spaces.
+      // For a Pod, the API server already rejects leading and trailing spaces.
       if (isInPod(container) && text !== text.trim()) continue;
       const meant = text
         .trim()

@@ -109,7 +109,7 @@ export const kafkaClusterId: Rule = {
   },
 };
 
-/** Returns 16 random bytes in URL-safe base64 that don't start with a dash, like Kafka's `Uuid.randomUuid`. */
+/** Returns 16 random bytes as URL-safe base64. As with Kafka's `Uuid.randomUuid`, the result never starts with a dash. */
 function randomId(): string {
   const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
   const bytes = crypto.getRandomValues(new Uint8Array(22));
@@ -140,7 +140,7 @@ export const zookeeperSameId: Rule = {
   },
 };
 
-/** Returns whether the set runs several connected servers with the entrypoint of the official image. */
+/** Returns whether the set runs a multi-server ZooKeeper ensemble using the official image's entrypoint. */
 function isEnsemble({ set, container }: Known): boolean {
   if (!/(?:^|\/)zookeeper(?::|@|$)/.test(container.image ?? '') || (replicasOf(set) ?? 1) < 2) return false;
   if (at(container.node, 'command') || at(container.node, 'args') || !knowsVariables(container)) return false;

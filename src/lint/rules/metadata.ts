@@ -20,7 +20,7 @@ export const annotationsTooLarge: Rule = {
     for (const { node } of context.typed('ObjectMeta').filter(isChecked)) {
       const annotations = given(node, 'annotations');
       if (annotations?.kind !== 'map') continue;
-      // Only count bytes if the annotations can be too large.
+      // Skip counting bytes if the annotations are too short to exceed the limit.
       const { start, end } = annotations.range;
       if (3 * (end - start) <= most) continue;
       const encoder = new TextEncoder();

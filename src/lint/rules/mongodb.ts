@@ -82,7 +82,7 @@ export const mongoKeyFileMode: Rule = {
   },
 };
 
-/** Adds an init container that copies the key. Only the user of mongod can read the copy. */
+/** Adds an init container that copies the key file. Only the user that mongod runs as can read the copy. */
 function copyKey(
   text: string,
   { set, container, facts }: Known,
@@ -132,7 +132,7 @@ function addTo(text: string, map: MapNode | undefined, key: string, item: Json):
   return map ? putIn(text, map, [key], [item]) : [];
 }
 
-/** Returns the mount and volume of a file if the volume is a Secret. */
+/** If a file is mounted from a Secret, returns the mount and the volume. */
 function secretAt(
   { set, container }: Known,
   path: string,

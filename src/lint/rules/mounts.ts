@@ -61,7 +61,7 @@ function onlyUnmounted({ all }: PodParts, known: ReadonlySet<string>): string | 
   return free.length === 1 ? free[0] : undefined;
 }
 
-/** Returns the names of volumes in misplaced lists, which another rule reports. */
+/** Returns the names of volumes that are declared in the wrong place. Another rule reports those. */
 function misplacedNames(pod: PodParts, set: MapNode | undefined): ReadonlySet<string> {
   const containers = pod.all.map(({ node }) => node);
   const lists = [

@@ -88,7 +88,7 @@ function* hostProblems(context: RuleContext, node: ScalarNode, value: string): G
   }
 }
 
-/** `meant` is the correct host name. `message` explains why the pod doesn't exist. */
+/** Either the corrected host name (`meant`) or an explanation of why the pod doesn't exist (`message`). */
 type Fault = { readonly meant: string } | { readonly message: string };
 
 function hostFault(context: RuleContext, host: Host): Fault | undefined {
@@ -119,7 +119,7 @@ function faultInSet(
   const serviceName = set.serviceName?.value;
   if (typeof serviceName !== 'string' || serviceName === '') return undefined;
   if (service !== serviceName) {
-    // Other names belong to domains outside the cluster.
+    // Any other suffix indicates a domain outside the cluster.
     const inside =
       rest === '' || /^(?:\.[a-z0-9-]+)?\.svc(?:\.|$)/.test(rest) || rest === `.${set.namespace}`;
     const another = context.scope.named('Service', set.namespace, service).length > 0;

@@ -68,7 +68,7 @@ function isSeccomp(profile: string): boolean {
   return file !== undefined && !file.startsWith('/') && !file.split('/').includes('..');
 }
 
-/** Accepts no plus sign and no leading zeros, like `GetDeletionCostFromPodAnnotations`. */
+/** Rejects a plus sign and leading zeros, like `GetDeletionCostFromPodAnnotations`. */
 function isCost(text: string): boolean {
   return /^(?:0|-[0-9]+|[1-9][0-9]*)$/.test(text) && Number(text) >= -(2 ** 31) && Number(text) < 2 ** 31;
 }

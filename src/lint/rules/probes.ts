@@ -138,7 +138,7 @@ export const probeBeforeReady: Rule = {
   },
 };
 
-/** Finds the argument that contains the client. Returns undefined if the command already specifies a host. */
+/** Finds the probe argument that invokes the client. Returns undefined if the command already specifies a host. */
 function clientIn(
   probe: MapNode,
   client: RegExp,

@@ -85,7 +85,7 @@ function* keyFixes(
   };
 }
 
-/** The codes that this rule replaces, by kind. */
+/** The former rule codes that this rule replaces, by kind. */
 const formerly: Readonly<Record<string, string>> = {
   Service: 'service-missing',
   ServiceAccount: 'service-account-missing',
@@ -131,7 +131,7 @@ function missing(context: RuleContext, named: NamedObject, live: ReturnType<type
   });
 }
 
-/** Returns whether the object is a patch. The objects that a patch refers to can be defined next to the patched object. */
+/** Returns whether the object is a patch. A patch may refer to objects that are defined alongside its base manifest. */
 function isPartOfObject(context: RuleContext): boolean {
   const pods = context.typed('PodSpec').length > 0;
   return (
@@ -239,7 +239,7 @@ function newObject(context: RuleContext, named: NamedObject): Json | undefined {
   }
 }
 
-/** Returns the Secret or ConfigMap with all keys that the object uses, without values. */
+/** Returns a Secret or ConfigMap with an empty value for each key that the object uses. */
 function skeleton(all: readonly NamedObject[], { kind, name, namespace }: NamedObject): Json {
   const keys = all
     .filter((one) => one.kind === kind && one.name === name)

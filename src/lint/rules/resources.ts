@@ -37,7 +37,7 @@ export const podResources: Rule = {
           if (togetherOf(pod, field, name) > amount) yield tooLittle(node, name);
         }
       }
-      // By default, a pod requests the total of its containers.
+      // A pod's request defaults to the sum of its containers' requests.
       const requests = amountsOf(own, 'requests');
       for (const { name, node, amount } of isInPod(pod.spec) ? limits.values() : []) {
         if (requests.has(name) || isHugePages(name)) continue;
@@ -64,7 +64,9 @@ function tooLittle(node: Parameters<typeof problemAt>[0], name: string): Problem
   return problemAt(node, l10n.t('Must be at least the total {0} of the containers.', name));
 }
 
-/** Returns the peak sum of the containers' requests or limits (component-helpers `AggregateContainerRequests`). */
+/**
+ * Returns the highest combined request or limit of containers that run at the same time (component-helpers `AggregateContainerRequests`).
+ */
 function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
   const amount = (container: PodParts['all'][number]): Nanos => {
     const resources = mapAt(container.node, 'resources');
@@ -137,7 +139,8 @@ export const resourceFraction: Rule = {
 
 function faultOf(name: string, amount: Nanos): string | undefined {
   if (isExtended(name) && amount % nano !== 0n) return l10n.t('{0} must be a whole number.', name);
-  // The API server converts the amount to thousandths in 64 bits. From 9.2P, most amounts overflow and are rejected.
+  // The API server converts the amount to thousandths, stored as a 64-bit integer. Amounts above about 9.2P overflow, and most of them are
+  // rejected.
   if (isExtended(name) && BigInt.asIntN(64, (amount * 1000n) / nano) % 1000n !== 0n)
     return l10n.t('{0} is too large.', name);
   if (!isHugePages(name)) return undefined;

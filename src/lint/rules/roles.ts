@@ -16,7 +16,7 @@ import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
 const usualVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
 const specialVerbs = ['use', 'bind', 'escalate', 'impersonate', 'approve', 'sign', 'attest', 'proxy', '*'];
 
-/** Names that aren't Kubernetes verbs, such as HTTP methods, with the verbs that are probably meant. */
+/** Maps invalid verbs, such as HTTP methods, to the Kubernetes verbs that the author probably meant. */
 const foreignVerbs: ReadonlyMap<string, string> = new Map(
   Object.entries({
     read: 'get',

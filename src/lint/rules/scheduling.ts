@@ -51,7 +51,7 @@ export const membersNotSpread: Rule = {
   },
 };
 
-/** Replacements of the node labels that the API server warns about (`pkg/api/node/util.go`). */
+/** Maps deprecated node labels to their replacements. The API server warns about these labels (`pkg/api/node/util.go`). */
 const successors: ReadonlyMap<string, string> = new Map([
   ['beta.kubernetes.io/os', 'kubernetes.io/os'],
   ['beta.kubernetes.io/arch', 'kubernetes.io/arch'],

@@ -126,7 +126,10 @@ function base64Fixes(
   return all.map((fix, i) => ({ ...fix, preferred: i === 0 }));
 }
 
-/** Treats all values as plain text if none of them decodes to text. A word such as `root` can be valid base64 by chance. */
+/**
+ * Offers to rename `data` to `stringData` if no value decodes to text. Checking for valid base64 isn't enough, because a plain word such as
+ * `root` can pass by chance.
+ */
 function asText(secret: MapNode, data: MapNode): readonly Fix[] {
   const entry = secret.entries.find(({ key }) => key === 'data');
   if (!entry || data.entries.length < 2 || secret.byKey.has('stringData')) return [];
@@ -155,7 +158,7 @@ function repair(value: string): string | undefined {
   return standard + '='.repeat((4 - (standard.length % 4)) % 4);
 }
 
-/** Keys whose values are used unchanged, including a line break at the end. */
+/** Keys whose values are used verbatim, so a trailing newline becomes part of the value. */
 const credentials =
   /(?:^|[-_.])(?:pass(?:word|wd|phrase)?|pwd|user(?:name)?|token|key|secret|login|host|database|db)$/i;
 /** Keys whose values are usually files. */
@@ -270,7 +273,9 @@ function has(node: MapNode, key: string, filled: boolean): boolean {
   });
 }
 
-/** Returns fixes that rename misspelled keys. If there are none and only one key is missing, returns a fix that adds it. */
+/**
+ * Returns fixes that rename misspelled keys. If no key is misspelled and exactly one is missing, returns a fix that adds the missing key.
+ */
 function keyFixes(
   text: string,
   node: MapNode,
@@ -321,7 +326,7 @@ export const configTooLarge: Rule = {
     for (const field of dataFields[object.kind] ?? []) {
       const data = given(object.node, field);
       if (data?.kind !== 'map') continue;
-      // Count bytes only if the data can be too large. Usually, it is much smaller.
+      // Skip counting bytes if the data is far below the limit, as it usually is.
       if (3 * (data.range.end - data.range.start) <= limit / 2) continue;
       const encoded = binary.has(`${object.kind}/${field}`);
       for (const { value } of data.byKey.values()) {
@@ -346,7 +351,7 @@ export const configTooLarge: Rule = {
   },
 };
 
-/** The size in UTF-8, estimated for short texts. */
+/** Returns the size in UTF-8 bytes. For short strings, the length serves as an estimate. */
 function bytesOf(text: string): number {
   return text.length < 1000 ? text.length : new TextEncoder().encode(text).length;
 }

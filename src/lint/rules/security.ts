@@ -264,7 +264,7 @@ interface Enforced {
   readonly uri: string;
 }
 
-/** Returns the profile that the namespace enforces. Returns undefined if the closest manifests disagree. */
+/** Returns the profile that the namespace enforces. Returns undefined if the nearest Namespace manifests specify different profiles. */
 function profileOf({ scope, object, facts }: RuleContext): Enforced | undefined {
   const name = object.namespace ?? facts?.namespace;
   if (name === undefined) return undefined;

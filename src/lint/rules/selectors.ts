@@ -289,7 +289,7 @@ function* spreadProblems(
   };
 }
 
-/** Returns whether a requirement of the selector is similar to a label of the pods. */
+/** Returns whether the selector seems intended for the workload's own pods, because it nearly matches one of their labels. */
 function looksOwn(selector: YamlNode, { labels }: Workload): boolean {
   const own = [...labels.values()].filter((value) => value !== '');
   const isOwn = (key: string, value: string): boolean => {

@@ -207,7 +207,7 @@ function fixes({ file, object, document }: RuleContext, spec: MapNode): readonly
   ].filter(({ edits }) => edits.length > 0);
 }
 
-/** Returns a copy of a headless Service with another name and a cluster IP. */
+/** Returns a copy of a headless Service. The copy has a different name and gets a cluster IP. */
 function clientService(root: MapNode, spec: MapNode): Json | undefined {
   const object = toJs(root) as Record<string, Json>;
   const metadata = object['metadata'] as Record<string, Json> | undefined;

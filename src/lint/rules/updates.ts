@@ -33,7 +33,7 @@ export const partitionHoldsBack: Rule = {
     const partition = node?.value;
     if (!set?.spec || !node || typeof partition !== 'number' || partition <= 0) return;
     const replicas = replicasOf(set);
-    // Without replicas, there is nothing to update. With an autoscaler, the number of replicas is unknown.
+    // With zero replicas, there is nothing to update. With an autoscaler, the replica count is unknown.
     if (replicas === undefined || replicas === 0 || autoscalerOf(context)) return;
     if (integerIn(set.spec, 'replicas', -1) === -1 && partition > 1) return;
     const all = partition >= replicas;
@@ -111,7 +111,7 @@ export const startOrder: Rule = {
 // Systems whose health endpoint requires a majority of the members.
 const healthyTogether = new Set(['etcd', 'elasticsearch', 'opensearch']);
 
-/** Returns whether the readiness probe only succeeds after other members have started. Commands of probes aren't analyzed. */
+/** Returns whether the readiness probe can succeed only after other members have started. Exec probes aren't analyzed. */
 function needsOthers({ container, facts }: Known): boolean {
   const path = scalarAt(container.node, 'readinessProbe', 'httpGet', 'path')?.text ?? '';
   return (

@@ -100,7 +100,7 @@ function meantBy(value: string, values: readonly string[]): string | undefined {
       : (nearest(value, values) ?? completed(value, values));
 }
 
-/** Returns the only value that starts with the text: `RollingUpdate` for `Rolling`. */
+/** Expands a prefix to the only value that matches it, such as `Rolling` to `RollingUpdate`. */
 function completed(text: string, values: readonly string[]): string | undefined {
   const longer = values.filter((one) => text.length > 3 && one.startsWith(text));
   return longer.length === 1 ? longer[0] : undefined;

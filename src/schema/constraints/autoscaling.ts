@@ -25,7 +25,7 @@ const of =
 const usualVersion = ({ node }: Typed): string | undefined =>
   /^(?:StatefulSet|Deployment|ReplicaSet)$/.test(textIn(node, 'kind') ?? '') ? 'apps/v1' : undefined;
 
-/** Only a ReplicationController can be scaled without an API group. */
+/** Returns whether a reference needs an API group. Every scale target needs one, except a ReplicationController. */
 const needsGroup = ({ node, field }: Typed): boolean =>
   field === 'scaleTargetRef' && textIn(node, 'kind') !== 'ReplicationController';
 

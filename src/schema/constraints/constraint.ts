@@ -11,42 +11,42 @@ interface Base extends Versioned {
   readonly type: string;
   /** Limits the constraint to parts for which this returns true. */
   readonly when?: (part: Typed) => boolean;
-  /** Set if the constraint applies only to whole objects, not to patches. */
+  /** Set if the constraint applies only to complete objects, not to patches. */
   readonly whole?: true;
   /** The end of the path in the API server's error, if it differs from the field's path. */
   readonly path?: string;
-  /** An earlier code of the rule, which settings and comments may still use. */
+  /** The rule's former code, which settings and comments may still use. */
   readonly formerly?: string;
 }
 
-/** Adds the code of the rule that these constraints replaced. */
+/** Marks the constraints as replacing an older rule. `formerly` is that rule's code. */
 export function replacing(formerly: string, constraints: readonly Constraint[]): readonly Constraint[] {
   return constraints.map((constraint) => ({ ...constraint, formerly }));
 }
 
-/** Exactly one of the fields must be set. With `optional`, none of them has to be set. */
+/** Exactly one of the fields must be set. With `optional`, all of them can be omitted. */
 export interface OneOf extends Base {
   readonly oneOf: readonly string[];
   readonly optional?: true;
   /** True if several of the fields can be set together. */
   readonly several?: true;
   /**
-   * Where the API server reports the error. By default, this is the part that contains the fields. `second`: if several fields
-   * are set, the error is reported at the second of them. `fields`: like `second`, and if no field is set, the error is reported
-   * at the first field in `oneOf`.
+   * Where the API server reports the error. The default is the part that contains the fields.
+   * - `second`: if several fields are set, the error is reported at the second one.
+   * - `fields`: the same as `second`. In addition, if no field is set, the error is reported at the first field in `oneOf`.
    */
   readonly reports?: 'second' | 'fields';
 }
 
 /**
- * Describes other fields by their paths. `true` matches any value, and a list matches each of its values. A path can start with the type of
- * an enclosing part: `PodSpec.hostNetwork`.
+ * Conditions on other fields, keyed by field path. `true` matches any value, and a list matches any value in the list. A path can start
+ * with the type of an enclosing part: `PodSpec.hostNetwork`.
  */
 export type Others = Readonly<Record<string, true | Values>>;
 
 /**
- * A field requires others. Without `field`, every object of the type requires them. If the requirement has no condition, add the field to
- * `requiredFields` instead.
+ * If `field` is set, the fields in `requires` must be set, too. Without `field`, the constraint applies to every part of the type. For a
+ * field that is always required, use `requiredFields` instead.
  */
 export interface Requires extends Base {
   readonly field?: string;
@@ -76,15 +76,15 @@ export interface NotAllowed extends Base {
 }
 
 /**
- * The items of a list must have unique values in these fields. If `uniqueBy` is empty, the items themselves must be unique. Several lists
- * are checked as one. Empty strings, 0 and false can repeat.
+ * The items of a list must have unique values in the `uniqueBy` fields. If `uniqueBy` is empty, the items themselves must be unique.
+ * Multiple lists are checked as if they were one list. Empty strings, 0 and false can repeat.
  */
 export interface Unique extends Base {
   readonly list: string | readonly string[];
   /** Limits the constraint to some of the items. */
   readonly items?: (item: YamlNode, part: Typed) => boolean;
   readonly uniqueBy: readonly string[];
-  /** Set if the API server reports a duplicate item at the first of its fields, not at the item itself. */
+  /** Set if the API server reports a duplicate at the first `uniqueBy` field, not at the item itself. */
   readonly reports?: 'field';
   /** Set if a duplicate should be renamed instead of removed. The value is the field's maximum length. */
   readonly rename?: number;
@@ -98,11 +98,11 @@ export interface Format extends Base {
   readonly format: (text: string, part: Typed) => string | undefined;
   /** Set if the fields are maps whose keys must have the format. */
   readonly keys?: true;
-  /** Returns the first version that rejects an invalid text, if earlier versions accept it. */
+  /** Returns the first version that rejects the value. Returns undefined if all versions reject it. */
   readonly rejectedSince?: (text: string) => Version | undefined;
   /** Set if an empty string is invalid. By default, it counts as missing. */
   readonly empty?: true;
-  /** Suggests valid texts for an invalid one. Names and keys have default suggestions. */
+  /** Suggests replacements for an invalid value. Names and keys get suggestions by default. */
   readonly nearest?:
     readonly string[] | ((text: string, part: Typed) => string | number | readonly string[] | undefined);
 }
@@ -114,7 +114,7 @@ export interface MaxItems extends Base {
   readonly maxCharacters?: number;
 }
 
-/** A number has a maximum. This is a constant, or the value of another field, given by its path (see `Others`). */
+/** A number must not exceed `atMost`, which is either a constant or the path of another field (see `Others`). */
 export interface AtMost extends Base {
   readonly field: string;
   readonly atMost: number | string;

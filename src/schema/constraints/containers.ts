@@ -49,7 +49,7 @@ const isStopSignal = ({ node }: Typed): boolean => {
   );
 };
 
-/** Corrects a port's name, or a number in quotes. */
+/** Suggests a replacement for an invalid port name or a quoted port number. */
 const asPort = (text: string): string | number | undefined =>
   /^[0-9]{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65535
     ? Number(text)

@@ -47,7 +47,7 @@ export const jobConstraints: readonly Constraint[] = [
       field: 'completionMode',
       is: ['Indexed'],
       requires: { completions: true },
-      // If only `parallelism` is set, `completions` has no default. In the template of a CronJob, it never has one.
+      // `completions` has no default if `parallelism` is set, or if the spec is part of a CronJob.
       when: ({ node, owner }) =>
         owner?.type === 'JobTemplateSpec' || given(node, 'parallelism') !== undefined,
       fix: ({ node }) => integerIn(node, 'parallelism', 1),
@@ -129,7 +129,7 @@ export const jobConstraints: readonly Constraint[] = [
     {
       type: 'ObjectMeta',
       fields: ['name'],
-      // A CronJob adds 11 characters to its name for each job. Another rule reports names with more than 253 characters.
+      // Job names are 11 characters longer than the CronJob's name. Another rule reports names longer than 253 characters.
       format: (name) => (name.length > 253 ? undefined : tooLong(name, 52)),
       nearest: (name) => trimEnd(name.slice(0, 52), '-.'),
       when: ({ owner }) => owner?.type === 'CronJob',
@@ -137,7 +137,7 @@ export const jobConstraints: readonly Constraint[] = [
   ]),
 ];
 
-/** The number of indexes of a job, `Infinity` if it is unknown. */
+/** Returns how many indexes a job has, or `Infinity` if the number is unknown. */
 function completionsOf(part: Typed): number {
   return integerIn(within(part, 'JobSpec')?.node, 'completions', Infinity) ?? Infinity;
 }
@@ -149,7 +149,7 @@ function containersOf(part: Typed): readonly string[] {
   );
 }
 
-/** Checks the name of the last pod, which consists of the job's name and an index. */
+/** Checks the name of the job's last pod. This name consists of the job's name and an index. */
 function lastPodFault(name: string, { owner }: Typed): string | undefined {
   const spec = given(owner?.node, 'spec');
   const count = integerIn(spec, 'completions', 0) ?? 0;

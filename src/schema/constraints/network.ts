@@ -156,7 +156,7 @@ export const networkConstraints: readonly Constraint[] = [
   ]),
 ];
 
-/** Checks a node port with the default range. API servers can be configured with another range. */
+/** Checks a node port against the default range. API servers can be configured with a different range. */
 function nodePortFault(text: string): string | undefined {
   const port = Number(text);
   return port === 0 || (port >= 30000 && port <= 32767)

@@ -27,7 +27,7 @@ export const podConstraints: readonly Constraint[] = [
   },
   { type: 'PodSpec', notAllowed: ['ephemeralContainers'], formerly: 'ephemeral-containers' },
 
-  // Namespaces of the host
+  // Host namespaces
   ...replacing('host-namespaces', [
     ...['hostNetwork', 'hostPID', 'hostIPC'].map((field): Constraint => ({
       type: 'PodSpec',

@@ -44,7 +44,7 @@ const notOfDevice =
       ? l10n.t("it's also in volumeDevices")
       : undefined;
 
-/** A container can use a resource claim as a whole, or each of its requests once. */
+/** Rejects a duplicate use of a resource claim. A container can use either the whole claim once, or each request in the claim once. */
 function repeatedClaimFault(name: string, { node, owner }: Typed): string | undefined {
   const claims = mapsAt(owner?.node, 'claims').map(({ map }) => map);
   const requests = claims

@@ -16,8 +16,8 @@ const isMatchField = ({ field }: Typed): boolean => field === 'matchFields';
 const isMatchExpression = ({ field }: Typed): boolean => field === 'matchExpressions';
 
 /**
- * Checks one of the `matchLabelKeys`. The API server adds a condition for each of them to `labelSelector`, and rejects a key that
- * has another condition there.
+ * Checks a key in `matchLabelKeys`. The API server adds a condition to `labelSelector` for each key, and rejects keys that already have a
+ * condition there.
  */
 function matchLabelKeyFault(key: string, { node }: Typed): string | undefined {
   if (textsIn(node, 'mismatchLabelKeys').some(({ value }) => value === key))
@@ -111,7 +111,7 @@ export const schedulingConstraints: readonly Constraint[] = [
     { type: 'PodReadinessGate', fields: ['conditionType'], format: labelKeyFault },
   ]),
 
-  // Selectors by label, for pods and nodes
+  // Selecting pods and nodes by label
   ...replacing('requirement-values', [
     ...['LabelSelectorRequirement', 'NodeSelectorRequirement'].flatMap((type): readonly Constraint[] => [
       { type, field: 'operator', is: ['In', 'NotIn'], requires: { values: true } },
@@ -148,7 +148,7 @@ export const schedulingConstraints: readonly Constraint[] = [
     formerly: 'requirement-values',
   },
 
-  // Selectors by name, for nodes
+  // Selecting nodes by name
   ...replacing('requirement-values', [
     {
       type: 'NodeSelectorRequirement',

@@ -10,7 +10,7 @@ import { replacing, type Constraint } from './constraint.ts';
 
 const isLocalhost = ({ node }: Typed): boolean => textIn(node, 'type') === 'Localhost';
 
-/** The fields that pods with `os.name: windows` can't have. */
+/** The fields that aren't allowed in pods with `os.name: windows`. */
 const linuxFields = {
   PodSpec: ['hostUsers', 'shareProcessNamespace', 'resources'],
   PodSecurityContext: [

@@ -4,7 +4,7 @@ import type { Version } from '../versions.ts';
 export interface Address {
   /** 4 or 16 bytes. */
   readonly bytes: readonly number[];
-  /** Why Kubernetes rejects the notation although it can be parsed. */
+  /** The reason why Kubernetes rejects this notation, even though it can be parsed. */
   readonly fault: 'leading-zeros' | 'mapped' | undefined;
 }
 
@@ -123,8 +123,8 @@ function isLinkLocalIPv6([a = 0, b = 0]: readonly number[]): boolean {
 }
 
 /**
- * Returns the first version that rejects an address, range or list of ranges, if earlier versions accept it. The reason can be
- * leading zeros, IPv4 written as IPv6, or host bits in a range.
+ * Returns the first version that rejects the notation of an address, range or list of ranges. Applies only to notations that earlier
+ * versions accept: leading zeros, IPv4 written as IPv6, and host bits in a range.
  */
 export function strictSince(text: string): Version | undefined {
   const parsed = text.split(',').map((one) => addressOf(one.trim()) ?? rangeOf(one.trim()));

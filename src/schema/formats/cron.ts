@@ -32,7 +32,7 @@ const duration = /^[-+]?(?:0|(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:ns|us|µs|μs
 
 /** Returns what is wrong with a schedule, as a clause. */
 export function cronFault(schedule: string): string | undefined {
-  // from `validateScheduleFormat`
+  // This check comes from `validateScheduleFormat`.
   if (schedule.includes('TZ')) return l10n.t('set the time zone in timeZone instead');
   if (schedule.startsWith('@')) return wordFault(schedule);
   const parts = schedule.split(/\s+/).filter((part) => part !== '');
@@ -75,8 +75,8 @@ function rangeFault(range: string, field: Field): string | undefined {
 }
 
 /**
- * Returns the first and the last value of a range. Like the parser, ignores any text after a star. A single number with a step continues to
- * the maximum.
+ * Returns the first and last values of a range. Ignores any text after `*`, as the Go parser does. A single number with a step, such as
+ * `5/10`, means a range from that number to the maximum.
  */
 function endsOf(text: string, field: Field, stepped: boolean): readonly [number, number] | undefined {
   const ends = text.split('-');
@@ -95,7 +95,7 @@ function numberOf(text: string, { words }: Field): number | undefined {
   return word >= 0 ? word : plainNumber(text);
 }
 
-/** Returns the schedule that was probably meant. If the text starts with `@`, returns all valid words. */
+/** Returns the schedule that was probably meant. If the text starts with `@`, returns all valid macros, such as `@daily`. */
 export function meantSchedule(schedule: string): string | readonly string[] | undefined {
   if (schedule.startsWith('@')) return cronWords;
   const parts = schedule.trim().split(/\s+/);

@@ -52,13 +52,13 @@ export function resourceFieldFault(resource: string): string | undefined {
 
 const isHugePages = (resource: string): boolean => /^(?:limits|requests)\.hugepages-/.test(resource);
 
-/** Checks the divisor of CPU like `validateContainerResourceDivisor`. */
+/** Checks a CPU divisor, as `validateContainerResourceDivisor` does. */
 export function cpuDivisorFault(text: string): string | undefined {
   const amount = parseQuantity(text) ?? 0n;
   return amount === 0n || amount === nano || amount === nano / 1000n ? undefined : l10n.t('use 1 or 1m');
 }
 
-/** Checks the divisor of memory and storage like `validateContainerResourceDivisor`. */
+/** Checks a memory or storage divisor, as `validateContainerResourceDivisor` does. */
 export function sizeDivisorFault(text: string): string | undefined {
   const amount = parseQuantity(text) ?? 0n;
   const base = text.endsWith('i') ? 1024n : 1000n;

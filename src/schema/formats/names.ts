@@ -20,7 +20,7 @@ function edges(text: string): string {
     : l10n.t('it must start and end with a lowercase letter or digit');
 }
 
-/** An RFC 1123 label of at most 63 characters: containers, volumes, namespaces, StatefulSets. */
+/** Checks an RFC 1123 label (at most 63 characters). Containers, volumes, namespaces and StatefulSets use this name format. */
 export function labelFault(text: string): string | undefined {
   const long = tooLong(text, 63);
   if (long !== undefined || label.test(text)) return long;
@@ -29,7 +29,7 @@ export function labelFault(text: string): string | undefined {
   return edges(text);
 }
 
-/** An RFC 1123 subdomain of at most 253 characters: the names of most objects. */
+/** Checks an RFC 1123 subdomain (at most 253 characters). Most objects use this name format. */
 export function subdomainFault(text: string): string | undefined {
   const long = tooLong(text, 253);
   if (long !== undefined || (text !== '' && text.split('.').every((part) => label.test(part)))) return long;
@@ -40,7 +40,7 @@ export function subdomainFault(text: string): string | undefined {
     : edges(text);
 }
 
-/** A segment of a URL's path: the names of roles and role bindings. Another rule reports an empty name. */
+/** Checks a URL path segment. Roles and role bindings use this name format. Another rule reports an empty name. */
 export function pathSegmentFault(text: string): string | undefined {
   if (text === '.' || text === '..') return l10n.t("it can't be '{0}'", text);
   if (/[/%]/.test(text)) return l10n.t("it can't contain '/' or '%'");
@@ -98,7 +98,7 @@ export function prefixedNameFault(text: string): string | undefined {
   return subdomainFault(domain) ?? tooLong(text, 63);
 }
 
-/** The name of an environment variable: printable ASCII except `=`, since Kubernetes 1.34. */
+/** Checks an environment variable name. Since Kubernetes 1.34, it can contain any printable ASCII character except `=`. */
 export function envNameFault(text: string): string | undefined {
   if (text === '') return l10n.t("it can't be empty");
   return /^[ -<>-~]+$/.test(text) ? undefined : l10n.t("use only printable ASCII characters except '='");
@@ -125,7 +125,7 @@ export function headerNameFault(text: string): string | undefined {
   return /^[-A-Za-z0-9]+$/.test(text) ? undefined : l10n.t("use only letters, digits and '-'");
 }
 
-/** A reference to an object by name. The API server also accepts a `generateName`, which ends with `-`. */
+/** Checks the name of a referenced object. The API server also accepts a trailing `-`, as in a `generateName`. */
 export function prefixFault(text: string): string | undefined {
   return subdomainFault(text.endsWith('-') ? `${text.slice(0, -1)}0` : text);
 }

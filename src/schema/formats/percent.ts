@@ -20,7 +20,7 @@ export function percentFault(text: string): string | undefined {
   return percentOf(text) === undefined ? l10n.t('use a number or a percentage such as 25%') : undefined;
 }
 
-/** Like `percentFault`, with at most 100%. */
+/** Like `percentFault`, but also rejects values above 100%. */
 export function shareFault(text: string): string | undefined {
   return percentFault(text) ?? ((percentOf(text) ?? 0) > 100 ? l10n.t('the maximum is 100%') : undefined);
 }

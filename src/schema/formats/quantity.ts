@@ -3,7 +3,7 @@ import type { ScalarNode } from '../../manifest/nodes.ts';
 
 // Follows `pkg/api/resource/quantity.go` in k8s.io/apimachinery.
 
-/** An amount in billionths, the smallest unit of Kubernetes. */
+/** An amount in billionths, the smallest unit that Kubernetes supports. */
 export type Nanos = bigint;
 
 export const nano = 1_000_000_000n;
@@ -28,7 +28,7 @@ const powers: ReadonlyMap<string, readonly [base: bigint, power: number]> = new 
   ['Ei', [2n, 60]],
 ]);
 
-/** Limits the time for calculations with long numbers. */
+/** Limits the number of digits, so that very long numbers don't slow down calculations. */
 const mostDigits = 60;
 
 const form = /^([-+]?)([0-9]*)(\.[0-9]*)?([eEinumkKMGTP]+[-+]?[0-9]*|[-+][0-9]*|)$/;
@@ -77,7 +77,7 @@ export function quantityOf(node: ScalarNode | undefined): Nanos | undefined {
   return parseQuantity(jsonNumber(node.value));
 }
 
-/** Formats a number like Go's JSON encoder, whose output the API server parses as a quantity. */
+/** Formats a number the way Go's JSON encoder does. This is the text that the API server parses as a quantity. */
 export function jsonNumber(value: string | number): string {
   return typeof value === 'string' ? value : String(value);
 }

@@ -49,7 +49,7 @@ export class Collector {
     this.#add(entry, entry.key, this.#inner(entry.keyRange, entry.key), alias, meaning);
   }
 
-  /** Adds a part of a scalar. `start` is an offset in the file. */
+  /** Adds a name that is a substring of a scalar. `start` is an offset in the file. */
   part(node: ScalarNode, alias: TextRange | undefined, start: number, name: string, meaning: Meaning): void {
     this.#add(node, name, { start, end: start + name.length }, alias, meaning, true);
   }

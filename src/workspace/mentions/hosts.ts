@@ -3,7 +3,7 @@ import { setOf } from '../../manifest/objects.ts';
 import type { HostCondition } from '../occurrence.ts';
 import type { Collector } from './collector.ts';
 
-// DNS labels separated by dots, optionally after a variable and before a port.
+// Matches DNS labels separated by dots. The first label can be a variable, and a port can follow the last label.
 const run =
   /(?:(\$\(\w+\)|\$\{[^{}\s]+\}|\$\w+)|(?<![\w.-])([a-z0-9](?:[-a-z0-9]*[a-z0-9])?))((?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*)(?::(\d+))?(?![\w-])/g;
 const variableNamespace = /^\.(?:\$\(\w+\)|\$\{[^{}\s]+\}|\$\w+)\.svc\b/;
@@ -44,7 +44,7 @@ function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean)
   if (value.kind !== 'scalar' || typeof value.value !== 'string') return;
   const { start, end } = value.range;
   const written = into.text.slice(start, end);
-  // Blank out escapes such as `\n`, because their letter isn't part of the next word.
+  // Blank out escapes such as `\n`, so that the `n` isn't read as part of the next word.
   const raw = value.style === 'double' ? written.replace(/\\./g, '  ') : written;
   for (const { 0: word, index } of raw.matchAll(/[^\s/]+/g)) {
     const next = raw.charAt(index + word.length);
@@ -108,7 +108,7 @@ interface HostParts {
   readonly pod: Label | undefined;
   readonly named: Label | undefined;
   readonly space: Label | undefined;
-  /** Whether the name is written without `svc`. */
+  /** True for a short name, which omits `svc`. */
   readonly short: boolean;
 }
 

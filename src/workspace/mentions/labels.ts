@@ -23,7 +23,7 @@ const ownSelectors: ReadonlySet<string> = new Set([
   'JobSpec',
 ]);
 
-/** Collects labels of pods, selectors of pods, and the ports that Services and network policies refer to. */
+/** Collects pod labels, pod selectors, and the ports that Services and network policies refer to. */
 export function collectLabels(into: Collector): void {
   const workload = workloadOf(into.object);
   for (const entry of workload?.labelsNode?.byKey.values() ?? []) {
@@ -69,7 +69,7 @@ function pair(
   into.item(entry, { kind: 'labelValue', role, of: entry.key, ...among });
 }
 
-/** Adds a reference to the StatefulSet `mongodb` for the pod name `mongodb-0`. */
+/** Treats a pod name such as `mongodb-0` as a reference to the StatefulSet `mongodb`. */
 function setOfPod(into: Collector, { value, alias }: MapEntry): void {
   if (value.kind !== 'scalar') return;
   const raw = into.text.slice(value.range.start, value.range.end);

@@ -39,8 +39,8 @@ export async function bridge(on: ListenOptions, target: Target): Promise<void> {
 }
 
 /**
- * An HTTP CONNECT proxy through which the API server connects to kubelets. Forwards connections for `address` to the Unix socket `socket`,
- * and others directly.
+ * Starts the HTTP CONNECT proxy that the API server uses to reach kubelets. Connections to `address` go to the Unix socket `socket`. All
+ * others go directly to their target.
  */
 export async function egressProxy(path: string, address: string, socket: string): Promise<void> {
   const server = createHttpServer();

@@ -1,5 +1,5 @@
-// Runs inside the private namespaces of the real node (see start.ts), and sets up mounts, the network, containerd and the kubelet. They
-// aren't visible from outside, and end with the namespaces.
+// Runs inside the private namespaces of the real node (see start.ts), and sets up mounts, the network, containerd and the kubelet. None of
+// this is visible from outside or outlives the namespaces.
 //
 //   node inner.ts <the run's data folder>
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
@@ -78,7 +78,7 @@ async function network(): Promise<void> {
   await writeFile(join(at.folder, 'resolv.conf'), `nameserver ${nodeAddress}\n`);
 }
 
-/** Creates a control group for this run: in each hierarchy of cgroups version 1, or in the only hierarchy of version 2. */
+/** Creates a control group for this run in every hierarchy. cgroups v1 has several hierarchies, and v2 has one. */
 async function controlGroups(): Promise<void> {
   const root = '/sys/fs/cgroup';
   const controllers = await readFile(join(root, 'cgroup.controllers'), 'utf8').catch(() => undefined);
@@ -92,7 +92,7 @@ async function controlGroups(): Promise<void> {
   await mkdir(join(root, at.controlGroup), { recursive: true });
   for (const controller of controllers.trim().split(' ')) {
     for (const group of [root, join(root, at.controlGroup)]) {
-      // Some machines can't delegate all controllers. The kubelet reports missing ones that it requires.
+      // Some machines can't delegate all controllers. If a required controller is missing, the kubelet reports it.
       await writeFile(join(group, 'cgroup.subtree_control'), `+${controller}`).catch((error: unknown) => {
         console.error(`cgroup ${group}, ${controller}: ${String(error)}`);
       });

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 
-/** The node's address and its kubelet's port. Both are in a separate network namespace, so they can't conflict. */
+/** The node's address and kubelet port. The node has its own network namespace, so they can't conflict with the host. */
 export const nodeAddress = '10.244.0.1';
 export const kubeletPort = 10250;
 export const clusterDomain = 'cluster.local';
@@ -8,9 +8,9 @@ export const clusterDomain = 'cluster.local';
 export interface Layout {
   /** The node's folder, inside the folder of the run. */
   readonly folder: string;
-  /** The API server's socket for the node. */
+  /** The socket that the node uses to reach the API server. */
   readonly apiSocket: string;
-  /** The kubelet's socket for the API server. */
+  /** The socket that the API server uses to reach the kubelet. */
   readonly kubeletSocket: string;
   readonly egressSocket: string;
   readonly egressConfig: string;
@@ -33,7 +33,7 @@ export function layout(dir: string): Layout {
   };
 }
 
-/** What is installed and built before the node starts. */
+/** The files that must be installed or built before the node starts. */
 export interface NodeFiles {
   /** The folder with the images. */
   readonly images: string;

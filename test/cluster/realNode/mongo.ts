@@ -9,7 +9,7 @@ const run = promisify(execFile);
 
 const source = join(import.meta.dirname, 'mongo');
 
-/** Adds MongoDB's server from a folder with `bin/mongod`, its shell, and an entrypoint to an image. */
+/** Adds the MongoDB server, its shell and an entrypoint to an image. `server` is the folder that contains `bin/mongod`. */
 export async function installMongo(root: string, server: string): Promise<void> {
   await installPrograms(root, server, ['bin/mongod']);
   await installShell(root);

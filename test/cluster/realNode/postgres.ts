@@ -11,7 +11,7 @@ const programs = ['bin/postgres', 'bin/initdb', 'bin/pg_isready', 'lib/plpgsql.s
 /** Folders in `share` that belong to PostgreSQL's libraries or contain documentation. */
 const unused = ['doc', 'gtk-doc', 'info', 'locale', 'man', 'terminfo', 'zoneinfo'];
 
-/** Adds PostgreSQL from a folder with `bin/postgres`, and an entrypoint to an image. */
+/** Adds PostgreSQL and an entrypoint to an image. `server` is the folder that contains `bin/postgres`. */
 export async function installPostgres(root: string, server: string): Promise<void> {
   await installPrograms(root, server, programs);
   // The path of `share` is compiled into the programs.

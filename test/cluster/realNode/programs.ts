@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 
 /**
- * Copies programs from a folder to `usr/local` of an image, with the libraries that they load. Libraries in the same folder keep their
- * relative path, by which programs from conda-forge find them. Those of this machine keep their absolute path.
+ * Copies programs and their shared libraries into an image. Files from `folder` go to `usr/local` and keep their layout, because
+ * conda-forge programs find libraries by relative path. System libraries keep their absolute paths.
  */
 export async function installPrograms(
   root: string,

@@ -75,7 +75,7 @@ export async function removeTraces(dir: string): Promise<void> {
   const { controlGroup, madeFolders } = layout(dir);
   const made = await readFile(madeFolders, 'utf8').catch(() => '');
   for (const path of made.split('\n').filter(Boolean)) {
-    // Only removes empty folders, because another program may be using them.
+    // Remove the folder only if it is empty, because another program may be using it.
     await rmdir(path).catch((error: unknown) => console.error(`${path}: ${String(error)}`));
   }
   const hierarchies = await readdir(root).catch(() => []);

@@ -12,7 +12,7 @@ export const realNodePackages: readonly string[] = [
   'util-linux',
 ];
 
-/** The folder of the network plugins in these packages. */
+/** The folder where these packages install the network plugins. */
 export const networkPlugins = '/usr/lib/cni';
 
 export type RealNodeSupport =

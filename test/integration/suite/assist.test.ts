@@ -47,7 +47,7 @@ describe('completion and hover', () => {
     await vscode.commands.executeCommand('workbench.action.closeAllEditors');
   });
 
-  /** Opens the text without its `¦`, which marks a position. */
+  /** Opens the text in an editor. The marker `¦` indicates a position and is removed first. */
   async function open(marked: string, language = 'yaml') {
     const content = marked.replace('¦', '');
     const editor = await openText(content, language);

@@ -172,7 +172,7 @@ test('kills a plugin that hangs, and its child processes', posix, async () => {
   await until('the child is gone', () => !alive(child));
 });
 
-/** Returns false for zombie processes. */
+/** Returns whether a process is running. Zombies don't count. */
 function alive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -245,7 +245,7 @@ test('cancels a request while a plugin hangs, and kills the plugin on dispose', 
   await until('it runs', () => existsSync(pids) && readFileSync(pids, 'utf8') !== '');
   controller.abort();
   await assert.rejects(hanging, (e: unknown) => e instanceof UserError && e.code === 'cancelled');
-  // The time that a plugin takes doesn't count toward the timeout for the server.
+  // Time spent in the plugin doesn't count toward the request timeout.
   const later = client.json({ path: '/x', timeout: 50 });
   assert.equal(await Promise.race([later, sleep(300, 'still waiting')]), 'still waiting');
   assert.equal(client.plugin, entry.command);

@@ -21,7 +21,7 @@ const plan: DeletePlan = {
   server: 'https://prod',
 };
 
-/** Runs a deletion with a fake worker. The user has no permission for the resource `denied`. Returns the requests for deletions. */
+/** Runs a deletion with a fake worker, and returns the delete requests. `denied` names a resource that the user lacks permission for. */
 async function run(answers: readonly string[], denied = '', found = plan): Promise<readonly unknown[]> {
   const sent: unknown[] = [];
   const request = ({ method }: { method: string }, params: never): Promise<unknown> => {

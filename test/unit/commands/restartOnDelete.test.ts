@@ -8,8 +8,7 @@ const { restartSet } = await import('../../../src/commands/restartSet.ts');
 const set = { context: 'ctx', namespace: 'shop', kind: 'StatefulSet', name: 'db', uid: 'set' };
 
 /**
- * Restarts a set with the update strategy OnDelete. Returns the requests for changes. Each one includes the states of the pods
- * before the change.
+ * Restarts a set that uses the OnDelete update strategy. Returns the write requests, each with the pods' states at the time it was sent.
  */
 async function restart(...states: readonly string[]): Promise<readonly string[]> {
   const current = [...states];

@@ -17,7 +17,7 @@ export interface FakeStream {
   readonly port: number;
   readonly pod: string;
   readonly received: number;
-  /** True after the client has closed the connection (for a channel: its WebSocket). */
+  /** True after the client has closed the connection. For a channel, this means closing the WebSocket. */
   readonly closed: boolean;
   /** True after the client's FIN was received. */
   readonly fin: boolean;

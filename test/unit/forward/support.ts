@@ -78,7 +78,7 @@ export async function until(what: () => boolean, name: string, ms = 5_000): Prom
   }
 }
 
-/** Returns both ends of a connection. `socket` is the end of the port forward. */
+/** Returns both ends of a connection. `socket` is the port forward's side. */
 export async function socketPair(): Promise<{ socket: Socket; client: Client }> {
   const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

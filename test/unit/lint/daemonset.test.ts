@@ -5,7 +5,7 @@ import { find, fixed, fixesOf } from './support.ts';
 
 const set = (parts: Parameters<typeof setExample>[1] = {}): string => setExample('DaemonSet', parts);
 
-/** Returns the findings of one code, as `severity token`. */
+/** Returns a rule's findings as `severity token`. */
 function of(code: string, text: string, others: readonly string[] = []): readonly string[] {
   return find(text, others)
     .filter((finding) => finding.code === code)

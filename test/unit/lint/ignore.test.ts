@@ -14,7 +14,7 @@ spec:
     - name: web
 ${container}`;
 
-/** Returns the text after each fix that ignores the first finding of `code`. The keys are the titles of the fixes. */
+/** Finds the first finding for the rule `code`, and tries each fix that suppresses it. Returns the resulting texts, keyed by fix title. */
 function ignoring(text: string, code: string): ReadonlyMap<string, string> {
   const finding = find(text).find((one) => one.code === code);
   assert.ok(

@@ -142,7 +142,7 @@ test('image-untagged: adds a tag and keeps registry, quotes and comments', () =>
     find(withImage(image))
       .filter(({ code }) => code === 'image-untagged')
       .flatMap((finding) => fixesOf(finding).map((fix) => fix.preferred));
-  // Another version may be running, so no fix is preferred.
+  // No fix is preferred, because the cluster may be running a different version than the suggested tag.
   assert.ok(preferred('redis').length > 0 && !preferred('redis').some(Boolean));
   assert.deepEqual(preferred('acme/web'), []);
 });

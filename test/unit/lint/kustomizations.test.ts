@@ -11,7 +11,7 @@ function filesOf(texts: Readonly<Record<string, string>>) {
   return Object.entries(texts).map(([path, text]) => fileOf(text, `file:///w/${path}`));
 }
 
-/** Returns the marked texts of findings with this code in the file at `path`. */
+/** Lints the file at `path`, and returns each piece of text that the rule `code` flags. */
 function found(texts: Readonly<Record<string, string>>, path: string, code: string): string[] {
   const files = filesOf(texts);
   const file = files.find(({ uri }) => uri.endsWith(path));

@@ -222,7 +222,7 @@ ${namespace === undefined ? '' : `  namespace: ${namespace}\n`}spec:
     assert.deepEqual(of(code, `${other}---\n${stateful()}`), ['hint web']);
     assert.deepEqual(of(code, `${policy('{}')}---\n${stateful()}`), []);
     assert.deepEqual(of(code, `${policy('{matchLabels: {app: web}}')}---\n${stateful()}`), []);
-    // Objects in different files count as being in the same namespace only if both specify it.
+    // Objects in different files share a namespace only if both specify it explicitly.
     assert.deepEqual(of(code, stateful(), [other]), []);
     const there = stateful({ metadata: 'namespace: data' });
     assert.deepEqual(of(code, there, [policy('{matchLabels: {app: other}}', 'data')]), ['hint web']);

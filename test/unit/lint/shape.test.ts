@@ -22,7 +22,7 @@ const faults = (text: string): string[] =>
   find(text)
     .filter(({ severity }) => severity === 'error' || severity === 'warning')
     .map(({ code, path }) => `${code}@${path}`);
-/** Applies the first fix of an error. */
+/** Applies the first fix whose title matches. Considers only errors. */
 function fixed(text: string, title = /./): string {
   for (const finding of find(text).filter(({ severity }) => severity === 'error')) {
     const fix = fixesOf(finding).find((one) => title.test(one.title));

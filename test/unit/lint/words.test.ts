@@ -12,7 +12,7 @@ rules:
 - ${rule}
 `;
 
-/** Returns each finding of a rule as `token -> line`, with the line after the first fix. */
+/** Returns a rule's findings as `token -> line`, where `line` is the result of applying the first fix. */
 function firstFixes(code: string, text: string): string[] {
   return find(text)
     .filter((finding) => finding.code === code)

@@ -9,7 +9,7 @@ import { FakeLog } from '../cluster/fakeLog.ts';
 import { answerStatus, clientFor, FakeApiServer, until } from '../cluster/support.ts';
 import { daemonSet, pod, statefulSet } from '../model/support.ts';
 
-/** Follows the log of the pod `old` with UID `a`. Then `owner` replaces it with the pod `name` with UID `b` on the same node. */
+/** Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node. Both belong to `owner`. */
 async function follow(owner: StatefulSet | DaemonSet, old: string, name: string) {
   const server = await new FakeApiServer().start();
   const logs = new Map([[old, new FakeLog('a')]]);

@@ -47,7 +47,7 @@ async function openSet(range: LogRange = {}) {
   return {
     log,
     received,
-    /** Makes these the only nodes, with one pod each. */
+    /** Replaces the cluster's nodes with these, and puts one pod on each. */
     show: (names: readonly string[]): void => {
       const pods = names.map((n) => pod(`agent-${n}`, set, { uid: `agent-${n}`, node: n }));
       store.apply('nodes', 'nodes', { type: 'replace', objects: names.map((n) => node(n)) });

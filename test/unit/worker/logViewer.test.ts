@@ -32,7 +32,7 @@ async function viewer(isMerged = true) {
       await shown.write(lines);
       await shown.flush();
     },
-    /** Returns the text after the last change of the view. */
+    /** Returns the text sent since the view was last reset. */
     text(): string {
       const first = parts.findLastIndex(({ starts }) => starts !== undefined);
       return parts

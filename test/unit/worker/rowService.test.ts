@@ -35,7 +35,7 @@ class Screen {
   /** The response of metrics-server. */
   metrics: readonly object[] = [];
   metricsRead = 0;
-  /** The pods (by uid) whose events were read. */
+  /** The UIDs of the pods whose events were read. */
   readonly eventsRead: string[] = [];
   events: readonly object[] = [];
 
@@ -76,7 +76,7 @@ class Screen {
     });
   }
 
-  /** Runs pending updates, and returns the UIDs of the sets that they computed. */
+  /** Runs pending updates, and returns the UIDs of the recomputed sets. */
   computed(): ReadonlySet<string> {
     this.store.reads = [];
     this.clock.advance(200);

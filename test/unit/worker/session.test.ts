@@ -20,7 +20,7 @@ class Bench implements AsyncDisposable {
   readonly clock = new FakeClock();
   session!: Session;
   rows!: RowService;
-  /** Responds to the list of a resource, or returns false for the default response. */
+  /** Overrides the response to a list request. Return false to use the default response. */
   answer: (resource: string, response: ServerResponse, namespaced: boolean) => boolean = () => false;
   /** The result of SelfSubjectAccessReviews. */
   allowed = false;

@@ -204,6 +204,10 @@ async function build(folder: string, missing: readonly (keyof Binaries)[], log: 
     await goBuild({
       folder: clusterSource,
       args: [
+        // These flags save a quarter of the time. Kubernetes keeps all optimizations, because benchmarks depend on its speed.
+        ...(missing.every((name) => name === 'etcd' || name === 'kwok')
+          ? ['-gcflags=all=-l -dwarf=false']
+          : []),
         '-ldflags',
         linkerFlags(ownRelease),
         '-o',

@@ -180,7 +180,7 @@ export function report(set: SetRef, recoveries: readonly Recovery[], date: Date)
     ...recoveries.map((one) => row(cells(one))),
     '',
     vscode.l10n.t(
-      "Volumes are the same as before if the new pod has the same claims, bound to the same volumes. The drill doesn't read their data.",
+      'In the Volumes column, "same as before" means that the new pod has the same claims and PersistentVolumes. The drill doesn\'t read their data.',
     ),
     '',
   ].join('\n');

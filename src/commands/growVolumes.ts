@@ -116,7 +116,7 @@ async function resume(deps: VerbDeps, replacement: Replacement): Promise<void> {
   const answer = await notify(
     'warning',
     vscode.l10n.t(
-      "Interrupted while re-creating StatefulSet {0} in {1} ({2}). Deleted pods aren't replaced until you resume.",
+      "Interrupted while re-creating StatefulSet {0} in {1} ({2}). If one of its pods is deleted, it won't be replaced until you resume.",
       name,
       namespace,
       context,

@@ -63,7 +63,7 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
     }
     if (to > 0 && to * 2 <= from) {
       yield vscode.l10n.t(
-        'A system that needs a quorum loses its majority and stops working: {0} is not a majority of {1}.',
+        'If this application needs a quorum, it will stop working: {0} is not a majority of {1}.',
         to,
         from,
       );

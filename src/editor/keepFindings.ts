@@ -11,7 +11,7 @@ export interface Shown {
  * Keeps a document's previous findings while it can't be parsed, which is common during typing. Moves the findings with the text. Drops
  * findings whose token was edited. Drops all fixes, because they belong to the old text.
  *
- * If every edited document is invalid, the other documents also keep their findings, because they may refer to objects in the invalid text.
+ * If all edited documents are invalid, unchanged documents keep their findings, too. They may refer to objects that can't be parsed.
  * The same applies if the syntax error makes the file look like a template, for example because `{{ }}` is unquoted.
  */
 export function keepFindings(before: Shown, now: Shown): readonly Finding[] {

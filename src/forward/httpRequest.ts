@@ -93,7 +93,7 @@ function passwordIn(headers: readonly string[]): Buffer {
 
 function invalid(
   status: string,
-  message = l10n.t("Rejected a client that doesn't use this address as a proxy"),
+  message = l10n.t("Rejected a request that isn't a proxy request"),
 ): InvalidClient {
   return new InvalidClient(message, response(status, message));
 }

@@ -15,7 +15,7 @@ export interface Service {
   readonly isExternal: boolean;
   /** Whether clients connect to the pods directly, on any port. */
   readonly isHeadless: boolean;
-  /** Whether Kubernetes selects the Service's pods. */
+  /** Whether the Service has a non-empty `spec.selector`. */
   readonly hasSelector: boolean;
   /** TCP ports. The name is empty if the Service has only one port. */
   readonly ports: readonly { readonly name: string; readonly port: number }[];

@@ -260,7 +260,7 @@ export class Views implements Disposable {
   }
 }
 
-/** Doesn't set the same message again, because VS Code would delay the next update of the rows by 200 ms. */
+/** Sets the message only if it has changed. Setting it makes VS Code delay the next row update by 200 ms. */
 function setMessage(view: vscode.TreeView<TreeNode>, message = ''): void {
   if ((view.message ?? '') !== message) view.message = message;
 }

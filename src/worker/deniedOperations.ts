@@ -47,7 +47,10 @@ export class DeniedOperations implements Disposable {
     this.#onChange = onChange;
   }
 
-  /** Returns the denied operations by namespace, and those on nodes under ''. Omits namespaces in which everything is allowed. */
+  /**
+   * Returns the denied operations by namespace. Node operations use the empty string as their key.
+   * Omits namespaces in which everything is allowed.
+   */
   of(session: Session): Readonly<Record<string, readonly Operation[]>> {
     const known = [...(this.#known.get(session) ?? [])];
     return Object.fromEntries(

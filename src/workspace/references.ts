@@ -78,7 +78,7 @@ export function isDefined(scope: Scope, named: NamedObject): boolean {
   );
 }
 
-/** Returns whether something in scope creates the object, such as kustomize, an operator or a StatefulSet. */
+/** Returns whether the object is created by something in scope, such as kustomize, an operator or a StatefulSet. */
 export function isCreated(scope: Scope, { object, kind, name, namespace, holder }: NamedObject): boolean {
   switch (kind) {
     case 'Secret':

@@ -25,8 +25,8 @@ export class Agreement {
   rejected = 0;
   found = 0;
   /**
-   * The number of documents where the linter reports an error and the server's error names a field. `located` counts how many of those
-   * agree on the field.
+   * The number of documents where the linter reports an error and the server's error names a field.
+   * `located` counts how often the linter reports the same field.
    */
   named = 0;
   located = 0;

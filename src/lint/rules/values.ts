@@ -154,7 +154,7 @@ export const wrongType: Rule = {
   },
 };
 
-/** Returns whether `wrong-type` reports the value. Quotes, quantities, times and ranges have their own rules. */
+/** Returns whether `wrong-type` reports the value. Other rules check quoting, quantities, times and number ranges. */
 function isWrongType({ node, expected }: Mismatch): boolean {
   if (node.kind !== 'scalar' || expected === 'list' || expected === 'map') return true;
   if (expected === 'quantity' || expected === 'time' || expected === 'text') return false;

@@ -38,7 +38,7 @@ test('Scale lists the pods that will be deleted, and warns of the consequences',
   assert.match(down, /^Scale StatefulSet db from 9 to 4\?/);
   assert.match(down, /These pods will be deleted: db-9 to db-5\./);
   assert.match(down, /Their volume claims will be deleted, too/);
-  assert.match(down, /loses its majority.*4 is not a majority of 9/);
+  assert.match(down, /will stop working.*4 is not a majority of 9/);
   assert.match(down, /one at a time[^]*data-db-9 to data-db-5/);
   assert.match(down, /HorizontalPodAutoscaler load may revert this change/);
   const little = await run(

@@ -311,7 +311,7 @@ export const requests = {
   deletePod: request<{ pod: PodRef; force?: boolean; unlessReady?: boolean } & DryRun, boolean>('pod/delete'),
   /** Deletes a pod and waits until its successor is ready. */
   replacePod: request<{ pod: PodRef }, Recovery>('pod/replace'),
-  /** Returns the first pod or node of a set that isn't ready, whichever context the window shows. */
+  /** Returns a set's first unready pod or node. Works even if the window shows another context. */
   firstUnready: request<{ set: SetRef }, SlotRow | PlaceRow | null>('set/firstUnready'),
   nodes: request<void, readonly NodeRow[]>('nodes'),
   podNode: request<{ pod: PodRef }, PodNode>('pod/node'),

@@ -66,7 +66,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
   async getChildren(node?: TreeNode): Promise<TreeNode[]> {
     if (node && 'action' in node) return [];
-    // VS Code also requests the rows of hidden views, which must not start the worker.
+    // Don't start the worker here: VS Code requests rows even for hidden views.
     if (!node && !this.#worker.running) {
       this.#loaded(0);
       return [];

@@ -12,7 +12,7 @@ import type { ForwardSetRow } from '../model/rows.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
-/** The maximum number of pods, because each needs a local port. */
+/** The maximum number of pods to forward to. Each one needs a local port. */
 const MAX_PODS = 100;
 /** The interval (ms) between checks for added and removed pods. */
 const INTERVAL = 1_000;

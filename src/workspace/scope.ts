@@ -146,7 +146,7 @@ interface Indexed {
   readonly index: Index;
 }
 
-// Caches indexes by the first file's manifest. An edit creates a new array of files, but usually keeps the first manifest.
+// A cache of indexes, keyed by the first file's manifest. An edit creates a new array of files, but usually keeps the first manifest.
 const indexes = new WeakMap<Manifest, Indexed>();
 
 function indexOf(files: readonly ManifestFile[]): Index {

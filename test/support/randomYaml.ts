@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { applyEdits, type TextEdit } from '../../src/base/text.ts';
 
-// Generators for manifests, jumbled fragments of YAML syntax, and random edits that break them.
+// Generates random YAML files (manifests and jumbled syntax) and random edits to those files.
 
 const manifests: readonly string[] = [
   'apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: db\nspec:\n  serviceName: db\n  selector: {matchLabels: {app: db}}\n  template:\n    metadata: {labels: {app: db}}\n    spec:\n      containers:\n        - name: db\n          image: mongo:7 # x\n          ports: [{containerPort: 27017}]\n  volumeClaimTemplates:\n    - metadata: {name: data}\n',

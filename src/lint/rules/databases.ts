@@ -94,7 +94,7 @@ function incompleteUser({
     'MARIADB_PASSWORD_HASH',
   );
   const present = name ?? password;
-  // mysql-user-root reports MYSQL_USER=root.
+  // Skip MYSQL_USER=root, which has its own rule.
   if (!present || (name && password) || name?.value?.value === 'root') return undefined;
   const prefix = present.name?.startsWith('MARIADB') ? 'MARIADB' : 'MYSQL';
   return { present, missing: name ? `${prefix}_PASSWORD` : `${prefix}_USER` };

@@ -96,7 +96,7 @@ export interface Format extends Base {
   readonly fields: readonly string[];
   /** Returns a clause that says what is wrong with a value. `part` is the map that contains the field. */
   readonly format: (text: string, part: Typed) => string | undefined;
-  /** Set if the fields are maps whose keys must have the format. */
+  /** If true, the fields are maps, and `format` checks their keys. */
   readonly keys?: true;
   /** Returns the first version that rejects the value. Returns undefined if all versions reject it. */
   readonly rejectedSince?: (text: string) => Version | undefined;

@@ -173,7 +173,7 @@ async function offerReplacement(
     detail: [
       vscode.l10n.t("The manifest changes {0}, which can't be changed in place.", fields.join(', ')),
       vscode.l10n.t(
-        'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. In the next step, you confirm the other changes.',
+        'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. You will be asked to confirm the other changes next.',
       ),
       ...(fields.includes('volumeClaimTemplates')
         ? [vscode.l10n.t('Existing claims keep their size. To change it, use Grow Volumes.')]

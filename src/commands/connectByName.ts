@@ -30,7 +30,7 @@ export const openNamesTerminal: MakeVerb = (deps) => ({
       iconPath: new vscode.ThemeIcon('globe'),
       env: environment(at, new URL(row.server).hostname),
       message: vscode.l10n.t(
-        'In this terminal, programs that support proxies can connect by name to Services and pods in {0}. The proxy rejects all other hosts.',
+        'In this terminal, programs that support proxies can reach Services and pods in {0} by name. The proxy rejects all other hosts.',
         row.namespaces.map(visible).join(', '),
       ),
       // A restored terminal would have an outdated password.

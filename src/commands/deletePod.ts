@@ -54,7 +54,7 @@ function consequence(target: PodTarget, all: readonly PodTarget[]): string {
   const node = target.kind === 'place' ? target.node : (target.pod.node ?? '');
   if (target.state === 'misscheduled') {
     return vscode.l10n.t(
-      "Node {0} is excluded from DaemonSet {1}, which won't re-create the pod.",
+      "The pod won't be re-created, because DaemonSet {1} excludes node {0}.",
       node,
       set.name,
     );

@@ -28,7 +28,7 @@ export const deleteRows: MakeVerb = (deps) => ({
             alternative: {
               action: vscode.l10n.t('Delete, Keep Pods'),
               detail: vscode.l10n.t(
-                '"Delete, Keep Pods" deletes only the numbered objects above. Their pods keep running, but nothing re-creates them if they are deleted. If you later create a workload with the same selector, it adopts the pods.',
+                '"Delete, Keep Pods" deletes only the numbered objects above. Their pods keep running, but will no longer be re-created if they are deleted. If you later create a workload with the same selector, it adopts the pods.',
               ),
               kubectl: sets.map((set) => ['-n', set.namespace, 'delete', setPath(set), '--cascade=orphan']),
               run: (dryRun) =>

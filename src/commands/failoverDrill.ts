@@ -43,7 +43,7 @@ export const failoverDrill: MakeVerb = (deps) => ({
               set.name,
             )
           : vscode.l10n.t(
-              'Delete {0} pods, one after the other, to test the failover of {1} {2}?',
+              'Delete {0} pods one at a time to test the failover of {1} {2}?',
               chosen.pods.length,
               set.kind,
               set.name,

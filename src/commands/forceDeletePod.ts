@@ -122,7 +122,7 @@ function nodeText({ name = '', is }: PodNode): string {
       return vscode.l10n.t('Node {0} is ready.', name);
     case 'notReady':
       return vscode.l10n.t(
-        'Node {0} is not ready. Make sure that it is shut down, not only disconnected.',
+        'Node {0} is not ready. Make sure that it is shut down, not just disconnected.',
         name,
       );
     case 'gone':

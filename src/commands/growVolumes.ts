@@ -35,10 +35,7 @@ export const growVolumes: MakeVerb = (deps) => ({
     const wanted = { set, template: template.name, size };
     const plan = await worker.request(requests.planGrow, wanted);
     if (plan.claims.length === 0 && !plan.replaces) {
-      void notify(
-        'information',
-        vscode.l10n.t('The volumes of {0} already have a size of {1}.', set.name, size),
-      );
+      void notify('information', vscode.l10n.t('The volumes of {0} are already {1}.', set.name, size));
       return;
     }
     await confirmChange(deps, {
@@ -116,7 +113,7 @@ async function resume(deps: VerbDeps, replacement: Replacement): Promise<void> {
   const answer = await notify(
     'warning',
     vscode.l10n.t(
-      "Interrupted while re-creating StatefulSet {0} in {1} ({2}). If one of its pods is deleted, it won't be replaced until you resume.",
+      "Interrupted while re-creating StatefulSet {0} in {1} ({2}). Until you resume, its pods won't be replaced if they are deleted.",
       name,
       namespace,
       context,

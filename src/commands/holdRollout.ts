@@ -103,7 +103,7 @@ async function read({ worker }: VerbDeps, arg: unknown, title: string): Promise<
   if (spec.updatesOnDelete) {
     throw new UserError({
       code: 'invalid',
-      message: vscode.l10n.t('{0} has no rolling updates: its update strategy is OnDelete.', set.name),
+      message: vscode.l10n.t("{0} doesn't use rolling updates: its update strategy is OnDelete.", set.name),
     });
   }
   const ordinals = older.flatMap(({ pods }) => pods.map((name) => parseOrdinal(set.name, name) ?? 0));

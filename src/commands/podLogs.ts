@@ -43,7 +43,7 @@ export class PodLogs {
       onDidChange: this.#changed.event,
       provideTextDocumentContent: (uri) =>
         this.#logs.get(uri.toString())?.document.give() ??
-        `[${vscode.l10n.t('This log is no longer followed. Open it again from the pod.')}]\n`,
+        `[${vscode.l10n.t('This log is no longer updated. Open it again from the pod.')}]\n`,
     });
     this.#followEditors();
     worker.onStreamData(({ id, ...part }) => this.#logs.get(id)?.document.add(part));

@@ -82,7 +82,7 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
       pods.length === 1
         ? vscode.l10n.t('Its update strategy is OnDelete. 1 pod will be deleted.')
         : vscode.l10n.t(
-            'Its update strategy is OnDelete. {0} pods will be deleted one at a time, each after the previous one is ready again.',
+            'Its update strategy is OnDelete. {0} pods will be deleted one at a time. Each replacement must be ready before the next pod is deleted.',
             pods.length,
           ),
       ...(unready.length > 0

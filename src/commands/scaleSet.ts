@@ -59,7 +59,7 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
             'Their volume claims will be deleted, too (whenScaled: Delete): {0}. Their data is lost.',
             claims,
           )
-        : vscode.l10n.t('Their volume claims are kept and used again when you scale up: {0}.', claims);
+        : vscode.l10n.t('Their volume claims are kept and will be reused when you scale up: {0}.', claims);
     }
     if (to > 0 && to * 2 <= from) {
       yield vscode.l10n.t(

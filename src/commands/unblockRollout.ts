@@ -52,7 +52,7 @@ export const unblockRollout: MakeVerb = (deps) => ({
       detail: [
         causes,
         vscode.l10n.t(
-          "They run an outdated revision and aren't ready, so the StatefulSet waits for them. After you delete them, it re-creates them with the right revision and the same names and volumes.",
+          "They run an outdated revision and aren't ready, so the StatefulSet waits for them. The deleted pods will be re-created with the correct revision. They keep their names and volumes.",
         ),
       ],
       action: vscode.l10n.t('Delete'),

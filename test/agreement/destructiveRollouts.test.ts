@@ -131,7 +131,7 @@ function manifest(
 
 /** Returns the names of the pods that the dialog lists as deleted or re-created. `all` contains every pod in the set. */
 function listedPods(dialog: string, all: readonly string[]): readonly string[] {
-  const count = /(\d+) pods(?: will be deleted one at a time|, one after the other)/.exec(dialog)?.[1];
+  const count = /(\d+) pods(?: will be deleted)? one at a time/.exec(dialog)?.[1];
   if (count !== undefined) {
     assert.equal(Number(count), all.length);
     return all;

@@ -13,10 +13,10 @@ export function windowsUserFault(text: string): string | undefined {
   if (parts.length > 2) return l10n.t('only one backslash is allowed, between a domain and a user');
   if (domain !== undefined && (domain.length >= 256 || !isDomain(domain)))
     return l10n.t('the domain must be a NetBIOS or DNS name');
-  if (user === '' || user.length > 104) return l10n.t('the user must have 1 to 104 characters');
-  if (/^[. ]+$/.test(user)) return l10n.t("the user can't consist only of dots and spaces");
+  if (user === '' || user.length > 104) return l10n.t('the user name must have 1 to 104 characters');
+  if (/^[. ]+$/.test(user)) return l10n.t("the user name can't consist only of dots and spaces");
   return /["/\\:;|=,+*?<>@[\]]/.test(user)
-    ? l10n.t('the user can\'t contain any of " / \\ : ; | = , + * ? < > @ [ ]')
+    ? l10n.t('the user name can\'t contain any of " / \\ : ; | = , + * ? < > @ [ ]')
     : undefined;
 }
 

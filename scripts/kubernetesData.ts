@@ -1,5 +1,5 @@
-// Generates the data about Kubernetes' fields in src/schema and src/language: `node scripts/kubernetesData.ts [1.38.0]`. Adds the given
-// release to src/schema/releases.json. Replaces an earlier patch release of the same minor version. Uses Go to download the sources.
+// Generates the Kubernetes field data in src/schema and src/language: `node scripts/kubernetesData.ts [1.38.0]`. Adds the given release to
+// src/schema/releases.json, replacing any earlier patch release of the same minor version. Uses Go to download the sources.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ interface Schema {
   >[];
 }
 
-/** A field, with its definition in the newest version that has it. */
+/** A field, as defined by the newest Kubernetes version that includes it. */
 interface Field {
   readonly word: string;
   readonly doc: string;
@@ -44,7 +44,7 @@ const releases = known
 
 /** Downloads a Go module if necessary, and returns its source folder. */
 function moduleFolder(module: string): string {
-  // A release may need a newer Go, which `auto` downloads.
+  // A release may need a newer version of Go. With `auto`, Go downloads that version itself.
   const env = { ...process.env, GOTOOLCHAIN: 'auto' };
   const go = spawnSync('go', ['mod', 'download', '-json', module], { cwd: '/', env, encoding: 'utf8' });
   if (go.error) throw go.error;
@@ -179,7 +179,7 @@ function docsOf(types: ReadonlyMap<string, Type>, names: ReadonlySet<string>): u
   return docs;
 }
 
-/** Reads the feature gates of fields from the comments in k8s.io/api. The keys are `Type.field`. */
+/** Maps each gated field (`Type.field`) to its feature gate, based on the comments in k8s.io/api. */
 function gatedFields(folder: string): ReadonlyMap<string, string> {
   const gated = new Map<string, string>();
   for (const group of new Set(kinds.map(({ apiVersion }) => apiVersion))) {

@@ -48,9 +48,7 @@ const order: readonly LayerName[] = [
   ...(['package', 'journeys', 'agreement', 'lint', 'real-node', 'integration', 'unit', 'types'] as const),
 ];
 
-/**
- * The number of layers that run at the same time, each with up to two test files. A higher number would disturb tests that measure time.
- */
+/** The number of layers that run in parallel. Each runs up to two test files at once. More would disturb timing-sensitive tests. */
 const atOnce = Math.min(3, availableParallelism());
 
 const unknown = positionals.filter((name) => !names.includes(name as LayerName));

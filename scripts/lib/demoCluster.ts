@@ -68,7 +68,7 @@ export async function startDemoCluster(
   return { kubeconfig, ready };
 }
 
-/** Installs Kubernetes from conda-forge if that saves time, and returns its version. Otherwise, the cluster uses the default version. */
+/** Installs Kubernetes from conda-forge if that saves time. Returns the installed version, or `{}` to use the default version. */
 async function prepareKubernetes(log: Log): Promise<Pick<ClusterOptions, 'kubernetes'>> {
   const kubernetes = await quickVersion();
   if (kubernetes === undefined) return {};

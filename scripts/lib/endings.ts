@@ -9,7 +9,7 @@ export function atEnd(cleanUp: CleanUp): void {
   cleanUps.push(cleanUp);
 }
 
-/** Returns true while the process is exiting, when errors are expected. */
+/** Returns true while the process is exiting. Errors are expected during that time. */
 export const isEnding = (): boolean => ending !== undefined;
 
 /** Runs all clean-ups, even if some of them fail, and exits with `code`. Later calls do nothing. */

@@ -27,7 +27,7 @@ export interface NodeTestOptions {
 }
 
 type Run = Required<Omit<Counts, 'flaky'>> & {
-  /** The files with failures. If any failure can't be assigned to a file, this is empty. */
+  /** The files that had failures. The list is empty unless every failure can be traced to a file. */
   readonly files: readonly string[];
 };
 

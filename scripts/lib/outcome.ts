@@ -48,8 +48,8 @@ function cells({ name, outcome, seconds }: LayerResult): string[] {
 }
 
 /**
- * Returns the final report: failures, a table, and skipped layers. Its last line is `N passed, N failed, N skipped`. A skipped layer counts
- * as one skipped test. If `mandatory` is set, it counts as a failed test. `code` is 1 after failures or if no tests ran.
+ * Returns the final report, which ends with the line `N passed, N failed, N skipped`. A skipped layer counts as one skipped test, or as one
+ * failed test if `mandatory` is set. `code` is 1 if a test failed or no tests ran.
  */
 export function summary(
   results: readonly LayerResult[],

@@ -61,7 +61,7 @@ export function prepareCluster(
   });
 }
 
-/** Finds a browser. If there is none, tries to install Chromium, which requires root on Debian or Ubuntu. */
+/** Finds a browser, or tries to install Chromium. The installation works only as root on Debian or Ubuntu. */
 async function ensureBrowser(): Promise<Need<string>> {
   if (!browserPath() && process.platform === 'linux') await ensurePackages(['chromium']);
   const value = browserPath();

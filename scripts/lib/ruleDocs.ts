@@ -7,7 +7,7 @@ export interface RuleDocs {
   /** The page's file name. */
   readonly page: string;
   readonly title: string;
-  /** A manifest that violates only this rule. The first quick fix resolves all of its findings. */
+  /** A manifest that violates only this rule. Applying the first quick fix resolves all findings. */
   readonly incorrect: string;
   readonly correct: string;
   /** The earlier version of the manifest, for rules about changes. */

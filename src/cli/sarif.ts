@@ -8,7 +8,7 @@ interface RuleDocs {
   /** The file name of the page in docs/rules. */
   readonly page: string;
   readonly title: string;
-  /** The rule's section of that page, as Markdown. */
+  /** The Markdown section that documents this rule. */
   readonly text: string;
 }
 

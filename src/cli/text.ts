@@ -4,7 +4,7 @@ import type { FileResult, LocatedFinding } from './result.ts';
 
 const colors = { error: 31, warning: 33, info: 36, hint: 90, bold: 1, dim: 2 } as const;
 
-/** Colors a text, or returns it unchanged if colors are off. */
+/** Colors a string, or returns it unchanged if colors are off. */
 export type Paint = (text: string, color: keyof typeof colors) => string;
 
 export const painted: Paint = (text, color) => `\u001b[${colors[color]}m${text}\u001b[0m`;

@@ -10,9 +10,9 @@ const CONNECTION_WINDOW = 32 << 20;
 
 interface Pair {
   readonly tls: TlsMaterial;
-  /** For requests, over HTTP/1.1. */
+  /** The agent for ordinary requests. It uses HTTP/1.1. */
   readonly requests: Agent;
-  /** For streams, over HTTP/2 where the server offers it. */
+  /** The agent for streams. It uses HTTP/2 if the server supports it. */
   readonly streams: Agent;
 }
 
@@ -31,7 +31,7 @@ export class Agents {
 
   of(tls: TlsMaterial): Pair {
     if (this.#pair?.tls === tls) return this.#pair;
-    // Running requests may finish with the old certificate.
+    // Let requests that are in progress finish with the old certificate.
     void this.#pair?.requests.close();
     void this.#pair?.streams.close();
     this.#pair = { tls, requests: this.#agent(tls, false), streams: this.#agent(tls, true) };

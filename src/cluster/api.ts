@@ -24,7 +24,7 @@ export interface ApiRequest {
 export interface ApiResponse<T> {
   readonly status: number;
   readonly body: T;
-  /** Texts of the server's `Warning` headers. */
+  /** The messages from the server's `Warning` headers. */
   readonly warnings: readonly string[];
 }
 
@@ -53,7 +53,7 @@ export function dryRun(api: Api): Api {
   };
 }
 
-/** Returns whether a request can change the cluster. A POST that only reviews permissions can't. */
+/** Returns whether a request can change the cluster. Permission checks use POST, but change nothing. */
 export function changes({ method = 'GET', path, query }: ApiRequest): boolean {
   const isReview = path.startsWith('/apis/authorization.k8s.io/');
   return method !== 'GET' && !isReview && query?.['dryRun'] === undefined;

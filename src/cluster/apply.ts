@@ -41,7 +41,7 @@ const SCHEMA_TIMEOUT = 3_000;
 /**
  * Applies a manifest's documents with server-side apply, in the order of {@link applyOrder}. Returns the outcomes in the order of
  * `objects`. Continues after a rejected object. If the connection is lost halfway, the remaining objects count as failed.
- * @throws UserError if the server can't be reached for the first object, or in a dry run
+ * @throws UserError if the server can't be reached for the first object (in a dry run, for any object)
  */
 export async function applyAll(
   client: Client,

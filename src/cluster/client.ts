@@ -144,7 +144,7 @@ export class Client implements Api {
   /**
    * Opens a WebSocket, which the caller must close. If the server rejects the upgrade, the error has the server's message.
    * `signal` can cancel the opening, but doesn't close an open WebSocket.
-   * Set `neverStalls` if the server keeps reading even when the pod doesn't. In that case, a silent connection is treated as
+   * Pass `neverStalls` if the server keeps reading even when the pod doesn't. In that case, a silent connection is treated as
    * dead.
    */
   async connect(

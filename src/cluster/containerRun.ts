@@ -10,7 +10,8 @@ export interface ContainerRun {
   readonly running: boolean;
   readonly hasLog: boolean;
   /**
-   * Whether the previous run has a separate log. While a crashed container waits to restart, its previous and current logs are the same.
+   * True if the previous run has a separate log.
+   * While a crashed container is waiting to restart, its previous and current logs are the same.
    */
   readonly hasPrevious: boolean;
   /** How the previous run ended, for example `exit code 137, OOMKilled`. */
@@ -70,7 +71,7 @@ function whyWaiting({ state, lastState }: V1ContainerStatus, status: V1PodStatus
   return parts.filter(Boolean).join(', ');
 }
 
-/** Returns whether an init container is the current one. Later ones are still waiting with the reason `PodInitializing`. */
+/** Returns whether this is the current init container. Later init containers are still waiting, with the reason `PodInitializing`. */
 function isInitializing({ state }: V1ContainerStatus): boolean {
   return state?.waiting?.reason !== 'PodInitializing' && state?.terminated?.exitCode !== 0;
 }

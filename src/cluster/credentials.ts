@@ -36,7 +36,7 @@ export class Credentials {
     if (!isEncrypted(cluster.server)) return this.#anonymous();
     const configured = await this.#fromKubeconfig(user);
     const ca = await this.#pem('certificate-authority', cluster.caData, cluster.caFile);
-    // Like client-go: no plugin runs if the user has other credentials.
+    // As in client-go, don't run the plugin if the user has other credentials.
     const hasOther = configured.authorization !== undefined || configured.cert !== undefined;
     const exec = hasOther ? undefined : await this.#plugin?.current(ca);
     const cert = exec?.cert ?? configured.cert;
@@ -79,7 +79,7 @@ export class Credentials {
 
   /**
    * Returns a credential with only the impersonation headers, which grant nothing by themselves.
-   * Like client-go, this method reads no secrets and runs no plugin, because anyone could intercept them over plain HTTP.
+   * Like client-go, this method reads no secrets and runs no plugin, because anyone could intercept credentials over plain HTTP.
    */
   #anonymous(): Credential {
     const { user, cluster } = this.#target;

@@ -30,7 +30,7 @@ export interface DeleteInOrderOptions {
 /**
  * Deletes the planned objects by UID. The `claims` option selects which of the plan's two lists to use.
  * Waits until each object and its pods are gone before deleting the next object.
- * With `keep`, first makes sure that no StatefulSet deletes its claims.
+ * With `keep`, first makes sure that deleting a StatefulSet won't delete its claims.
  * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced, or `cancelled`
  */
 export async function deleteInOrder(
@@ -107,7 +107,7 @@ async function remove(
   }
 }
 
-/** Throws if deleting the namespace would also delete claims that the user hasn't confirmed. */
+/** Throws if the namespace contains claims that the user hasn't agreed to delete. */
 async function assertNoNewClaims(
   client: Client,
   namespace: string,

@@ -9,7 +9,7 @@ import { listFirst, METADATA_LIST, type RawObject } from './list.ts';
 import type { DeletePlan, ManifestObject, PlannedClaim, PlannedObject } from './types.ts';
 import { getObject, METADATA } from './verbs.ts';
 
-/** Custom resources are counted up to this number. */
+/** The maximum number of custom resources to count. */
 const MAX_RESOURCES = 1000;
 
 interface Found extends Doomed {
@@ -146,7 +146,7 @@ function parseObject(text: string): RawObject {
 
 /**
  * Returns the UIDs of the objects to keep if the user chooses to keep the data.
- * These are volumes, snapshots, and any object whose deletion would also delete data.
+ * These objects are volumes, snapshots, and any object whose deletion would also delete data.
  */
 function keptObjects(
   found: ReadonlyMap<string, Found>,

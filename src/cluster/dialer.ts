@@ -7,7 +7,7 @@ import { UserError } from '../base/errors.ts';
 
 const CONNECT_TIMEOUT = 15_000;
 
-/** TLS options of a connection. Certificates and keys are PEM texts. */
+/** The TLS options for a connection. Certificates and keys are PEM-encoded. */
 export interface TlsMaterial {
   readonly ca?: string;
   readonly cert?: string;

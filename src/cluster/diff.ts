@@ -48,7 +48,7 @@ function compared({ outcome, before, after }: Attempt, mask: Mask): Comparison {
   };
 }
 
-/** Shows the object from the manifest, because the server can't validate it before its namespace or kind exists. */
+/** Shows the object as written in the manifest. The server can't validate an object until its namespace and kind exist. */
 function unvalidated(object: ManifestObject, mask: Mask): Comparison {
   try {
     const written = load(object.text, { schema: YAML11_SCHEMA, json: true });

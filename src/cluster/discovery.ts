@@ -20,7 +20,7 @@ interface ResourceList {
   }[];
 }
 
-/** How long (ms) a response is cached. A custom kind can be reinstalled with another scope or plural. */
+/** How long (ms) a response is cached. A custom kind can be reinstalled with a different scope or plural name. */
 const KEPT = 10_000;
 
 // Each client has its own cache, because API servers serve different resources.

@@ -32,7 +32,7 @@ export interface ExecDeps {
 
 /**
  * Runs a credential plugin once, without a shell, and returns its credential. Aborting the signal kills the plugin and its child processes.
- * @throws UserError (`credentials`) with the end of the plugin's error output and its install hint
+ * @throws UserError (`credentials`) with the plugin's install hint and the end of its error output
  * Contract: https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
  */
 export async function runExecPlugin(

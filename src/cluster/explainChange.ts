@@ -84,7 +84,7 @@ function entriesOf(value: unknown): ReadonlyMap<string, unknown> | undefined {
   return new Map(items.map((item, i) => [`[${String(names[i])}]`, item]));
 }
 
-/** Returns undefined for objects, lists and long texts. */
+/** Formats a short scalar value. Returns undefined for objects, lists and long strings. */
 function scalarText(value: unknown): string | undefined {
   if (value === undefined || value === null) return '';
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return undefined;

@@ -13,7 +13,7 @@ export interface Doomed {
   readonly uid: string;
 }
 
-/** A StatefulSet in the manifest. Its claims may still exist after it has been deleted. */
+/** A StatefulSet in the manifest. Its claims may still exist even if the set has already been deleted. */
 export interface SetClaims {
   readonly namespace: string;
   readonly name: string;
@@ -103,7 +103,7 @@ class Owners {
   }
 
   /**
-   * Returns an object's direct and indirect owners that will be deleted.
+   * Finds an object's direct and indirect owners, and returns those that will be deleted.
    * Returns an empty list if any owner remains, because the object then survives.
    */
   async doomed(refs: readonly OwnerRef[], depth = 8): Promise<readonly Doomed[]> {

@@ -16,7 +16,7 @@ import { MAX_DENIALS } from './watch.ts';
 export interface LogListener {
   /** Reading from the server pauses until the returned promise resolves. */
   onLines(lines: readonly LogLine[]): void | Promise<void>;
-  /** Called once when the log has ended, but not after the signal was aborted. */
+  /** Called once when the log ends, unless the signal was aborted. */
   onEnd(error: UserError | undefined): void;
 }
 
@@ -33,7 +33,7 @@ export interface LogOptions {
   readonly onDidChangePod?: Event<void>;
 }
 
-/** The number of lines that are read again after a broken connection. */
+/** The number of lines to reread after reconnecting. */
 const TAIL = 5_000;
 /** The maximum line length in characters. Longer lines are split to save memory. */
 const LONGEST_LINE = 256 << 10;
@@ -194,7 +194,7 @@ class LogFollower {
     }
   }
 
-  /** Passes on the new lines of one response. Returns false if it stopped at a gap. */
+  /** Delivers the new lines from one response. Returns false if reading stopped at a gap. */
   async #stream(query: Query, gap: Gap): Promise<boolean> {
     const chunks = await this.#client.stream({
       path: podPath(this.#pod, 'log'),
@@ -232,7 +232,7 @@ class LogFollower {
     await this.#listener.onLines([noticeLine(notice)]);
   }
 
-  /** Waits until the pod changes, but not longer than the next back-off. */
+  /** Waits until the pod changes or the next back-off delay has passed. */
   async #pause(): Promise<void> {
     const changed = this.#changed.signal;
     try {
@@ -256,7 +256,7 @@ async function* linesOf(
   if (last !== '') yield [last];
 }
 
-/** Returns a time for `sinceTime`, which the kubelet compares in seconds. */
+/** Formats a time for `sinceTime`. Rounds down, because the kubelet compares whole seconds. */
 function seconds(ms: number): string {
   return new Date(Math.floor(ms / 1000) * 1000).toISOString();
 }

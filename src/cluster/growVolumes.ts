@@ -119,7 +119,7 @@ function assertFeasible({ metadata, status = {} }: RawClaim, wanted: bigint): vo
   });
 }
 
-/** Returns the size as the server writes it. */
+/** Requests a new size for a claim. Returns that size in the server's canonical form. */
 async function resize(client: Api, claim: ClaimRef, size: string, signal?: AbortSignal): Promise<string> {
   const { spec } = await client.json<RawClaim>({
     method: 'PATCH',
@@ -183,7 +183,7 @@ function withSize(spec: RawClaim['spec'], size: string): RawClaim['spec'] {
   return { ...spec, resources: { ...resources, requests: { ...resources?.requests, storage: size } } };
 }
 
-/** Returns the tools that manage an object and may revert changes to it. They are recognized by labels and annotations. */
+/** Uses an object's labels and annotations to find the tools that manage it. These tools may revert changes. */
 export function otherManagers({ metadata }: RawObject): readonly string[] {
   const marks = Object.keys({
     ...(metadata?.['labels'] as object),

@@ -124,7 +124,7 @@ class Merged implements Kubeconfig {
   }
 }
 
-/** Returns an error for contradictory fields, which kubectl rejects, too. */
+/** Returns an error message if fields contradict each other. kubectl rejects the same combinations. */
 function contradiction(cluster: ClusterEntry, user: UserEntry): string | undefined {
   const hasAuthority = cluster.caData !== undefined || cluster.caFile !== undefined;
   if (cluster.insecure && hasAuthority && cluster.server.startsWith('https:')) {

@@ -22,7 +22,7 @@ const SCHEMA = FAILSAFE_SCHEMA.withTags(nullCoreTag, boolCoreTag);
 
 /**
  * Parses a kubeconfig file. `file` is its absolute path. Returns undefined if it is empty.
- * @throws UserError (`bad-kubeconfig`) with path and line, but without content, which may be secret
+ * @throws UserError (`bad-kubeconfig`) with the path and line number. It never quotes the file, which may contain secrets.
  */
 export function parseKubeconfigFile(file: string, text: string): KubeconfigFile | undefined {
   const content = parse(file, text);

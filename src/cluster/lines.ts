@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 
-/** The maximum line length in characters. Kubernetes objects are limited to a few MB, so they never reach it. */
+/** The maximum line length in characters. Kubernetes objects are at most a few MB, so they always fit. */
 const LONGEST = 64 << 20;
 
 /** Splits a byte stream into lines. Omits line feeds and empty lines. */

@@ -33,7 +33,10 @@ export interface Page<T> {
 
 /** The first page is small, so that something can be shown soon. */
 const FIRST = 500;
-/** The size of later pages. Larger pages save round trips, but this size already reaches `MAX_BYTES` if objects average 64 KB. */
+/**
+ * The size of later pages.
+ * Larger pages would save round trips, but a page of this size already reaches `MAX_BYTES` if objects average 64 KB.
+ */
 const NEXT = 2_000;
 
 /**

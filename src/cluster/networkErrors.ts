@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 
-/** Node's and undici's error codes for failures of the network. Other errors are bugs. */
+/** The error codes that Node and undici use for network failures. Other errors are bugs. */
 const NETWORK = new Map<string, (server: string) => string>([
   ['ECONNREFUSED', (server) => l10n.t('Connection refused by {0}.', server)],
   ['ETIMEDOUT', (server) => l10n.t('No response from {0}.', server)],

@@ -107,7 +107,10 @@ export async function drainPreview(
 
 type Problem = Pick<Eviction, 'blocked' | 'unchecked'>;
 
-/** Finds the pods for which no disruption budget is left after the others were evicted. Dry runs don't use up a budget. */
+/**
+ * Finds the pods that a disruption budget would block once the earlier pods have been evicted.
+ * Dry runs can't detect this, because they don't use up the budget.
+ */
 async function overBudget(
   client: Client,
   node: string,
@@ -144,7 +147,7 @@ async function overBudget(
   return problems;
 }
 
-/** Admission control also responds with 403, but it blocks the drain for every user. */
+/** Returns true if the user lacks permission. A 403 from admission control doesn't count, because it applies to every user. */
 function isDenied(error: unknown): boolean {
   if (error instanceof ApiError)
     return error.status === 403 && !/denied (the )?request/.test(error.body?.message ?? '');
@@ -166,7 +169,7 @@ async function evictionProblem(
     return undefined;
   } catch (error) {
     if (isDenied(error)) return { unchecked: true };
-    // A pod with several budgets is blocked with status 500.
+    // If a pod has several disruption budgets, the server rejects its eviction with status 500.
     if (!(error instanceof ApiError) || error.status === 401 || error.status > 500) throw error;
     if (error.status === 404) return undefined;
     const causes = error.body?.details?.causes?.flatMap(({ message }) => message ?? []) ?? [];

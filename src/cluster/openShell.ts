@@ -32,7 +32,7 @@ const ARRIVED = { silence: 200, most: 1_000 };
 export interface ShellListener {
   /** Reading from the server pauses until the returned promise resolves. */
   onText(text: string): void | Promise<void>;
-  /** Called once with the exit status or an error, but not after `close()`. */
+  /** Called once with the exit status or an error. Never called after `close()`. */
   onEnd(end: { readonly exitCode: number } | { readonly error: UserError }): void;
 }
 
@@ -129,7 +129,7 @@ class RemoteShell implements Shell {
     });
   }
 
-  /** Like a local terminal, skips the output that was written before Ctrl-C. If the listener is slow, this can be megabytes. */
+  /** Skips output that was written before Ctrl-C, as a local terminal does. A slow listener can be megabytes behind. */
   #interrupt(): void {
     if (this.#pending === 0 || this.#interrupted) return;
     const timer = setTimeout(() => this.#showRest(), ARRIVED.silence);

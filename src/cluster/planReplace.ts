@@ -54,7 +54,7 @@ function isOnlyOurs({ metadata }: RawObject, field: string): boolean {
   return owners.length === 1 && owners[0]?.manager === FIELD_MANAGER;
 }
 
-/** Returns the replaceable fields with the server's defaults. */
+/** Returns the replaceable fields, with the server's defaults filled in. */
 function comparable(spec: Record<string, unknown>): Record<(typeof REPLACEABLE)[number], unknown> {
   return {
     serviceName: spec['serviceName'] ?? '',

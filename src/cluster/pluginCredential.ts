@@ -19,7 +19,7 @@ const TIMEOUT = 180_000;
 const SKEW = 30_000;
 /** If a plugin runs this long (ms) and then fails, it was probably waiting for the user. A retry would only open another login page. */
 const WAITED = 10_000;
-/** The delay before a failed plugin runs again. The short delay applies to plugins that never ask the user. */
+/** The delay before a failed plugin runs again. The short delay applies to plugins that never prompt the user. */
 const RERUN_DELAY = 5 * 60_000;
 const SHORT_RERUN_DELAY = 5_000;
 /** If the server rejects a new credential within this time (ms), renewing it again won't help. */

@@ -18,8 +18,8 @@ interface Preference {
 }
 
 /**
- * Applies the policy in the user's kuberc to the credential plugin at `path`, like kubectl. If the kuberc is invalid, no plugin
- * runs, whereas kubectl only prints a warning.
+ * Checks the credential plugin at `path` against the policy in the user's kuberc, as kubectl does.
+ * An invalid kuberc blocks all plugins, whereas kubectl only prints a warning.
  * Rules: https://kubernetes.io/docs/reference/kubectl/kuberc/
  * @throws UserError if the plugin isn't allowed to run
  */

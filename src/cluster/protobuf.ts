@@ -85,7 +85,7 @@ class Reader {
     while (this.#at < end) {
       const tag = this.#number();
       const field = fields[tag >>> 3];
-      // Kubernetes uses only two wire types: 0 for numbers, and 2 for texts, bytes and messages.
+      // Kubernetes uses only two wire types: 0 for numbers, and 2 for strings, bytes and messages.
       if ((tag & 7) === 0) {
         const number = this.#number();
         if (field) value[field[0]] = field[1] === 'boolean' ? number !== 0 : number;

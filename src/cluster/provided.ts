@@ -9,7 +9,7 @@ interface Definition {
   };
 }
 
-/** Namespaces and custom kinds that a manifest creates. Until they exist, the server can't validate objects that depend on them. */
+/** The namespaces and custom kinds that a manifest creates. The server can't validate an object until its namespace and kind exist. */
 export class Provided {
   readonly #namespaces: ReadonlySet<string>;
   /** The CustomResourceDefinition of each custom kind. */
@@ -31,7 +31,7 @@ export class Provided {
     return this.#kinds.has(`${apiVersion} ${kind}`);
   }
 
-  /** Records an outcome. An unchanged definition provides nothing new. */
+  /** Records an outcome. If a definition is unchanged, the server already serves its kinds, so they are no longer tracked. */
   settle(object: ManifestObject, outcome: ApplyOutcome): void {
     if (outcome.is !== 'unchanged') return;
     for (const [kind, definition] of this.#kinds) if (definition === object) this.#kinds.delete(kind);

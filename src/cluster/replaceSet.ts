@@ -68,7 +68,7 @@ function retainsAll(set: RawObject): boolean {
   return !Object.values(policyOf(set)).includes('Delete');
 }
 
-/** Can't be aborted, and waits for an unreachable server, because the set must not stay deleted. */
+/** Deletes and re-creates the set. The set must not stay deleted, so this can't be aborted and retries if the server is unreachable. */
 async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): Promise<void> {
   const next = toCreate(wanted);
   const path = setPath(set);
@@ -102,7 +102,7 @@ async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): 
   }
 }
 
-/** Validates both steps with a dry run. */
+/** Validates both the deletion and the creation with dry runs. */
 export async function tryReplacement(
   client: Client,
   set: SetRef,
@@ -221,7 +221,7 @@ function assertUnchanged(live: RawObject, next: RawObject, { name }: SetRef): vo
   });
 }
 
-/** Throws unless the live set matches the manifest, as it does if an interrupted attempt already created it. */
+/** Throws unless the live set matches the manifest. They match if an interrupted attempt has already created the set. */
 function assertCreated(live: RawObject, next: RawObject, { name }: SetRef): void {
   const immutable = ({ spec }: RawObject): unknown => {
     const {

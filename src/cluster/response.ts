@@ -6,7 +6,7 @@ import type { Dispatcher } from 'undici';
 import { UserError } from '../base/errors.ts';
 
 const gunzipAsync = promisify(gunzip);
-/** The maximum size of a decompressed response in bytes. A page of a list has a few megabytes. */
+/** The maximum size of a decompressed response in bytes. A typical list page is a few megabytes. */
 const MAX_BYTES = 128 << 20;
 
 /** Returns the uncompressed body. @throws UserError if it is larger than {@link MAX_BYTES} */

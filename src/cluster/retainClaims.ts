@@ -58,7 +58,7 @@ export async function retainClaims(client: Client, step: Step, options: Options)
   }
 }
 
-/** Returns the claims that would be deleted with the set. Their `owners` contain only the set and its pods. */
+/** Returns the claims that would be deleted with the set. In the result, `owners` lists only the set and its pods. */
 async function ownedClaims(
   client: Client,
   set: RawObject,

@@ -27,7 +27,7 @@ export interface ErrorResponse {
   readonly retryAfter?: string | undefined;
 }
 
-/** Returns the error for a response that isn't 2xx. `server` is the API server's address for messages. */
+/** Returns the error for a response that isn't 2xx. `server` is the API server's address to show in messages. */
 export function fromResponse(answer: ErrorResponse, server: string): ApiError {
   const body = parseStatus(answer.text);
   const seconds = Number(answer.retryAfter ?? body?.details?.retryAfterSeconds);

@@ -13,9 +13,9 @@ import { ApiError } from './serverErrors.ts';
 import type { RevisionPod, SetSpec } from './types.ts';
 import { deleteObject, deletePod, getObject, podPath } from './verbs.ts';
 
-/** The number of attempts if other clients change an object between reading and writing. */
+/** The maximum number of attempts when another client changes an object between the read and the write. */
 const ATTEMPTS = 10;
-/** ms that the controller may take to see a change. */
+/** How long (ms) to wait for the controller to observe a change. */
 const OBSERVED_WITHIN = 10_000;
 const MERGE = 'application/merge-patch+json';
 
@@ -34,7 +34,7 @@ interface RawStatus {
   readonly desiredNumberScheduled?: number;
 }
 
-/** A set as a dialog described it. A change is canceled if the set has another generation by then. */
+/** The set that the user confirmed in a dialog. The change is canceled if the set's generation has changed since then. */
 export interface ConfirmedSet extends SetRef {
   readonly generation?: number | undefined;
 }
@@ -244,7 +244,7 @@ export async function restartSet(client: Api, set: ConfirmedSet, signal?: AbortS
   await patchSet(client, set, { spec: { template: { metadata: { annotations } } } }, MERGE, signal);
 }
 
-/** Changes exactly this set. @throws UserError (`conflict`) if it was changed, replaced or deleted */
+/** Patches the set. @throws UserError (`conflict`) if it was changed, replaced or deleted */
 export async function patchSet(
   client: Api,
   set: ConfirmedSet,

@@ -3,7 +3,7 @@ import type { WebSocket } from 'ws';
 
 /** The interval (ms) between checks of a connection. */
 const INTERVAL = 4_000;
-/** The number of consecutive checks without new data to tolerate. A dead connection is detected within 16 s. */
+/** How many checks in a row may find no new data. A dead connection is detected within 16 s. */
 const MAX_QUIET = 2;
 
 /** The interval (ms) between HTTP/2 pings. A healthy connection is never quiet for longer than this. */
@@ -42,7 +42,7 @@ const SMALL = 256 << 10;
 
 /**
  * Pings a WebSocket, and destroys its connection when the network is down.
- * Missing pongs aren't proof of that, because pongs also stop while either side isn't reading. A paused WebSocket therefore stays open.
+ * Missing pongs don't prove an outage, because pongs also stop while either side isn't reading. A paused WebSocket therefore stays open.
  * If a lot of data is on its way to the pod, the connection stays open as long as `isReachable` returns true.
  * Omit `isReachable` if the client never sends much data.
  */

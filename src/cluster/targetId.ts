@@ -6,7 +6,7 @@ import type { ClusterEntry, Target, UserEntry } from './types.ts';
  *
  * When in doubt, two targets are considered different. For example, a new token in the kubeconfig counts as a different user.
  * The fingerprint omits credentials that tools renew automatically (auth provider tokens, exec plugin output and file contents).
- * It also omits passwords, because it leaves this thread and could be used to guess them.
+ * It also omits passwords, because the fingerprint leaves this thread and could be used to check guesses.
  */
 export function targetId({ cluster, user }: Target): string {
   const text = JSON.stringify([server(cluster), account(user)]);

@@ -152,7 +152,7 @@ export type ApplyOutcome =
   | {
       readonly is: 'created' | 'configured' | 'unchanged';
       readonly warnings: readonly string[];
-      /** The changes of a `configured` object. */
+      /** The changes to the object, if the outcome is `configured`. */
       readonly changes?: readonly ObjectChange[];
     }
   | { readonly is: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
@@ -197,11 +197,11 @@ export interface PlannedObject {
   readonly object: ManifestObject;
   readonly uid: string | undefined;
   readonly exists: boolean;
-  /** The plural of the kind in the API, such as `statefulsets`. */
+  /** The plural resource name, for example `statefulsets`. */
   readonly resource?: string;
   /** False if the server doesn't serve the kind. In that case, no such object exists. */
   readonly served?: false;
-  /** Set if deleting the StatefulSet would delete its claims. With `keep`, its policy is first changed to `whenDeleted: Retain`. */
+  /** True if deleting the StatefulSet would delete its claims. With `keep`, its policy is first changed to `whenDeleted: Retain`. */
   readonly retains?: true;
   /** For a CustomResourceDefinition, counts its custom resources that aren't in the manifest. `complete` is false if there may be more. */
   readonly customResources?: { readonly count: number; readonly complete: boolean };
@@ -213,7 +213,7 @@ export interface DeletePlan {
   /** All volume claims that belong to the objects or would be deleted with them. Includes claims that are listed in `objects`. */
   readonly claims: readonly PlannedClaim[];
   /**
-   * The UIDs to delete, in order, depending on whether the user keeps or deletes the claims.
+   * The UIDs to delete, in order. There is one list for keeping the claims and one for deleting them.
    * With `keep`, no data is deleted, directly or indirectly.
    */
   readonly deletes: { readonly keep: readonly string[]; readonly delete: readonly string[] };
@@ -232,14 +232,17 @@ export interface SetSpec {
   readonly generation: number;
   /** Whether the pod management policy is Parallel. */
   readonly parallel: boolean;
-  /** `spec.replicas` of a StatefulSet, or the number of eligible nodes of a DaemonSet. */
+  /** For a StatefulSet, `spec.replicas`. For a DaemonSet, the number of eligible nodes. */
   readonly pods: number;
   readonly firstOrdinal: number;
   readonly updatesOnDelete: boolean;
   /** The partition of the rolling update. A partition of N leaves the first N pods unchanged. */
   readonly partition: number;
   readonly maxUnavailable: string;
-  /** Pods that an update has to delete, because the controller would wait for them to become ready (kubernetes/kubernetes#67250). */
+  /**
+   * The pods that must be deleted during an update.
+   * Otherwise, the controller would wait for them to become ready (kubernetes/kubernetes#67250).
+   */
   readonly unready: readonly RevisionPod[];
   readonly claimTemplates: readonly string[];
   /** Whether the claims of removed pods are deleted, too. */
@@ -288,7 +291,7 @@ export interface Eviction {
   readonly owner?: { readonly kind: string; readonly name: string };
   /** Why the server wouldn't allow the eviction now, for example because of a PodDisruptionBudget. */
   readonly blocked?: string;
-  /** Set if the user isn't allowed to check the eviction. */
+  /** True if the user isn't allowed to check the eviction. */
   readonly unchecked?: true;
   /** For a pod of a StatefulSet: how many ready pods would remain, and how many there should be. */
   readonly remaining?: { readonly ready: number; readonly replicas: number };
@@ -301,7 +304,7 @@ export interface VolumeTemplate {
 }
 
 export interface GrowPlan {
-  /** The new size as the server writes it in claims, such as 1536Mi for 1.5Gi. */
+  /** The new size in the server's canonical form. For example, 1.5Gi becomes 1536Mi. */
   readonly capacity: string;
   /** The claims that don't have the new size yet. */
   readonly claims: readonly ClaimRef[];
@@ -313,7 +316,7 @@ export interface GrowPlan {
   readonly managers: readonly string[];
 }
 
-/** A plan to re-create a StatefulSet, because a manifest changes its immutable fields. */
+/** A plan to re-create a StatefulSet so that its immutable fields can be changed. */
 export interface ReplacePlan {
   readonly set: SetRef;
   /** The new StatefulSet, as JSON. */

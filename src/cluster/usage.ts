@@ -56,7 +56,7 @@ export async function readMetrics(
   return metrics;
 }
 
-/** The separator between two list items. It can't occur inside a JSON string, where quotes are escaped. */
+/** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
 const BETWEEN = '},{"metadata":{';
 
 /** Parses a list as it arrives. The metrics API has no pagination, and a response for 150,000 pods is 100 MB. */

@@ -107,7 +107,7 @@ class Supervised<T> {
   /** The version to watch from. If undefined, the objects are listed first. */
   #version: string | undefined;
   #live = false;
-  /** The number of consecutive 410 responses, which mean that the version has expired. */
+  /** The number of consecutive 410 responses. A 410 means that the version has expired. */
   #expired = 0;
   #wasAllowed = false;
   /** The number of consecutive 403 responses. */

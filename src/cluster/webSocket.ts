@@ -14,7 +14,7 @@ export interface WebSocketRequest {
   readonly signal: AbortSignal;
 }
 
-/** Opens a WebSocket over a connection. Returns the server's response if it rejects the upgrade. */
+/** Opens a WebSocket over a connection. If the server rejects the upgrade, returns the server's response instead. */
 export function openWebSocket(
   request: WebSocketRequest,
 ): Promise<{ readonly open: WebSocket } | { readonly refused: ErrorResponse }> {
@@ -46,7 +46,7 @@ export function openWebSocket(
     });
     ws.once('open', () => {
       done();
-      // Until the caller has added its listeners, hold back frames that arrived with the response.
+      // Frames can arrive together with the response. Hold them back until the caller has added its listeners.
       ws.pause();
       setImmediate(() => ws.resume());
       resolve({ open: ws });

@@ -48,7 +48,7 @@ export const applyManifest: MakeVerb = (deps) => ({
     let plans = await planReplacements(deps, where, manifests, tried);
     const force = await askAboutConflicts(objects, tried);
     if (force.includes(true)) {
-      // A conflict hides an object's changes and errors.
+      // Repeat the dry run, because the server reports no changes or other errors for an object with a conflict.
       tried = await dryRun(force);
       plans = await planReplacements(deps, where, manifests, tried);
     }
@@ -93,7 +93,7 @@ export const applyManifest: MakeVerb = (deps) => ({
   },
 });
 
-/** Throws if a document was edited after its differences were shown. */
+/** Throws if a document was edited after its diff was shown. */
 function assertUnedited(manifests: readonly OpenManifest[]): void {
   const edited = manifests.some(({ document, manifest }) => document && document.getText() !== manifest.text);
   if (!edited) return;
@@ -327,7 +327,7 @@ function applyCommand(
   { namespace }: Where,
   force: boolean,
 ): KubectlCommand | undefined {
-  // kubectl accepts a kustomization only on its own.
+  // kubectl can't apply a kustomization together with other manifests.
   const folder = manifests.length === 1 ? manifests[0]?.folder : undefined;
   const files = folder
     ? ['-k', folder.fsPath]
@@ -338,7 +338,7 @@ function applyCommand(
   const objects = manifests.flatMap((manifest) => manifest.objects);
   const others = objects.some((object) => object.namespace !== undefined && object.namespace !== namespace);
   const unnamed = objects.some((object) => object.namespace === undefined && !CLUSTER_WIDE.has(object.kind));
-  // With `-n`, kubectl rejects objects of other namespaces.
+  // With `-n`, kubectl rejects objects in other namespaces.
   if (others && unnamed) return undefined;
   const options = ['--server-side', '--field-manager=kube-sets', ...(force ? ['--force-conflicts'] : [])];
   return [...(others ? [] : ['-n', namespace]), 'apply', ...options, ...files];

@@ -94,7 +94,7 @@ export async function confirmChange(deps: Deps, change: Change): Promise<void> {
   }
 }
 
-/** Shows a dialog that the user can put aside, because it covers the diff and prevents scrolling. */
+/** Shows a dialog with a button that hides it temporarily. While open, the dialog covers the diff and prevents scrolling. */
 async function showAboveDiff(dialog: Dialog): Promise<string | undefined> {
   const showDiff = vscode.l10n.t('Show Diff');
   for (;;) {

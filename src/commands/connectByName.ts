@@ -17,7 +17,7 @@ export const connectByName: MakeVerb = (deps) => ({
   run: (clicked, selected) => start(deps, rowsOf(clicked, selected)),
 });
 
-/** *Open Terminal with Cluster Names* opens a terminal whose programs use the proxy. Starts the proxy if necessary. */
+/** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
 export const openNamesTerminal: MakeVerb = (deps) => ({
   id: 'kubesets.openNamesTerminal',
   async run(...[clicked, selected]) {

@@ -8,7 +8,7 @@ import { listNames, rowsOf } from './selection.ts';
 import { setPath, setTarget } from './target.ts';
 import type { MakeVerb } from './verb.ts';
 
-/** Information about a pod or set for kubectl commands. */
+/** The details of a pod or set that are needed to build kubectl commands. */
 interface KubectlObject {
   readonly target: TargetRef;
   readonly namespace: string;

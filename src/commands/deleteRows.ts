@@ -47,7 +47,7 @@ function setObject({ kind, namespace, name, uid }: SetRef): ManifestObject {
   return { apiVersion: 'apps/v1', kind, namespace, name, uid, text: '' };
 }
 
-/** Returns the claim of a row if no pod uses it. */
+/** Returns the claim that a row represents, unless a pod uses that claim. */
 function claimObject(row: Row): readonly ManifestObject[] {
   if (row.kind !== 'claim' || row.retained === undefined) return [];
   const { namespace, name, retained: uid } = row;

@@ -5,7 +5,7 @@ import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ts';
 import { openManifests } from './manifestDocument.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
-/** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, according to a dry run of the API server. */
+/** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
 export const diffManifest: MakeVerb = (deps) => {
   return {
     id: 'kubesets.diffManifest',

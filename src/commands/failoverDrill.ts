@@ -157,7 +157,7 @@ async function run(deps: VerbDeps, set: SetRef, pods: readonly PodRef[]): Promis
   }
 }
 
-/** Returns the report as Markdown. Of the names in it, only the context name can contain Markdown syntax. */
+/** Returns the report as Markdown. The context name is the only name that can contain Markdown syntax. */
 export function report(set: SetRef, recoveries: readonly Recovery[], date: Date): string {
   const columns = [
     vscode.l10n.t('Pod'),

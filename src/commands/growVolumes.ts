@@ -204,7 +204,7 @@ function question(
 }
 
 export function replacePermissions(set: SetRef): readonly Permission[] {
-  // A permission to create objects can't be restricted to a name.
+  // The `create` permission can't be restricted to a resource name.
   const { name: _name, ...create } = setPermission(set, 'create');
   return [create, setPermission(set, 'patch'), setPermission(set, 'delete')];
 }
@@ -239,7 +239,7 @@ function growCommands(set: SetRef, { template, size, plan }: Growth): readonly K
   ];
 }
 
-/** Returns commands that re-create a set with a patch. They save it to `file` first, in case it can't be created again. */
+/** Returns commands that re-create a set with a patch applied. They first save the set to `file`, in case re-creating it fails. */
 export function replaceCommands(
   { set, manifest }: Replacement,
   patch: readonly string[],

@@ -11,7 +11,7 @@ export function registerInstallGuides(): vscode.Disposable {
   });
 }
 
-/** Opens the installation commands of a system as a read-only shell script. */
+/** Opens a read-only shell script with the commands for installing a system. */
 export async function showInstallGuide(id: string, title: string): Promise<void> {
   const path = `/${vscode.l10n.t('Install {0}', title)}.sh`;
   const document = await vscode.workspace.openTextDocument(

@@ -3,7 +3,7 @@ import { visible } from '../base/visible.ts';
 import type { Landing } from '../model/known.ts';
 import { reasonText } from '../wording/reasonText.ts';
 
-/** A node, or the heading of the nodes that follow. */
+/** A list item: either a node or a heading for a group of nodes. */
 export interface LandingItem {
   readonly heading: boolean;
   readonly label: string;

@@ -82,7 +82,7 @@ function filterProblem(filter: string): string | undefined {
   const { text, flags } = parseFilter(filter);
   if (flags === undefined) return undefined;
   try {
-    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax. The worker limits the time of a search.
+    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax. The worker limits how long a search runs.
     new RegExp(text, flags);
     return undefined;
   } catch (error) {

@@ -6,7 +6,7 @@ const KEPT = { lines: 5_000, characters: 2 << 20 };
 /** `interval` is the minimum time between updates. `timeout` is how long to wait for VS Code to process an update. Both are in ms. */
 const UPDATE = { interval: 250, timeout: 2_000 };
 
-/** Dropping lines makes the editor scroll. VS Code reports that scrolling within this time (ms). */
+/** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
 const MOVED = 20;
 /** A pending scroll to the end can still take effect this long (ms) after the user has scrolled up. */
 const LATE = 500;
@@ -115,8 +115,8 @@ export class LogDocument {
   }
 
   /**
-   * Handles scrolling. Scrolling up stops following the log, and scrolling to the end resumes it. All other scrolling is caused by
-   * layout changes, such as an opened panel.
+   * An editor stops following the log when the user scrolls up, and resumes when the user scrolls to the end.
+   * All other scrolling comes from layout changes, for example when a panel opens.
    */
   scrolled(editor: vscode.TextEditor): void {
     const top = editor.visibleRanges[0]?.start.line ?? 0;

@@ -6,7 +6,7 @@ import { isKustomization } from '../manifest/kustomization.ts';
 import { parse, type Manifest } from '../manifest/parse.ts';
 import { requests, type ManifestObject } from '../protocol/protocol.ts';
 
-/** A manifest and its objects as they are sent to the API server. */
+/** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
   /** The manifest's document. Absent if the objects were built from a kustomization. */
   readonly document?: vscode.TextDocument;

@@ -4,7 +4,7 @@ import { withoutIcons, withoutLinks } from '../base/visible.ts';
 import { toItem } from '../host/quickInput.ts';
 
 interface StepBase {
-  /** Identifies the answer when the user goes back and forth. */
+  /** Identifies the step's answer when the user moves between steps. */
   readonly id: string;
   readonly title: string;
 }
@@ -21,7 +21,7 @@ interface Option {
 export interface TextStep extends StepBase {
   readonly type: 'text';
   readonly value: string;
-  /** Values to choose from. Users can also type another one. */
+  /** Values to choose from. Users can also type a different value. */
   readonly suggestions?: readonly { readonly value: string; readonly detail: string }[];
   /** Returns the error that prevents the text from being accepted, if any. */
   validate(text: string): string | undefined;

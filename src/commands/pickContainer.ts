@@ -13,7 +13,7 @@ export function containerPicker(): (containers: readonly string[]) => Promise<st
   };
 }
 
-/** Like {@link containerPicker}, but also offers all containers. */
+/** Like {@link containerPicker}, but also lets the user choose all containers at once. */
 export function containersPicker(): (containers: readonly string[]) => Promise<readonly string[]> {
   const chosen = new Map<string, readonly string[]>();
   return async (containers) => {

@@ -22,13 +22,13 @@ interface PodLog {
 
 interface State extends PodLog {
   readonly document: LogDocument;
-  /** Whether the worker follows the log. */
+  /** Whether the worker is currently following the log. */
   isOpen: boolean;
   range: LogRange;
   view: LogView;
 }
 
-/** The logs in read-only editors. The worker follows each log until its editor is closed. */
+/** Shows logs in read-only editors. The worker follows each log until its editor is closed. */
 export class PodLogs {
   readonly #worker: WorkerClient;
   readonly #folder: vscode.Uri;
@@ -69,8 +69,8 @@ export class PodLogs {
   }
 
   /**
-   * Returns the log of the editor whose title bar invoked the command. Falls back to the active editor.
-   * @throws UserError if there is none
+   * Returns the log shown in the editor where the command was invoked. Falls back to the active editor.
+   * @throws UserError if there is no such log
    */
   find(arg: unknown): PodLog {
     const uri = arg instanceof vscode.Uri ? arg : vscode.window.activeTextEditor?.document.uri;

@@ -115,7 +115,7 @@ function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof 
 /** Returns the objects in the workspace's files. If a cluster is connected, also returns the cluster's objects in `namespace`. */
 type FindObjects = (namespace: string | undefined) => Promise<readonly KnownObject[]>;
 
-/** For questions not yet asked in this run, `answers` holds any valid answers from the previous run. */
+/** If a question hasn't been asked yet, `answers` holds its answer from the previous run, provided that answer is still valid. */
 async function questionStep(
   system: System,
   question: Question,

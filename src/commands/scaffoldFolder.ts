@@ -53,7 +53,7 @@ export async function saveFiles(folder: vscode.Uri, { files, whole }: ScaffoldFi
     for (const { path, text } of files) {
       const uri = vscode.Uri.joinPath(folder, path);
       if (await exists(uri)) throw vscode.FileSystemError.FileExists(uri);
-      // Remember the file before writing it, because a full disk leaves an empty file.
+      // Record the file before writing it. If the disk is full, the write fails but leaves an empty file behind.
       created.push(uri);
       await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
     }

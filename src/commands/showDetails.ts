@@ -68,7 +68,7 @@ function shownObject(row: Row): ShownObject | undefined {
     case 'nodePod': {
       const { set, ordinal, pod } = row;
       if (!set) return shown(pod.ref.name, row.key, pod.ref);
-      // Unlike the row's key, this key also finds the pod after it was re-created.
+      // Unlike the row's key, this key still identifies the pod after it is re-created.
       const { context, uid } = set;
       const key =
         ordinal === undefined

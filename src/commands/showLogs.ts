@@ -44,7 +44,7 @@ async function contentOf(worker: VerbDeps['worker'], set: SetRef) {
     name,
     ...targetRef(set),
   });
-  // Unlike the template, a pod also has injected containers.
+  // Prefer a pod's containers to the template's, because they include injected containers.
   return { places, containers: places.find(({ pod }) => pod)?.pod?.containers ?? containers };
 }
 

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { pick } from '../host/quickInput.ts';
 import type { MakeVerb } from './verb.ts';
 
-/** The CodeLens *More…*: offers all commands for a set. */
+/** Offers all commands for a set. Runs from the *More…* CodeLens. */
 export const showSetCommands: MakeVerb = () => ({
   id: 'kubesets.showSetCommands',
   async run(commands) {

@@ -15,7 +15,7 @@ export type PlaceTarget = SlotRow | PlaceRow | NodePodRow;
 
 export type PodTarget = PlaceTarget & { readonly pod: PodFacts };
 
-/** The rows that a command accepts. */
+/** Describes which rows a command accepts. */
 export interface PlaceFilter {
   readonly title: string;
   accepts(row: PlaceTarget): boolean;
@@ -37,7 +37,7 @@ async function placeTarget(worker: WorkerClient, arg: unknown, filter: PlaceFilt
 
 /**
  * Returns the selected rows that a command accepts.
- * If a set is selected but none of its rows are, asks the user to pick a row. Without a selection, falls back to {@link placeTarget}.
+ * If a set is selected without any of its rows, asks the user to pick a row. Without a selection, falls back to {@link placeTarget}.
  */
 export async function placeTargets(
   worker: WorkerClient,

@@ -46,7 +46,7 @@ export interface VerbDeps {
   showServerFindings(open: Required<Omit<OpenManifest, 'folder'>>, outcomes: readonly ApplyOutcome[]): void;
 }
 
-/** A command. Its arguments depend on whether it runs from the palette, rows or a quick fix. */
+/** A command. Its arguments depend on whether it runs from the palette, a tree row or a quick fix. */
 export interface Verb {
   readonly id: CommandId;
   run(...args: readonly unknown[]): Promise<unknown>;

@@ -65,7 +65,7 @@ function startsValue(text: string, offset: number): boolean {
   return /[:,[{-] $/.test(text.slice(Math.max(0, offset - 2), offset));
 }
 
-/** Returns whether to offer fields and enum values. By default, leaves them to Red Hat's YAML extension if that is active. */
+/** Returns whether to offer fields and enum values. By default, they aren't offered while Red Hat's YAML extension is active. */
 function offersFields(uri: vscode.Uri): boolean {
   const setting = vscode.workspace.getConfiguration('kubesets.completion', uri).get<string>('fields', 'auto');
   if (setting !== 'auto') return setting === 'always';

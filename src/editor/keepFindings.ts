@@ -8,11 +8,11 @@ export interface Shown {
 }
 
 /**
- * Keeps a document's previous findings while it can't be parsed, which is common during typing. Moves the findings with the text. Drops
- * findings whose token was edited. Drops all fixes, because they belong to the old text.
+ * Keeps a document's previous findings while it can't be parsed, which is common during typing. The findings move with the text, and a
+ * finding is dropped if its token was edited. All fixes are dropped, because they belong to the old text.
  *
- * If all edited documents are invalid, unchanged documents keep their findings, too. They may refer to objects that can't be parsed.
- * The same applies if the syntax error makes the file look like a template, for example because `{{ }}` is unquoted.
+ * If all edited documents are invalid, unchanged documents also keep their findings, because they may refer to objects in the invalid
+ * documents. The same applies if the syntax error makes the file look like a template, for example because `{{ }}` is unquoted.
  */
 export function keepFindings(before: Shown, now: Shown): readonly Finding[] {
   const { documents } = now.manifest;
@@ -63,7 +63,7 @@ function textOf({ text }: Manifest, { range }: ManifestDocument): string {
   return text.slice(range.start, range.end);
 }
 
-/** Returns a function that maps a range in `from` to its position in `to`, or to undefined if the range was edited. */
+/** Returns a function that maps a range in the old text (`from`) to the new text (`to`). Edited ranges map to undefined. */
 function mover(from: string, to: string): (range: TextRange) => TextRange | undefined {
   const { range } = difference(from, to) ?? { range: { start: from.length, end: from.length } };
   const by = to.length - from.length;

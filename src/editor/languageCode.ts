@@ -5,7 +5,7 @@ export { complete } from '../language/complete.ts';
 export { docText, hoverAt } from '../language/hover.ts';
 export { Scope } from '../workspace/scope.ts';
 
-/** Loads the documentation of all fields. It is larger than the rest of the code. */
+/** Loads the documentation for all fields. It is loaded separately because it is larger than the code. */
 export async function loadDocs(): Promise<FieldDocs> {
   return (await import('../language/fieldDocs.json', { with: { type: 'json' } })).default;
 }

@@ -19,7 +19,7 @@ export interface LanguageLoaderDeps {
 /** The beginning of an object in an otherwise empty file: `kind: Stat`, `Stat` or `k8s-stat`. */
 const begun = /^(?:---\s*)?(?:kind:[ \t]*)?(?:[A-Za-z][\w-]*)?$/;
 
-/** Loads the code for completion and hovers, and the documentation of fields, on first use. */
+/** Lazily loads the completion code, the hover code and the field documentation. */
 export class LanguageLoader {
   readonly #deps: LanguageLoaderDeps;
   #code: Promise<LanguageCode> | undefined;

@@ -10,7 +10,7 @@ export interface LintLoaderDeps {
   readonly load: () => Promise<LintCode>;
 }
 
-/** Loads the linter's code when the first manifest is opened. It is too large to load at startup. */
+/** Loads the linter's code when the first manifest is opened. The code is too large to load at startup. */
 export class LintLoader implements Disposable {
   readonly #deps: LintLoaderDeps;
   readonly #changed = new Emitter<void>();
@@ -34,7 +34,7 @@ export class LintLoader implements Disposable {
     return this.#failed;
   }
 
-  /** Loads the code once. Logs an error and returns undefined if that fails. */
+  /** Loads the code once. If loading fails, logs an error and returns undefined. */
   load(): Promise<LintCode | undefined> {
     return (this.#loading ??= this.#load());
   }

@@ -31,7 +31,7 @@ interface CheckedVersion extends Shown {
   readonly generation: number;
 }
 
-/** Caches the findings of open documents until the document, another manifest, a setting or the cluster changes. */
+/** Lints open documents. Findings are cached until there is a change to the document, another manifest, a setting or the cluster. */
 export class Linter implements Disposable {
   readonly #deps: LinterDeps;
   readonly #caches = new WeakMap<vscode.TextDocument, LintCache>();

@@ -30,8 +30,8 @@ interface Deps {
 }
 
 /**
- * Caches facts from the connected cluster for the linter. A new fact is undefined at first. When its value arrives or changes,
- * `onDidChange` fires.
+ * A cache of the cluster facts that the linter needs. A new fact is undefined at first. When its value arrives or changes, `onDidChange`
+ * fires.
  */
 export class LiveFacts implements Disposable {
   readonly #deps: Deps;

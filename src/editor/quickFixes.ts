@@ -45,7 +45,7 @@ function quickFixProvider(linter: Linter): vscode.CodeActionProvider {
       const fixes = findings.flatMap((finding) =>
         fixesOf(finding).map((fix) => toAction(document, fix, diagnosticOf(finding, context.diagnostics))),
       );
-      // VS Code sorts actions without a diagnostic last.
+      // VS Code lists these actions last, because they have no diagnostic.
       const ignoring = new Map(linter.ignoreFixes(document, findings).map((fix) => [fix.title, fix]));
       return [...fixes, ...[...ignoring.values()].map((fix) => toAction(document, fix, undefined))];
     },

@@ -3,7 +3,7 @@ import type { LiveContext } from '../host/liveCluster.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../model/rows.ts';
 import type { Operation } from '../protocol/protocol.ts';
 
-/** The permission that a command requires: an operation, `update` or `delete` for the set, or `change` for any other change. */
+/** The permission that each command requires. `update` and `delete` apply to the set itself. `change` covers any other change. */
 const needs: Readonly<Partial<Record<CommandId, Operation | 'update' | 'delete' | 'change'>>> = {
   'kubesets.applyManifest': 'change',
   'kubesets.delete': 'delete',

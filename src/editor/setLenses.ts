@@ -83,7 +83,7 @@ type LensCommand = Extract<
   `kubesets.${'portForward' | 'showLogs' | 'scaleSet' | 'restartSet' | 'unblockRollout' | 'continueRollout'}`
 >;
 
-/** Without a row, the set may not exist yet. The lightbulb offers the other commands. */
+/** Returns the commands to show as CodeLenses. The lightbulb offers the rest. If there is no row, the set may not exist yet. */
 function commandsFor(row: SetFacts['row']): readonly LensCommand[] {
   if (!row) return ['kubesets.portForward'];
   const always = ['kubesets.portForward', 'kubesets.showLogs'] as const;

@@ -1,13 +1,16 @@
 /** Receives a carrier's events. No events fire before `start` or after `closed`. */
 export interface CarrierEvents {
   data(bytes: Buffer): void;
-  /** A part of the kubelet's error message. */
+  /** Called with each chunk of the kubelet's error message. */
   errorText(text: string): void;
-  /** The pod has finished sending, but may still read. `closed` follows later. Called at most once. */
+  /** Called at most once, when the pod has finished sending. The pod may still read data. `closed` follows later. */
   fin(): void;
-  /** Buffered data was sent, so reading from the client can continue. */
+  /** Called when buffered data has been sent, so reading from the client can resume. */
   room(): void;
-  /** `ended`: the pod or this side closed the connection. `lost`: it was interrupted, and the received data may be incomplete. */
+  /**
+   * Called when the connection closes. `ended` means that either side closed it normally. `lost` means that it was interrupted, so the
+   * received data may be incomplete.
+   */
   closed(how: 'ended' | 'lost', message?: string): void;
 }
 

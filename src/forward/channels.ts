@@ -1,5 +1,5 @@
 /**
- * Checks and removes the first two bytes of a `v4.channel.k8s.io` channel, which are the port in little-endian order.
+ * Checks and strips the port number (two bytes, little-endian) at the start of a `v4.channel.k8s.io` channel.
  * Source: k8s.io/cri-streaming portforward/websocket.go, `portForwardWebSocketStreams`.
  */
 export class ChannelHead {
@@ -11,7 +11,7 @@ export class ChannelHead {
     this.#port = port;
   }
 
-  /** Returns the bytes after the port number, which may be an empty buffer. Returns undefined if the port is wrong. */
+  /** Returns any bytes that follow the port number. Returns undefined if the port is wrong. */
   skip(payload: Buffer): Buffer | undefined {
     if (this.#read === 2) return payload;
     let at = 0;

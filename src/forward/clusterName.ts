@@ -9,9 +9,8 @@ export interface ClusterName {
 const SERVICES = '.svc.cluster.local';
 
 /**
- * Returns the Services and pods that a name can refer to, in the order in which a pod in `namespace` would look them up. Source:
- * the search domains in pkg/kubelet/network/dns/dns.go, `generateSearchesForDNSClusterFirst`, and kubernetes/dns,
- * docs/specification.md.
+ * Returns the Services and pods that a name can refer to, in the DNS search order of a pod in `namespace`.
+ * Sources: `generateSearchesForDNSClusterFirst` in pkg/kubelet/network/dns/dns.go, and docs/specification.md in kubernetes/dns.
  */
 export function meaningsOf(name: string, namespace: string): readonly ClusterName[] {
   const text = name.toLowerCase();

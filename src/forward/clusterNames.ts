@@ -14,7 +14,7 @@ import type { PlaceWatch } from './types.ts';
 /** The destination to which a name resolves. */
 export interface NamedPlace {
   readonly namespace: string;
-  /** Watches the destination pod. The caller must dispose it. */
+  /** The watch on the destination pod. The caller must dispose of the watch. */
   readonly place: PlaceWatch;
   readonly remotePort: number | string;
 }
@@ -127,7 +127,7 @@ function unknownPod(host: string, service: Service): UserError {
   });
 }
 
-/** The addresses of a Service without a selector are usually outside the cluster. */
+/** Returns the error for a Service that has no selector. Such a Service usually points outside the cluster. */
 function withoutPods(service: Service): UserError {
   return new UserError({
     code: 'not-found',

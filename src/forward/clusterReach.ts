@@ -11,7 +11,7 @@ const CHANNELS = 'v4.channel.k8s.io';
  * The server may have been upgraded since, or the rejection may have come from a proxy.
  */
 const ASK_AGAIN = 600_000;
-/** When each server last rejected tunnels. Stored by address, because a server's client may be replaced. */
+/** The time when each server last rejected a tunnel. The key is the server's address, because its API client may be replaced. */
 const rejections = new Map<string, number>();
 
 export function reachThrough(client: Pick<Client, 'server' | 'connect'>): Reach {

@@ -109,7 +109,7 @@ export class Connection {
     const deadline = clock.now() + limits.wait;
     const backoff = new Backoff(50, 2_000);
     let last: { readonly uid: string; readonly by: number } | undefined;
-    // If the attempts end with a timeout, report an earlier error instead, because it explains more.
+    // If the last attempt times out, report an earlier attempt's error, which is more informative.
     let cause: UserError | undefined;
     for (let tries = 1; ; tries++) {
       const pod = await this.#nextPod(deadline);
@@ -219,7 +219,7 @@ export class Connection {
   }
 }
 
-/** Converts the kubelet's error message, which is plain text without an error code. */
+/** Converts the kubelet's plain-text error message to a structured error. */
 function kubeletError(text: string, pod: string, port: number): ErrorData {
   const message = text.replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ').slice(0, 500);
   if (/connection refused/i.test(message)) {

@@ -52,7 +52,7 @@ export class Connections {
     return this.#lastError;
   }
 
-  /** Connects a client to the pod that `to` describes. Call the result's `onPlaceChange` when this pod changes. */
+  /** Connects a client to the pod described by `to`. When the pod changes, call `onPlaceChange` on the returned connection. */
   serve(
     socket: Socket,
     to: Pick<ConnectionHost, 'remotePort' | 'occupancy' | 'carriers' | 'request'>,

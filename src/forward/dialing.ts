@@ -5,7 +5,7 @@ import type { Carrier } from './carrier.ts';
 
 /**
  * Tries once to connect to a pod's port. Gives up after `limit` ms or when `signal` aborts.
- * A connection that is established after that is closed.
+ * If the connection succeeds too late, it is closed.
  */
 export function dialOnce(
   dial: (signal: AbortSignal) => Promise<Carrier>,
@@ -50,8 +50,8 @@ export function dialOnce(
 }
 
 /**
- * Returns whether another attempt may succeed soon. The watch and the kubelet may briefly disagree about a re-created pod, or the
- * API server may be unavailable. `server` (5xx, also from the kubelet) is retried only a few times.
+ * Returns whether another attempt may succeed soon. The watch and the kubelet may briefly disagree about a re-created pod, or the API
+ * server may be unavailable. A `server` error (a 5xx from the API server or the kubelet) is retried only a few times.
  */
 export function worthRetrying(error: unknown, tries: number): boolean {
   if (!(error instanceof UserError)) return false;

@@ -31,7 +31,9 @@ export class EndpointPlace implements PlaceWatch {
     });
   }
 
-  /** EndpointSlices don't show whether a pod was deleted or only lost a label. */
+  /**
+   * Forgets a pod if it was deleted. This requires a request, because EndpointSlices don't distinguish a deleted pod from a relabeled one.
+   */
   async #forgetIfDeleted(name: string, uid: string): Promise<void> {
     if (await this.#namespace.isAlive(name, uid)) return;
     this.#chosen.delete(uid);

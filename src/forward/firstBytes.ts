@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { cancelled } from '../base/errors.ts';
 
-/** Reads a client's first bytes from its paused socket. Reading rejects with `cancelled` if the client hangs up. */
+/** Reads the first bytes from a client's paused socket. A pending read rejects with `cancelled` if the client hangs up. */
 export class FirstBytes {
   readonly #socket: Socket;
   #read: Buffer = Buffer.alloc(0);

@@ -21,7 +21,7 @@ export interface ForwardOptions {
   readonly isExact?: boolean;
   /** The address to listen on. Defaults to loopback. */
   readonly address?: string;
-  /** Watches the target pod. Disposed with the forward. */
+  /** The watch on the target pod. The forward disposes of the watch. */
   readonly place: PlaceWatch;
   readonly reach: Reach;
   readonly clock: Clock;
@@ -71,7 +71,7 @@ export class Forward implements Disposable {
     return this.#state;
   }
 
-  /** The local port, or the requested port until `start` has resolved. */
+  /** The local port. Until `start` resolves, this is the port that was requested. */
   get localPort(): number {
     return this.#port;
   }

@@ -16,7 +16,7 @@ interface Framing {
  * proxy's password and could be for another host.
  */
 export class HttpExchange {
-  /** The part of the request that begins after the next `#left` bytes. */
+  /** The part of the request to expect once `#left` more bytes have been read. */
   #next: 'size' | 'chunk end' | 'trailer' | 'end';
   #left: number;
   #line = '';
@@ -42,7 +42,7 @@ export class HttpExchange {
         continue;
       }
       if (this.#next === 'end') {
-        // The remaining bytes are discarded. Another protocol would need them, so don't let the client switch protocols.
+        // The remaining bytes are discarded. An upgraded connection would be missing those bytes, so don't allow an upgrade.
         this.#mayUpgrade = false;
         return bytes.subarray(0, at);
       }
@@ -54,7 +54,7 @@ export class HttpExchange {
     return bytes;
   }
 
-  /** Returns the response with `Connection: close`, even if the pod keeps the connection open. */
+  /** Adds `Connection: close` to the pod's response, even if the pod would keep the connection open. */
   fromPod(bytes: Buffer): Buffer {
     if (!this.#head) return bytes;
     const all = Buffer.concat([this.#head, bytes]);

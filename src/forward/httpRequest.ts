@@ -10,8 +10,8 @@ const STATUSES: Partial<Record<ErrorCode, string>> = {
 };
 
 /**
- * Reads a request to an HTTP proxy (RFC 9110, section 7): CONNECT, or a request for an `http://` address. In the second case, passes on
- * only this request, because the next one on the same connection could be for another host.
+ * Reads an HTTP proxy request (RFC 9110, section 7), which is either a CONNECT or a request for an `http://` URL. For a URL, only the first
+ * request is forwarded, because the next one on the same connection could be for another host.
  * @throws InvalidClient
  */
 export async function readHttpRequest(

@@ -183,7 +183,10 @@ export class NameProxy implements Disposable {
   }
 }
 
-/** Chooses the protocol by a client's first byte. SOCKS starts with its version, and HTTP with a capital letter. */
+/**
+ * Detects the protocol from the client's first byte. A SOCKS request starts with the version number, and an HTTP request starts with a
+ * capital letter.
+ */
 function readerFor(byte: number): typeof readSocksRequest {
   if (byte === 5) return readSocksRequest;
   if (byte >= 0x41 && byte <= 0x5a) return readHttpRequest;

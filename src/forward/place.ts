@@ -81,7 +81,7 @@ export class Occupancy {
     return occupant.is === 'absent' ? undefined : occupant.uid;
   }
 
-  /** Returns whether a pod keeps its open connections. */
+  /** Returns whether existing connections to this pod should stay open. */
   keeps(uid: string): boolean {
     return uid === this.present || this.#place.occupant.leaving?.includes(uid) === true;
   }

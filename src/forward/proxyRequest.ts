@@ -30,7 +30,7 @@ export function wrongPassword(response: Buffer): InvalidClient {
   return new InvalidClient(l10n.t('Rejected a client with a missing or wrong password'), response);
 }
 
-/** Compares in constant time. */
+/** Checks the password in constant time. */
 export function isPassword(text: Buffer, password: string): boolean {
   const hash = (value: string | Buffer): Buffer => createHash('sha256').update(value).digest();
   return timingSafeEqual(hash(text), hash(password));

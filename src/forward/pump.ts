@@ -115,7 +115,7 @@ export class Pump {
     if (!this.#carrier.write(bytes)) this.#socket.pause();
   };
 
-  /** Ends the connection of an invalid client, with a last response if possible. */
+  /** Disconnects a client that sent an invalid request. Sends `response` first, if there is one. */
   #reject(response: Buffer | undefined): void {
     if (response) this.#socket.write(response);
     this.#finish({ by: response ? 'pod' : 'client' });

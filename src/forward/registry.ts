@@ -16,7 +16,7 @@ export interface ForwardsHost {
   readonly limits?: Partial<ForwardLimits>;
   /** Returns the address to listen on. Called whenever a forward starts. */
   address(): string;
-  /** The forward disposes the result. */
+  /** Starts a watch on the target pod. The forward disposes of the watch. */
   watchPlace(identity: ForwardIdentity): PlaceWatch;
   reach(identity: ForwardIdentity): Reach;
 }
@@ -27,7 +27,7 @@ export interface ForwardChange {
   readonly row: ForwardRow | undefined;
 }
 
-/** All forwards of the window. Starting a forward twice returns the existing one, unless another local port is requested. */
+/** All port forwards in this window. Starting a forward again returns the existing one, unless a different local port is requested. */
 export class Forwards implements Disposable {
   readonly #host: ForwardsHost;
   readonly #forwards = new Map<string, Forward>();

@@ -82,7 +82,7 @@ function trimService(raw: unknown): Service {
   };
 }
 
-/** Leaves out addresses that don't belong to a pod, because they can be outside the cluster. */
+/** Trims an EndpointSlice to the fields in use. Drops non-pod addresses, because they can be outside the cluster. */
 function trimSlice(raw: unknown): Slice {
   const { metadata, endpoints, ports } = raw as RawSlice;
   const service = metadata.labels?.['kubernetes.io/service-name'] ?? '';
@@ -144,7 +144,7 @@ export class ServiceEndpoints implements Disposable {
     });
   }
 
-  /** Starts watching, or continues with another client of the same server and user. */
+  /** Starts watching, or switches to a new client for the same server and user. */
   watch(client: Client): void {
     this.#client = client;
     this.#services.watch(client);
@@ -209,7 +209,7 @@ interface CollectionOptions<T> {
   readonly onChange: (changed: readonly T[]) => void;
 }
 
-/** All objects of a resource in a namespace. */
+/** Tracks all objects of one resource type in a namespace. */
 class Collection<T extends { readonly uid: string }> implements Disposable {
   readonly #options: CollectionOptions<T>;
   readonly #objects = new Map<string, T>();

@@ -9,11 +9,11 @@ const PASSWORD = 2;
 const NO_ACCEPTABLE_METHOD = 0xff;
 const CONNECT = 1;
 
-/** The lengths of numeric addresses by type. */
+/** The length of an IP address in bytes, keyed by SOCKS address type. */
 const ADDRESSES: Readonly<Record<number, number>> = { 1: 4, 4: 16 };
 const DOMAIN_NAME = 3;
 
-/** RFC 1928, section 6 */
+/** The SOCKS reply code for each error (RFC 1928, section 6). */
 const REPLIES: Partial<Record<ErrorCode, number>> = {
   forbidden: 2, // not allowed by ruleset
   'not-found': 4, // host unreachable

@@ -42,8 +42,8 @@ export function finFrame(stream: number): Buffer {
 }
 
 /**
- * Returns the two frames that open a connection to a pod's port: an error stream, which this side half-closes immediately, and a data
- * stream. Set `first` for the first connection of a session, because its frames start the zlib stream of the header blocks.
+ * Returns the two frames that open a connection to a pod's port. One opens the error stream and immediately half-closes it. The other opens
+ * the data stream. Pass `first` for a session's first connection, to start the zlib stream that all header blocks share.
  * Source: k8s.io/client-go tools/portforward `handleConnection`.
  */
 export function openFrames(
@@ -106,7 +106,7 @@ export interface SpdyEvents {
   onFin(stream: number): void;
   onReset(stream: number): void;
   onPing(id: number): void;
-  /** The session accepts no more streams. */
+  /** Called when the session stops accepting new streams. */
   onGoAway(): void;
 }
 

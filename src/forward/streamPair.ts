@@ -10,7 +10,7 @@ const ERROR_DELAY = 500;
 /** The tunnel that carries the streams. */
 export interface PairHost {
   readonly clock: Clock;
-  /** Returns false if too much data is waiting. */
+  /** Sends bytes through the tunnel. Returns false if the send buffer is full. */
   send(bytes: Buffer): boolean;
   hasRoom(): boolean;
   fin(): void;
@@ -24,7 +24,7 @@ export interface PairHost {
   release(clean: boolean): void;
 }
 
-/** The two streams of a connection in a tunnel: data, and the kubelet's error messages. */
+/** One connection in a tunnel. It consists of a data stream and a stream for the kubelet's error messages. */
 export class StreamPair implements Carrier {
   /** Settles when the kubelet has accepted or rejected the data stream. */
   readonly opened: Promise<void>;

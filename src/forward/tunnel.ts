@@ -9,7 +9,7 @@ import { StreamPair } from './streamPair.ts';
 
 /** The number of workers in the kubelet's SPDY library (moby/spdystream `FRAME_WORKERS`). Pings are assigned to them round-robin. */
 const WORKERS = 5;
-/** The number of unconfirmed data frames after which the kubelet is pinged. */
+/** The tunnel pings the kubelet once this many data frames are unconfirmed. */
 const ASK = 8;
 /**
  * The maximum number of data frames that may be queued in the kubelet.
@@ -28,9 +28,9 @@ export interface TunnelHost {
 }
 
 /**
- * A `SPDY/3.1+portforward.k8s.io` WebSocket to a pod. It carries one connection after the other, never two at the same time, so that they
- * can't block each other. An idle tunnel opens nothing in the pod.
- * Source: KEP-4006 (SPDY inside WebSocket messages, split anywhere), k8s.io/cri-streaming portforward/httpstream.go (the kubelet's side).
+ * A `SPDY/3.1+portforward.k8s.io` WebSocket to a pod. It carries one connection at a time, so that connections can't block each other. An
+ * idle tunnel has no open connection inside the pod.
+ * Sources: KEP-4006 (SPDY frames can span WebSocket messages) and k8s.io/cri-streaming portforward/httpstream.go (the kubelet's side).
  */
 export class Tunnel {
   readonly #ws: WebSocket;
@@ -42,7 +42,7 @@ export class Tunnel {
   #pendingPings = 0;
   /** The number of data frames that may still be waiting in the kubelet. */
   #ahead = 0;
-  /** How many of the `#ahead` frames the pending pings will confirm. */
+  /** The number of frames that the pending pings will confirm. These frames are included in `#ahead`. */
   #pinged = 0;
   #check: Disposable | undefined;
   /** True once the tunnel has stopped accepting connections. */
@@ -63,7 +63,7 @@ export class Tunnel {
       onGoAway: () => (this.#retired = true),
     });
     ws.on('message', (raw: RawData) => {
-      // a Buffer, because binaryType is nodebuffer
+      // `raw` is a Buffer, because `binaryType` is `nodebuffer`.
       if (!this.#closed && !reader.push(raw as Buffer))
         this.terminate(l10n.t('Invalid response from the API server'));
     });

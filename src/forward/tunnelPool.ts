@@ -19,7 +19,7 @@ export interface TunnelPoolHost<P extends Target> {
   open(pod: P, signal: AbortSignal): Promise<WebSocket>;
 }
 
-/** Tunnels to a pod. Each carries one connection at a time, and is reused for a while. */
+/** A pool of tunnels to a pod. Each tunnel carries one connection at a time and stays open for a while so that it can be reused. */
 export class TunnelPool<P extends Target> implements Disposable {
   readonly #host: TunnelPoolHost<P>;
   readonly #tunnels = new Map<Tunnel, string>();

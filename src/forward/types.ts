@@ -3,7 +3,7 @@ import type { Event } from '../base/emitter.ts';
 import type { PortFacts } from '../model/objects.ts';
 import type { TargetRef } from '../model/rows.ts';
 
-/** A forward follows a pod's fixed identity, not its UID. */
+/** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
 export type ForwardPlace =
   | { readonly kind: 'slot'; readonly setUid: string; readonly set: string; readonly ordinal: number }
   | { readonly kind: 'node'; readonly setUid: string; readonly set: string; readonly node: string }
@@ -20,7 +20,7 @@ export interface ForwardIdentity<P extends ForwardPlace | EveryPlace = ForwardPl
   readonly place: P;
   /** A port number or the name of a container port. A name is looked up in the current pod. */
   readonly remotePort: number | string;
-  /** The ID shared by all forwards to a set's pods. Undefined for a standalone forward. */
+  /** The ID of the group that this forward belongs to, when all of a set's pods are forwarded. Undefined for a standalone forward. */
   readonly memberOf?: string;
 }
 

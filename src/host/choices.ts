@@ -35,7 +35,7 @@ export class Choices {
     };
   }
 
-  /** Passwords aren't stored, because they are generated. */
+  /** Saves the answers for a system. Passwords are generated, so they are never among the saved answers. */
   async rememberScaffold(system: string, answers: Readonly<Record<string, string>>): Promise<void> {
     const { layout } = answers;
     await this.#memento.update(`scaffold.${system}`, answers);

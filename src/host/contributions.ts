@@ -58,10 +58,10 @@ export const commandIds = [
 
 export type CommandId = (typeof commandIds)[number];
 
-/** The URI scheme of documents in a comparison. They can't be edited, and aren't checked like manifests. */
+/** The URI scheme for documents in a diff view. These documents are read-only and aren't linted. */
 export const diffScheme = 'kubesets-diff';
 
-/** The URI scheme of live objects. They can't be edited, and aren't checked like manifests. */
+/** The URI scheme for live objects. These documents are read-only and aren't linted. */
 export const yamlScheme = 'kubesets-yaml';
 
 export const logScheme = 'kubesets-log';
@@ -77,7 +77,7 @@ export const problems = ['none', 'untrusted', 'noKubeconfig', 'noContext', 'forb
 
 export type Problem = (typeof problems)[number];
 
-/** The argument of commands that are run from a manifest. The object might not exist in the cluster. */
+/** The argument that a command receives when it is run from a manifest. The manifest's object might not exist in the cluster. */
 export interface ManifestTarget {
   readonly manifest: {
     readonly kind: 'StatefulSet' | 'DaemonSet';

@@ -20,8 +20,8 @@ function sentence(text: string): string {
 }
 
 /**
- * Shows why a command failed. A {@link UserError} is shown with its remedy. Other errors are bugs and logged with their stack.
- * Cancellations aren't shown.
+ * Shows why a command failed. A {@link UserError} is shown with its remedy. Any other error is a bug, so its stack is logged. Cancellations
+ * aren't shown.
  */
 export async function showError(error: unknown, log: vscode.LogOutputChannel): Promise<void> {
   if (error instanceof UserError && error.code === 'cancelled') return;

@@ -6,7 +6,7 @@ import type { KeyedKind, KindRef, KnownKeys, KnownLabel, Landing, Listing } from
 import { knowledge, type ConnectionState, type Known, type Request } from '../protocol/protocol.ts';
 import type { WorkerClient } from './workerClient.ts';
 
-/** The connected cluster of this window. */
+/** The cluster that this window is connected to. */
 export interface LiveContext {
   readonly context: string;
   readonly server: string;
@@ -28,9 +28,9 @@ interface Deps {
 const PATIENCE = 1000;
 
 /**
- * Provides information from the connected cluster for editing manifests. Each method resolves within {@link PATIENCE} (or `patience`, in
- * ms) and never rejects. Returns undefined if nothing is connected, the user has no permission or the server is slow. Starts no worker and
- * opens no connection.
+ * Gives the editing features information about the connected cluster. Each method resolves within `patience` ms (by default, {@link
+ * PATIENCE}) and never rejects. The result is undefined if no cluster is connected, the user lacks permission or the server is slow. This
+ * class never starts the worker or opens a connection.
  */
 export class LiveCluster implements Disposable {
   readonly #deps: Deps;

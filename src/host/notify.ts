@@ -54,7 +54,7 @@ export function withStatus<T>(title: string, run: () => Promise<T>): Thenable<T>
   );
 }
 
-/** `increment` is the percentage to add to the progress bar. */
+/** Reports progress. `increment` is the percentage to add to the progress bar. */
 export type ReportProgress = (message: string, increment?: number) => void;
 
 export function withProgress<T>(

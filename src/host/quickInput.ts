@@ -22,7 +22,10 @@ export function toItem<T extends Choice>(choice: T): T {
   };
 }
 
-/** Asks the user to choose an item. Shows progress while the items are loading. @throws `cancelled`, and errors of `choices` */
+/**
+ * Asks the user to choose an item. Shows progress while the items are loading.
+ * @throws `cancelled`, or any error from loading `choices`
+ */
 export async function pick<T extends Choice>(
   choices: readonly T[] | Promise<readonly T[]>,
   options: { readonly title?: string; readonly placeHolder: string },

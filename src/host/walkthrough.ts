@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 
-/** The walkthrough steps that the extension marks as completed. `completionEvents` in package.json use the same context keys. */
+/** The walkthrough steps that the extension marks as completed. Their context keys must match `completionEvents` in package.json. */
 type Step = 'write' | 'check' | 'forward';
 
 export function completion(step: Step): vscode.Command {

@@ -87,7 +87,7 @@ export class WorkerClient implements Disposable {
   readonly onMapChanged = this.#mapChanged.event;
   readonly onStreamData = this.#streamData.event;
   readonly onStreamEnd = this.#streamEnd.event;
-  /** Fires when the thread ends unexpectedly, which leaves its data outdated. `gaveUp` is true if there will be no automatic restart. */
+  /** Fires when the thread ends unexpectedly. Any data from it is now stale. `gaveUp` is true if there will be no automatic restart. */
   readonly onDidDie = this.#died.event;
   /** Fires when a restarted thread has restored views and port forwards. */
   readonly onDidRestore = this.#restored.event;
@@ -213,7 +213,7 @@ export class WorkerClient implements Disposable {
     );
     connection.listen();
     thread.onExit((code) => this.#ended(thread, code));
-    // Must be the first message. Messages keep their order.
+    // Send `configure` first. The worker receives messages in order, so there is no need to wait for the response.
     void connection
       .sendRequest(requests.configure.method, this.#deps.settings())
       .catch((error: unknown) => this.#deps.log('error', `configure: ${String(error)}`));
@@ -244,7 +244,7 @@ export class WorkerClient implements Disposable {
     );
   }
 
-  /** Never rejects. If the new thread also ends, the next one restores everything again. */
+  /** Restores views and port forwards after a restart. Never rejects. If this thread also ends, its replacement tries again. */
   async #restore(thread: WorkerThread): Promise<void> {
     const views = [...this.#visible].map((view) =>
       this.request(requests.show, { view, visible: true }).catch((error: unknown) =>
@@ -326,7 +326,7 @@ export class WorkerClient implements Disposable {
   }
 }
 
-/** Lets the thread reset its connections, and terminates it if it hangs. */
+/** Asks the thread to reset its connections and exit. Terminates the thread if it hangs. */
 function end(thread: WorkerThread): void {
   void thread.connection.sendNotification(notifications.exit.method);
   thread.connection.dispose();

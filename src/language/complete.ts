@@ -120,7 +120,7 @@ function wordsOf(cursor: Cursor, place: SchemaPlace, dash: string): readonly Com
   }));
 }
 
-/** Returns the valid enum values. The `restartPolicy` of a pod template depends on the workload. */
+/** Returns the valid enum values. In a pod template, the values for `restartPolicy` depend on the workload's kind. */
 function allowed({ owner, field }: SchemaPlace, { kind, path }: Cursor): readonly string[] | undefined {
   const words = enums[owner]?.[field.name]?.values;
   if (owner !== 'PodSpec' || field.name !== 'restartPolicy' || kind === 'Pod') return words;

@@ -7,7 +7,7 @@ export interface Completion {
   readonly label: string;
   readonly kind: CompletionKind;
   readonly detail?: string;
-  /** The field whose documentation is shown: `Type.field`. */
+  /** The field whose documentation is shown, written as `Type.field`. */
   readonly docs?: string;
   /** The inserted text in snippet syntax, with its final indentation. */
   readonly snippet: string;

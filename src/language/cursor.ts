@@ -32,7 +32,7 @@ export interface Cursor {
   readonly item?: Cursor;
 }
 
-/** An enclosing map. `line` is the line of one of its keys, and `column` is the column of all its keys. */
+/** A map that encloses the cursor. Its keys start at `column`, and one of them is on `line`. */
 interface Frame {
   readonly line: number;
   readonly column: number;
@@ -255,7 +255,7 @@ function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
 
 /** A step towards the root. */
 interface Up {
-  /** The line of the parent. */
+  /** The index of the line that contains the parent key or list item. */
   readonly owner: number | 'none';
   /** The item's index, if the parent is a list. */
   readonly count?: number;
@@ -274,7 +274,7 @@ function ownerOf(lines: readonly Line[], from: number, column: number): Up | und
   return { owner: 'none' };
 }
 
-/** Finds the list that contains an item. Returns the line of the list's parent and the item's index. */
+/** Finds the list that contains an item. Returns the item's index and the line where the list's parent starts. */
 function listOf(lines: readonly Line[], from: number, dashes: readonly number[]): Up {
   if (dashes.length > 1) return { owner: from, count: 0, same: true, dashes: dashes.slice(0, -1) };
   const [dash = 0] = dashes;

@@ -30,7 +30,7 @@ interface Found {
   readonly from: number;
 }
 
-/** Parses from the bracket at `start`. Returns undefined if `offset` isn't inside it. */
+/** Parses the flow collection that opens at `start`. Returns undefined if `offset` is outside that collection. */
 export function flowAt(text: string, start: number, end: number, offset: number): FlowPlace | undefined {
   const stack: Open[] = [];
   let found: Found | undefined;

@@ -19,7 +19,7 @@ import { Names } from '../workspace/names.ts';
 import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
 import { placesByOffset } from '../workspace/sharing.ts';
 
-/** The edits of each file, by URI. */
+/** The edits to apply to each file, keyed by URI. */
 export type Renaming = ReadonlyMap<string, readonly TextEdit[]>;
 
 function renameError(message: string, remedy?: string): UserError {
@@ -59,7 +59,7 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
   return one;
 }
 
-/** Throws if a YAML alias reuses the name in an unrelated field, which the rename would also change. */
+/** Throws if a YAML alias reuses the name in an unrelated field, because the rename would change that field too. */
 function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
   const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
   for (const { file, object, range, written } of same) {

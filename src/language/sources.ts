@@ -22,7 +22,7 @@ export interface Sources {
   readonly cluster?: ClusterNames | undefined;
 }
 
-/** The object that is being edited, as far as it can be parsed. */
+/** The object being edited. It may be only partly parsed. */
 export interface Writing {
   readonly object: KubeObject | undefined;
   readonly node: MapNode | undefined;

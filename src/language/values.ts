@@ -62,7 +62,7 @@ async function objects(
   return distinct([...found, ...used(kind, sources, writing), ...inEveryCluster]);
 }
 
-/** Yields the cluster-wide objects that other manifests refer to. Most of them aren't defined in manifests. */
+/** Yields the names of cluster-wide objects that other manifests refer to. Such objects rarely have a manifest of their own. */
 function* used(kind: string, { scope }: Sources, writing: Writing): Generator<Value> {
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;

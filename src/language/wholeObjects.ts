@@ -10,8 +10,8 @@ interface Whole {
 }
 
 /**
- * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. They have no prefix, because VS Code
- * would otherwise suggest them everywhere in a YAML file.
+ * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. These snippets have no prefix, because VS
+ * Code would otherwise suggest them everywhere in a YAML file.
  */
 const wholes: readonly Whole[] = Object.entries({ ...kubernetes, ...parts }).flatMap(
   ([name, { description, body }]) =>

@@ -2,7 +2,7 @@ import { trimEnd } from '../base/text.ts';
 import { stringAt } from '../manifest/nodes.ts';
 import { imageOf, type ContainerView, type SetView } from '../manifest/objects.ts';
 
-/** Facts about the image of a node agent, from the projects' manifests and start scripts as of 2026-11-23. */
+/** Facts about a node agent's image. They come from each project's manifests and start scripts, as of 2026-11-23. */
 export interface Agent {
   readonly name: string;
   readonly reads: 'logs' | 'metrics';
@@ -109,7 +109,7 @@ export function isWithin(path: string, folder: string): boolean {
   return path === root || path.startsWith(`${root}/`);
 }
 
-/** Returns the position that puts a new pod spec field before the containers. */
+/** Returns the position at which to insert a pod spec field so that it comes before `containers`. */
 export function beforeContainers(set: SetView): { readonly after?: string } {
   const keys = set.podSpec?.entries.map((entry) => entry.key) ?? [];
   const before = keys[keys.indexOf('containers') - 1];

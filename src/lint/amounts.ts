@@ -8,7 +8,7 @@ export interface Amount {
   readonly amount: Nanos;
 }
 
-/** Returns the valid quantities of a field, by resource. */
+/** Returns the valid quantities in `field`, keyed by resource name. */
 export function amountsOf(
   resources: MapNode,
   field: 'limits' | 'requests' | 'overhead',
@@ -33,8 +33,8 @@ export function isNative(name: string): boolean {
 }
 
 /**
- * Returns whether a resource comes from a device plugin, such as `nvidia.com/gpu`. The quantities of such resources are whole
- * numbers and can't be overcommitted.
+ * Returns whether this is an extended resource, such as `nvidia.com/gpu`. Extended resources come in whole units and can't be
+ * overcommitted.
  */
 export function isExtended(name: string): boolean {
   return !isNative(name) && !name.startsWith('requests.') && labelKeyFault(`requests.${name}`) === undefined;

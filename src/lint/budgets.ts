@@ -40,7 +40,7 @@ export function budgetedSet({
   return found;
 }
 
-/** Resolves a number or percentage to a pod count, out of `count` pods. Rounds up, like `GetScaledValueFromIntOrPercent`. */
+/** Converts a number, or a percentage of `count`, to a number of pods. Rounds up, like `GetScaledValueFromIntOrPercent`. */
 export function scaled(portion: Portion, count: number): number {
   return 'count' in portion ? portion.count : Math.ceil((portion.percent * count) / 100);
 }

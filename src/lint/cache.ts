@@ -17,7 +17,7 @@ function problemsOf(rule: Rule, context: ObjectContext): readonly Problem[] {
 interface CachedObject {
   /** The cached problems, indexed by rule. An entry is undefined if the rule hasn't run or depends on something outside the document. */
   readonly problems: (readonly Problem[] | undefined)[];
-  /** The indexes of rules that found problems or must run again. Set after all rules have run. */
+  /** The indexes of rules that found problems or must run again. Undefined until all rules have run. */
   relevant?: readonly number[];
 }
 
@@ -28,7 +28,7 @@ interface CachedDocument {
   readonly objects: Map<number, CachedObject>;
 }
 
-/** Documents by their text. */
+/** The cached documents, keyed by their text. */
 type Documents = Map<string, CachedDocument[]>;
 
 /** Caches the problems of one file. After a keystroke, only the changed document is checked again. */
@@ -36,7 +36,7 @@ export class LintCache {
   #documents: Documents = new Map();
   #version: Version | undefined;
 
-  /** Starts checking a version of the file. Documents that this run doesn't request are removed from the cache. */
+  /** Starts checking a version of the file. A document stays in the cache only if this run requests it. */
   startRun(file: ManifestFile, version: Version | undefined): CacheRun {
     if (version !== this.#version) this.#documents = new Map();
     this.#version = version;

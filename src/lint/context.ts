@@ -24,7 +24,7 @@ const none: readonly Typed[] = [];
 
 /** The context of one object. It records whether a rule depends on anything outside the object's document. */
 export class ObjectContext implements RuleContext {
-  /** Set when a rule reads other documents, files or the cluster. Callers reset it before each rule. */
+  /** True once a rule has read other documents, other files or the cluster. Callers reset this flag before each rule. */
   usedOutside = false;
   readonly object: KubeObject;
   readonly document: ManifestDocument;
@@ -65,7 +65,7 @@ export class ObjectContext implements RuleContext {
   }
 
   /**
-   * Returns whether a range is inside a field that is unsupported in the target version. Only the field itself is reported, not the
+   * Returns whether a range is inside an unsupported field. If the target version lacks a field, the linter reports that field but not the
    * problems inside it.
    */
   isUnsupported({ start }: TextRange): boolean {

@@ -2,7 +2,7 @@
 const secret =
   /(?:^|[-_.]|[a-z])(?:password|passwd|passphrase|pwd|pass|secret|secret[-_.]?key|token|api[-_.]?key|access[-_.]?key|private[-_.]?key|credentials?)$/i;
 
-// Names that look similar but contain no credential, such as `ALLOW_EMPTY_PASSWORD` and `PASSWORD_FILE`.
+// Names that look like credentials but aren't, such as `ALLOW_EMPTY_PASSWORD` and `PASSWORD_FILE`.
 const harmless =
   /(?:allow_empty|random_root|empty|require|use|enable|disable|has|no)[-_]?(?:root[-_])?(?:password|passwd|pass|token)$|onetime|public|(?:max|min|length|count|type|name|id|url|file|path|dir)$|cluster[-_]token$|^(?:csrf|xsrf)/i;
 
@@ -23,7 +23,7 @@ export function isLiteralCredential(value: string): boolean {
   return !/^(?:\.{0,2}\/\S*|file:|https?:\/\/[^@]*$|\S+\.svc(?:\.|:|$))/.test(text);
 }
 
-/** Returns the password in a connection string such as `postgres://app:secret@db:5432`, unless it is a placeholder. */
+/** Returns the password from a URL such as `postgres://app:secret@db:5432`. Ignores placeholder passwords. */
 export function passwordInUrl(value: string): string | undefined {
   const password = /^[a-z][a-z0-9+.-]{1,20}:\/\/[^\s:/@?#]*:([^\s@/]+)@/i.exec(value)?.[1];
   return password !== undefined && isLiteralCredential(password) && !/[$<{]/.test(password)

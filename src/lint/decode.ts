@@ -142,7 +142,7 @@ function isWithin(value: unknown, limit: number): boolean {
   return typeof value === 'number' && Number.isInteger(value) && value >= -limit && value < limit;
 }
 
-/** Returns whether Go's `time.Parse` accepts a text as RFC 3339. */
+/** Returns whether Go's `time.Parse` accepts the string as an RFC 3339 timestamp. */
 function isTime(value: string): boolean {
   const form = /^\d{4}-\d\d-\d\d[T]\d{1,2}:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)$/;
   return form.test(value) && !Number.isNaN(Date.parse(value.replace(/[.,]\d+/, '')));

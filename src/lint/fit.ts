@@ -30,7 +30,7 @@ const mainFields: Readonly<Record<string, string>> = {
   KeyToPath: 'key',
 };
 
-/** Returns fixes that convert a value to the expected type, if its meaning is clear. */
+/** Returns fixes that convert a value to the expected type, if the author's intent is clear. */
 export function fitFixes(text: string, mismatch: Mismatch): readonly Fix[] {
   const { node, expected } = mismatch;
   if (node.kind === 'scalar') return scalarFixes(text, node, mismatch);
@@ -59,7 +59,7 @@ function secondsOf(text: string): number | undefined {
   return number === undefined ? undefined : Number(number) * (unit === 'h' ? 3600 : unit === 'm' ? 60 : 1);
 }
 
-/** `- regcred` → `- name: regcred`. */
+/** Wraps a scalar in a map. For example, `- regcred` becomes `- name: regcred`. */
 function namedFix(text: string, node: ScalarNode, name: string | undefined, owner: MapNode): readonly Fix[] {
   if (name === undefined || node.value === null || node.text === '') return [];
   const title = l10n.t('Change to {0}: {1}', name, node.text);

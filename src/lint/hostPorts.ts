@@ -4,7 +4,7 @@ import type { Typed } from '../schema/typed.ts';
 
 export interface HostPort {
   readonly port: number;
-  /** The combination of protocol, address and number. It must be unique on a node. */
+  /** The protocol, address and port number combined. This key must be unique on a node. */
   readonly key: string;
   readonly node: ScalarNode;
   /** True for an explicit `hostPort`. False for a container port that `hostNetwork` exposes on the node. */

@@ -7,7 +7,7 @@ import type { Finding, Fix } from './rule.ts';
 
 const comment = /#[ \t]*kubesets-ignore:[ \t]*([\w-]+(?:[ \t]*,[ \t]*[\w-]+)*)/;
 
-/** Whether a comment suppresses a finding with this code at this offset. */
+/** Returns whether an ignore comment suppresses the rule `code` at `offset`. */
 export type Ignored = (document: ManifestDocument, code: string, offset: number) => boolean;
 
 /**
@@ -81,7 +81,7 @@ export function ignoreFixes(manifest: Manifest, { code, document, range }: Findi
   return [...fixes, { title, edits: [edit] }];
 }
 
-/** Adds the code to an existing ignore comment between two offsets. */
+/** Looks for an ignore comment between `start` and `end`, and appends the rule code to it. */
 function addCode(text: string, start: number, end: number, code: string): TextEdit | undefined {
   const found = comment.exec(text.slice(start, end));
   return found ? insert(start + found.index + found[0].length, `, ${code}`) : undefined;

@@ -14,7 +14,7 @@ export interface ImageFacts {
   readonly quorum: boolean;
   /** Whether members must discover each other before they can become ready. */
   readonly peers: boolean;
-  /** The order in which members start. With `one-by-one`, each joins separately. With `all-at-once`, they only become ready together. */
+  /** How the members start. With `one-by-one`, they join one at a time. With `all-at-once`, none is ready until the others are up. */
   readonly order: 'one-by-one' | 'all-at-once' | undefined;
   /** The data directories, the main one first. Empty if they are set by arguments. */
   readonly dataPaths: readonly string[];
@@ -30,7 +30,7 @@ export interface ImageFacts {
   readonly tag: string | undefined;
   /** The newest tag of each maintained release line. */
   readonly tags: readonly string[];
-  /** The end-of-life dates of unmaintained release lines, such as `9` or `3.4`. */
+  /** Maps each unmaintained release line, such as `9` or `3.4`, to its end-of-life date. */
   readonly ended: Readonly<Record<string, string>>;
 }
 
@@ -45,8 +45,8 @@ interface Row extends Partial<Omit<ImageFacts, 'tags' | 'ended' | 'initEnv' | 'd
   /** Maintained tags, the recommended one first. */
   readonly known?: string;
   /**
-   * Unmaintained release lines as `line=date`. Specific lines such as `3.4` come before `3`. Versions below the lowest line are
-   * unmaintained, too.
+   * Unmaintained releases, written as `version=date`. List more specific versions first (`3.4` before `3`). Anything older than the oldest
+   * entry is also unmaintained.
    */
   readonly over?: string;
   readonly alpineGid?: number;

@@ -2,7 +2,7 @@ import { at, mapsAt, stringAt } from '../manifest/nodes.ts';
 import { commandLine } from './images.ts';
 import { knowsVariables, type Known } from './startScript.ts';
 
-/** For each system, a pattern for the arguments and variables that join members into a cluster. Undefined if the image has none. */
+/** For each system, a pattern that matches its clustering arguments and variables. Undefined if the image has no such options. */
 const joins: Readonly<Record<string, RegExp | undefined>> = {
   mongodb: /--replSet\b|--configsvr|--shardsvr/,
   postgres: undefined,

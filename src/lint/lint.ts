@@ -17,7 +17,7 @@ export interface LintOptions extends Environment {
   readonly severities?: Readonly<Record<string, SeveritySetting>>;
   /** Results for earlier versions of this file, so that unchanged documents aren't checked again. */
   readonly cache?: LintCache;
-  /** The number of findings after which the remaining objects are skipped. */
+  /** The maximum number of findings. Once it is reached, the remaining objects are skipped. */
   readonly maxFindings?: number;
 }
 

@@ -16,7 +16,7 @@ import { nearest } from './nearest.ts';
 export interface Location {
   /** The path from the document's root. If a list has several items, `[]` replaces the index. */
   readonly path: string;
-  /** The path of the map that should contain the field, if it is unambiguous. */
+  /** The path of the map that should contain the field. Undefined if several maps qualify. */
   readonly steps: readonly Step[] | undefined;
 }
 
@@ -114,7 +114,7 @@ function findLocation(typed: Typed, key: string): Location | undefined {
 interface Candidate {
   readonly type: string;
   readonly node: MapNode | undefined;
-  /** The path as steps. Undefined if it is ambiguous because it passes through a list or map with several items. */
+  /** The path as a list of steps. Undefined if the path is ambiguous, which happens when a list or map along it has several items. */
   readonly steps: Path | undefined;
   readonly path: string;
 }
@@ -200,7 +200,7 @@ function elsewhere(typed: Typed, key: string): Location | undefined {
   return undefined;
 }
 
-/** Returns the other kinds in which this field would be valid here. For `replicas` in a DaemonSet, these include StatefulSet. */
+/** Returns the other kinds that allow this field at this position. For example, a DaemonSet has no `replicas`, but a StatefulSet does. */
 export function otherKinds(typed: Typed, key: string, kinds: readonly string[]): readonly string[] {
   if (typed.owner?.owner) return [];
   return kinds.filter((kind) => {

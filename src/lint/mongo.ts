@@ -73,7 +73,7 @@ function pick(keys: readonly string[], user: boolean, except: string): string | 
   return keys.find((key) => key !== except && likely.test(key));
 }
 
-/** Derives a key from the key of the existing variable: `mongo-root-password` → `mongo-root-username`. */
+/** Derives the missing variable's Secret key from the existing variable's key: `mongo-root-password` → `mongo-root-username`. */
 function counterpart(key: string, user: boolean): string | undefined {
   const other = user
     ? key.replace(/password|passwd|pass/i, (word) => cased(word, 'username'))

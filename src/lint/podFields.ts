@@ -21,7 +21,7 @@ export function podFieldOf(name: string): string | undefined {
   return fields.get(name);
 }
 
-/** Adds a variable before all others, so that they can refer to it. Returns no edits if that isn't possible. */
+/** Inserts a variable at the top of `env`, so that the other variables can refer to it. Returns no edits if it can't be inserted. */
 export function withPodField(text: string, container: MapNode, name: string, fieldPath: string): TextEdit[] {
   const item: Json = { name, valueFrom: { fieldRef: { fieldPath } } };
   const list = seqAt(container, 'env');

@@ -10,7 +10,7 @@ export interface PodParts {
   readonly initContainers: readonly Typed[];
   /** All containers, including ephemeral ones. */
   readonly all: readonly Typed[];
-  /** The names of a StatefulSet's claim templates. They hide volumes with the same name. */
+  /** The names of a StatefulSet's claim templates. A claim template overrides a volume of the same name. */
   readonly claimTemplates: ReadonlySet<string>;
 }
 

@@ -60,7 +60,7 @@ export interface RuleContext {
   readonly file: ManifestFile;
   readonly document: ManifestDocument;
   readonly object: KubeObject;
-  /** The object as a StatefulSet or DaemonSet, unless it is partial. */
+  /** A view of the object as a StatefulSet or DaemonSet. Undefined for other kinds and for partial objects. */
   readonly set: SetView | undefined;
   /** Whether the object is incomplete, as in a kustomize patch. Its missing fields may be set elsewhere. */
   readonly partial: boolean;

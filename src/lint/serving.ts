@@ -1,7 +1,7 @@
 import { at, mapsAt, stringAt, type MapNode } from '../manifest/nodes.ts';
 import type { ContainerView, SetView } from '../manifest/objects.ts';
 
-/** Returns the main container. This is the only container, or the first one with ports. Init containers are ignored. */
+/** Returns the main container: the pod's only container, or else the first one that has ports. Ignores init containers. */
 export function mainContainers({ containers }: SetView): readonly ContainerView[] {
   const main = containers.filter(({ init }) => !init);
   const [only] = main;

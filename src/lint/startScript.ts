@@ -14,7 +14,7 @@ export interface Known {
   readonly facts: ImageFacts;
 }
 
-/** Yields the containers that run one of the `systems`, except init containers. By default, includes all known systems. */
+/** Yields the non-init containers that run one of the `systems`. If `systems` is empty, any known system matches. */
 export function* known({ set }: Pick<RuleContext, 'set'>, ...systems: readonly string[]): Generator<Known> {
   for (const container of set?.containers ?? []) {
     const facts = container.init ? undefined : imageFacts(container.image);

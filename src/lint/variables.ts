@@ -24,7 +24,7 @@ export function addItem(text: string, object: MapNode, container: MapNode, item:
     : insertKey(text, now, 'env', [item], { after: 'image' });
 }
 
-/** Finds the same map in a later version of the object. */
+/** Finds the counterpart of `map` in an edited version of the object. */
 export function sameAs(object: MapNode, map: MapNode): MapNode | undefined {
   return mapAt(object, ...stepsOf(map).slice(stepsOf(object).length));
 }

@@ -71,7 +71,7 @@ export class Composer {
   readonly #base: number;
   readonly #anchors = new Map<string, YamlNode | 'open'>();
   readonly #frames: Frame[] = [];
-  /** The total size of the content that aliases repeat. It can grow exponentially when aliases are nested. */
+  /** The total size of all expanded aliases. It can grow exponentially when aliases are nested. */
   #repeated = 0;
   /** The offset in `#text` after the last processed token. */
   #cursor = 0;

@@ -108,7 +108,7 @@ function insertIntoFlow(
   return [replace(node.range.start, node.range.end, inside)];
 }
 
-/** Replaces an entry's value with a block nested under the key. Preserves any comment on the key's line. */
+/** Replaces an entry's value with an indented block. Preserves any comment on the same line as the key. */
 function nestUnder(text: string, entry: MapEntry, value: Json, style: Style): TextEdit {
   const own = keyColumn(text, entry.keyRange.start);
   const column = Array.isArray(value) && style.atKey ? own : own + 2;
@@ -153,7 +153,7 @@ function replaceValue(text: string, map: MapNode, entry: MapEntry, value: Json):
   return [replace(from, endOf(entry), ` ${whole ? flowText(value) : scalarText(value, inFlow(map))}`)];
 }
 
-/** Removes a key with its value. Removing the only key of a map leaves `{}`. */
+/** Removes a key and its value. If the map has no other keys, it becomes `{}`. */
 export function removeKey(text: string, map: MapNode, key: string): TextEdit[] {
   const index = map.entries.findLastIndex((entry) => entry.key === key);
   const entry = map.entries[index];
@@ -163,7 +163,7 @@ export function removeKey(text: string, map: MapNode, key: string): TextEdit[] {
   return [removeLines(text, markedStart(text, entry.keyRange.start), endOf(entry))];
 }
 
-/** Removes an item. Removing the only item leaves `[]`. */
+/** Removes an item. If the list has no other items, it becomes `[]`. */
 export function removeItem(text: string, seq: SeqNode, index: number): TextEdit[] {
   const item = seq.items[index];
   if (!item) return [];
@@ -212,7 +212,7 @@ function removeLines(text: string, start: number, end: number): TextEdit {
   return replace(from, to, '');
 }
 
-/** Removes a document with its `---`. */
+/** Removes a document, including its `---` line. */
 export function removeDocument(document: ManifestDocument): TextEdit[] {
   return [replace(document.range.start, document.range.end, '')];
 }

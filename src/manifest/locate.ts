@@ -32,7 +32,7 @@ export function documentAt(manifest: Manifest, offset: number): ManifestDocument
   return manifest.documents.findLast((document) => document.range.start <= offset) ?? manifest.documents[0];
 }
 
-/** Returns the innermost node at `offset` with its path and object. Returns undefined between documents. */
+/** Returns the innermost node at `offset`, along with its path and the enclosing object. Returns undefined between documents. */
 export function nodeAt(manifest: Manifest, offset: number): Place | undefined {
   const document = documentAt(manifest, offset);
   if (!document?.root) return undefined;
@@ -75,8 +75,8 @@ export function stepsWithin(object: KubeObject, node: YamlNode): Path {
 }
 
 /**
- * Finds the token for a field path from an API server error, such as `spec.template.spec.containers[0].image`, `data[a.b]` or
- * `.spec.ports[port=80,protocol="TCP"].name`. If the field is missing, returns the key of its nearest existing ancestor.
+ * Finds the token that a field path in an API server error points to. If the field is missing, returns the key of its nearest existing
+ * ancestor. Example paths are `spec.template.spec.containers[0].image`, `data[a.b]` and `.spec.ports[port=80,protocol="TCP"].name`.
  */
 export function rangeOf(object: KubeObject, serverPath: string): TextRange {
   let node: YamlNode = object.node;

@@ -1,7 +1,7 @@
 import type { TextRange } from '../base/text.ts';
 import type { Scalar } from './scalars.ts';
 
-/** A step of a path: a key of a map, or an index of a sequence. */
+/** One step in a path: a map key or a sequence index. */
 export type Step = string | number;
 export type Path = readonly Step[];
 
@@ -10,7 +10,7 @@ export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 interface NodeBase {
   /** The range in the file, in UTF-16 units. Includes quotes and the `|` of block scalars, but not anchors or tags. */
   readonly range: TextRange;
-  /** The containing node, or undefined for a document's root. An aliased node keeps the parent that it has at its anchor. */
+  /** The containing node, or undefined for a document's root. For an aliased node, this is the node that contains the anchor. */
   readonly parent: Parent | undefined;
   /** The nesting depth of this node's content, with aliases expanded. */
   readonly height: number;
@@ -49,7 +49,7 @@ export interface MapNode extends NodeBase {
   readonly entries: readonly MapEntry[];
   /** The effective entries, including merged ones. The last duplicate takes precedence. */
   readonly byKey: ReadonlyMap<string, MapEntry>;
-  /** Entries that repeat a key of this map. */
+  /** The entries whose key already appeared earlier in this map. */
   readonly duplicates: readonly MapEntry[];
 }
 

@@ -105,7 +105,7 @@ function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
   };
 }
 
-/** Returns the containers of a pod's spec, then its init containers. */
+/** Returns a pod spec's regular containers, followed by its init containers. */
 export function containersOf(podSpec: YamlNode | undefined): readonly ContainerView[] {
   return [
     ...mapsAt(podSpec, 'containers').map(({ map }) => containerOf(map, false)),

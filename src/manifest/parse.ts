@@ -12,7 +12,7 @@ import { templateSign, type TemplateSign } from './template.ts';
 export interface SyntaxProblem {
   readonly reason: string;
   readonly range: TextRange;
-  /** Set if the document may be valid, but would take too long to process. */
+  /** True if the document was skipped because it would take too long to process. It may still be valid. */
   readonly tooComplex?: true;
 }
 
@@ -87,7 +87,7 @@ class KnownDocuments {
     }
   }
 
-  /** Returns and removes a document with this text. */
+  /** Finds a document with this text, removes it from the cache and returns it. */
   take(text: string): ManifestDocument | undefined {
     return this.#byText.get(text)?.shift();
   }
@@ -189,8 +189,8 @@ function syntaxError(thrown: unknown): SyntaxFault {
 }
 
 /**
- * Returns the invalid token. If a bracket on an earlier line isn't closed, returns that bracket, because the parser only reports where it
- * stopped.
+ * Returns the range of the invalid token. Prefers an unclosed bracket on an earlier line, because the parser reports where parsing stopped,
+ * not where the mistake is.
  */
 function faultAt(text: string, fault: SyntaxFault, offset: number, base: number): TextRange {
   const within = { start: 0, end: text.length };

@@ -29,7 +29,7 @@ export class Surface {
   #colors: Colors = readColors();
   #frame = 0;
   #isResized = true;
-  /** Whether the next frame draws everything, or only the changed targets. */
+  /** If true, the next frame draws everything. Otherwise, it draws only the changed targets. */
   #isWhole = true;
   readonly #changed = new Set<string>();
   #focused: string | undefined;

@@ -21,7 +21,7 @@ const PROBLEMS: ReadonlySet<TileState> = new Set([
   ...(['pending', 'missing', 'misscheduled'] as const),
 ]);
 
-/** Nodes that failed within this time (ms) belong to the same outage. */
+/** Node failures that occur within this many ms count as one outage. */
 const OUTAGE = 10 * 60_000;
 
 /** Describes the most frequent problem in a group and when it began. `state` determines the color of the text. */

@@ -115,7 +115,7 @@ const systems: readonly System[] = [
   },
 ];
 
-/** Returns undefined for unknown images, and for ports with another protocol, such as a metrics port. */
+/** Returns the protocol of a port. Returns undefined if the image is unknown or the port has another purpose, such as metrics. */
 export function protocolOf(
   { image, ports }: Pick<ServingContainer, 'image' | 'ports'>,
   port: number,

@@ -38,7 +38,7 @@ export interface CoverageSources extends PodSources {
   /** All nodes, sorted. If undefined, the result contains only nodes with pods. */
   readonly nodes: readonly Node[] | undefined;
   readonly pods: readonly Pod[];
-  /** Why `pods` is incomplete. While this is set, no pod is reported as missing. */
+  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
   readonly unlisted?: 'loading' | 'unknown' | undefined;
 }
 
@@ -56,7 +56,7 @@ export function coverage(set: DaemonSet, sources: CoverageSources, now: number):
       : { node: node.meta.name, ...vacant(set, node, decision.reasons, sources) };
     groups[found.state].push(found);
   }
-  // Add the pods whose nodes were deleted or can't be listed.
+  // Add the remaining pods. Their nodes were deleted or can't be listed.
   for (const [node, pod] of byNode) {
     const found = onNode(set, pod, [], sources, now);
     const gone = sources.nodes !== undefined && found.state !== 'terminating';

@@ -173,7 +173,7 @@ function warningRow(parent: string, warning: Warning, { now, expectChange }: Row
   };
 }
 
-/** Returns a row with the reason if a resource can't be listed. */
+/** Returns a row that explains why a resource can't be listed, or no rows if there is no error. */
 export function problemRow(sources: RowSources, parent: string, what: string): readonly ProblemRow[] {
   const error = sources.problem?.(what);
   if (!error) return [];

@@ -81,7 +81,7 @@ export function containerDetails(raw: unknown): readonly ContainerDetails[] {
   });
 }
 
-/** Returns all volumes except claims and the service account token that every pod has. */
+/** Returns a pod's volumes. Omits claims, and omits the service account token because every pod has one. */
 export function volumeDetails(raw: unknown): readonly VolumeDetails[] {
   const volumes = podOf(raw as RawObject).spec?.volumes ?? [];
   return volumes.flatMap(({ name, ...sources }) => {

@@ -1,6 +1,6 @@
 import type { Reason } from './rows.ts';
 
-// Information from the cluster that helps to write manifests. It never includes values of Secrets.
+// Cluster information that helps users write manifests. It never includes Secret values.
 
 /** A list that may be truncated. If `complete` is false, some items are omitted. */
 export interface Listing<T> {

@@ -58,11 +58,11 @@ export function parseFilter(filter: string): LogFilter {
 export interface LogPart {
   readonly text: string;
   /**
-   * Set if `text` replaces the whole log. The value is `first` if the text starts at the log's first line, and `later` if earlier lines are
-   * omitted.
+   * If present, `text` replaces the whole log. The value is `first` if the text starts at the log's first line, and `later` if earlier
+   * lines are omitted.
    */
   readonly starts?: 'first' | 'later';
-  /** Set if the user has changed the view. The text is then shown immediately. */
+  /** True if the user has changed the view. The text is then shown immediately. */
   readonly isNewView?: boolean;
 }
 
@@ -75,7 +75,7 @@ export function parseRange(text: string, now: number): LogRange | undefined {
   return until === undefined || until <= since ? undefined : { since, until };
 }
 
-/** A time without a date is within the last 24 hours. */
+/** Parses a time. If the date is omitted, assumes that the time is within the last 24 hours. */
 function parseTime(text: string, now: number): number | undefined {
   const [, date, time = ''] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d:\d\d(?::\d\d)?)$/.exec(text) ?? [];
   const today = new Date(now);

@@ -24,7 +24,7 @@ export interface Tile {
   readonly since?: number;
   /** The pod that `reason` is about. */
   readonly pod?: string;
-  /** Number of pods on the node. Absent in maps of a DaemonSet, and until the pods are listed. */
+  /** The number of pods on the node. Absent until pods have been listed, and always absent in a DaemonSet's map. */
   readonly pods?: number;
 }
 

@@ -117,7 +117,7 @@ export function timelines(set: StatefulSet, sources: RowSources, history: PodHis
   });
 }
 
-/** Returns the pod that was left behind by a deleted set with the same name, if any. The controller of the new set will adopt it. */
+/** Returns the pod left behind by an earlier, deleted set of the same name, if there is one. The new set will adopt this pod. */
 function orphan(set: StatefulSet, { name }: Slot, sources: RowSources): Partial<Slot> {
   const { view, now } = sources;
   const pod = view.podNamed(set.meta.namespace, name);

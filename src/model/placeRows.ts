@@ -19,7 +19,7 @@ import type { RowSources } from './storeView.ts';
 import { problemRow } from './detailRows.ts';
 import { isResolved } from './warnings.ts';
 
-/** Sets with more pods than this show one row for each state. */
+/** If a set has more pods than this, its pods are grouped into one row per state. */
 const MAX_PLACES = 200;
 
 export function isUpdated(set: SetObject, pod: Pod): boolean {
@@ -70,7 +70,7 @@ export function foldedRows(
   return allPlaceRows(set, sources, (facts) => facts.state === of);
 }
 
-/** Returns all pods and nodes of a set, except excluded nodes. Commands show them in a quick pick. */
+/** Returns a row for each of a set's ordinals or nodes, for use in quick picks. Omits excluded nodes. */
 export function everyPlaceRow(set: SetObject, sources: RowSources): readonly (SlotRow | PlaceRow)[] {
   return allPlaceRows(set, sources, (facts) => facts.state !== 'excluded');
 }

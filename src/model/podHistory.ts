@@ -13,8 +13,8 @@ const MAX_TRACKS = 5_000;
 const MAX_PHASES = 60;
 
 /**
- * The longest time (ms) that a pod is assumed to need to start. If a pod took longer to reach its current state, its previous state is
- * recorded as unknown.
+ * Pods are assumed to start within this time (ms). If a pod took longer to reach its current state, its previous state is recorded as
+ * unknown.
  */
 const LONGEST_START = 10 * 60_000;
 

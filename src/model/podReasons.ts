@@ -13,8 +13,8 @@ export interface PodSources {
 }
 
 /**
- * Returns the state of a pod and the reasons for it, starting with the root cause. `exclusions` explain why the DaemonSet must not run on
- * the pod's node.
+ * Returns the state of a pod and the reasons for it, starting with the root cause. `exclusions` lists the reasons why the DaemonSet must
+ * not run on the pod's node.
  */
 export function explainPod(
   pod: Pod,
@@ -113,7 +113,7 @@ function nodeReasons(pod: Pod, lookup: PodSources['node']): readonly Reason[] {
 const isStartingUp = (reasons: readonly Reason[]): boolean =>
   reasons.some(({ code }) => code === 'startingUp');
 
-/** Ignores probes that fail while the program is starting. */
+/** Returns the warning that explains a startup problem. Ignores probe failures while the program is still starting. */
 function startWarning(pod: Pod, reasons: readonly Reason[], sources: PodSources): readonly Reason[] {
   return warningOf(
     pod,

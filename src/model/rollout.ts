@@ -15,8 +15,8 @@ export interface BlockedRollout {
 }
 
 /**
- * Returns why a set's rolling update can't continue. Returns undefined if it can, or if there is no update. An outdated pod that
- * isn't ready blocks the update immediately. A new pod blocks it after its first failed probe.
+ * Returns why a set's rolling update is blocked, or undefined if no update is blocked. An unready outdated pod blocks the update
+ * immediately. A new pod blocks the update only after failing its first probe.
  */
 export function blockedRollout(
   set: StatefulSet,
@@ -39,8 +39,8 @@ export function blockedRollout(
 }
 
 /**
- * Returns the pod that the controller waits for. With Parallel, that is an updated pod. With maxUnavailable, outdated pods can
- * also use up the budget, so that they are never replaced (kubernetes/kubernetes#137409).
+ * Returns the pod that the controller is waiting for. With the Parallel policy, this is normally an updated pod. If maxUnavailable is set,
+ * unready outdated pods can exhaust that budget and then never get replaced (kubernetes/kubernetes#137409).
  */
 function firstAwaited(set: StatefulSet, slots: readonly Slot[]): Slot | undefined {
   const unready = slots.filter(({ state }) => state !== 'ready');
@@ -65,7 +65,7 @@ function isAwaited({ state, reasons, pod }: Slot): boolean {
   return pod.phase !== 'Failed' && pod.phase !== 'Succeeded';
 }
 
-/** Gives pods some time to be scheduled and to start. */
+/** Returns whether a pod is still within the time allowed for scheduling and startup. */
 function isStarting({ state, reasons: [first] }: Slot, now: number): boolean {
   if (state !== 'starting' && state !== 'pending') return false;
   return first?.code === 'startingUp' ? now < first.probedAt : first === undefined;

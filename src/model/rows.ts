@@ -2,7 +2,7 @@ import type { ErrorData } from '../base/errors.ts';
 import type { PortFacts } from './objects.ts';
 import type { Usage } from './usage.ts';
 
-/** A server and user. The context name alone isn't enough, because the kubeconfig may later use the name for another server. */
+/** Identifies a server and user. The context name isn't enough, because the kubeconfig may later use that name for another server. */
 export interface TargetRef {
   readonly context: string;
   /**
@@ -95,7 +95,7 @@ export type Reason =
       readonly reason: string;
       readonly message?: string;
       readonly init?: boolean;
-      /** The last exit, if it is the reason why the container isn't running. */
+      /** How the container last exited. Present only if that exit explains why the container isn't running. */
       readonly ended?: { readonly reason: string; readonly exitCode: number; readonly message?: string };
       readonly memoryLimit?: string;
     }
@@ -146,7 +146,7 @@ export interface NamespaceRow extends RowBase {
   readonly context: string;
   readonly name: string;
   readonly sets: number;
-  /** The number of sets with pods that aren't ready. */
+  /** The number of sets that have unready pods. */
   readonly notReady: number;
   /** The number of claims left behind by deleted StatefulSets. Absent if there are none. */
   readonly retained?: number;
@@ -222,7 +222,7 @@ export interface PlaceRow extends MeasuredRow {
   readonly recreatedIn?: number;
 }
 
-/** Groups the excluded nodes of a DaemonSet, or all pods of a large set that have the same state. */
+/** A row that groups the excluded nodes of a DaemonSet. Large sets also use these rows to group their pods by state. */
 export interface FoldRow extends RowBase {
   readonly kind: 'fold';
   readonly set: SetRef;
@@ -231,7 +231,7 @@ export interface FoldRow extends RowBase {
 }
 
 /**
- * Groups the claims (*Retained volumes*) or pods (*Leftover pods*) whose ordinals are outside the range of a set. Without `set`,
+ * A row that groups a set's claims (*Retained volumes*) or pods (*Leftover pods*) with out-of-range ordinals. If `set` is absent, the row
  * groups the claims of deleted sets.
  */
 export interface GroupRow extends RowBase {

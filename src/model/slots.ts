@@ -15,7 +15,7 @@ export interface Slot extends StateFacts {
 export interface Slots {
   /** All ordinals of the set, ascending. */
   readonly slots: readonly Slot[];
-  /** Pods of the set whose ordinals are out of range, ascending. */
+  /** The pods whose ordinals are outside the set's range, in ascending order. */
   readonly leftovers: readonly Slot[];
   /** Unused claims whose ordinals are out of range. */
   readonly retained: readonly Claim[];
@@ -25,7 +25,7 @@ export interface SlotSources extends PodSources {
   readonly pods: readonly Pod[];
   /** Claims created from the set's templates, including those whose ordinals are out of range. */
   readonly claims: readonly Claim[];
-  /** Why `pods` is incomplete. While this is set, no pod is reported as missing. */
+  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
   readonly unlisted?: 'loading' | 'unknown' | undefined;
 }
 

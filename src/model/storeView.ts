@@ -39,15 +39,15 @@ export interface RowSources {
   readonly now: number;
   /** Returns how long the last re-creation of a pod took (ms). `key` is the key of the pod's row. */
   recreatedIn?(key: string): number | undefined;
-  /** Caches the rows of sets by UID. The worker removes outdated ones. */
+  /** A cache of set rows, keyed by UID. The worker removes outdated entries. */
   readonly setRows?: Map<string, TimedRow<StatefulSetRow | DaemonSetRow>>;
-  /** Caches the rows of nodes by name. */
+  /** A cache of node rows, keyed by name. */
   readonly nodeRows?: Map<string, NodeRow>;
-  /** Caches the pods of sets while several rows are computed. */
+  /** A temporary cache of each set's pods, used while a batch of rows is computed. */
   readonly places?: Map<SetObject, Slots | Coverage>;
   /** Schedules an update at `at` (ms since 1970), for a row that changes with time rather than through an event. */
   readonly expectChange?: (at: number) => void;
-  /** Returns why the list of a resource, such as `pods`, is incomplete in `view`. Returns undefined if it is complete. */
+  /** Returns why `view` has an incomplete list of a resource such as `pods`. Returns undefined if the list is complete. */
   readonly unlisted?: (what: string, namespace?: string) => 'loading' | 'unknown' | undefined;
   /** Returns the error if a resource, such as `pods`, can't be listed. */
   problem?(what: string): ErrorData | undefined;

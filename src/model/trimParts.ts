@@ -171,7 +171,7 @@ function trimStatus(
     ...(last?.message ? { lastMessage: last.message.slice(0, MAX_MESSAGE) } : {}),
     ...(resources ? { resources } : {}),
   };
-  // Healthy containers are equal in all pods of a set, so they share one copy.
+  // A healthy container has the same facts in every pod of a set, so the pods can share one copy.
   const isUnique = [message, startedAt, lastFinished].some((value) => value !== undefined);
   return isUnique ? facts : internValue(facts);
 }

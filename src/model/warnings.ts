@@ -16,8 +16,8 @@ export function latestReason(
 }
 
 /**
- * Returns why the controller can't create a missing pod. Prefers an event about this pod. Because the controller stops at the first
- * failure, an event about another pod also counts, unless a pod was created after that event.
+ * Returns why the controller can't create a missing pod. Prefers an event about this pod. An event about another pod also counts, because
+ * the controller stops at the first failure. Such an event is ignored if a pod has been created since.
  */
 export function creationFailure(
   warnings: readonly Warning[],

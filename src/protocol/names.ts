@@ -1,7 +1,7 @@
 import type { NamesRow, SetRef, TargetRef } from '../model/rows.ts';
 import type { ConnectionString, Request } from './protocol.ts';
 
-/** Parameters of a proxy that reaches Services and pods by their names in the cluster. */
+/** The parameters for a proxy that connects to Services and pods by their cluster DNS names. */
 export interface ConnectByName extends TargetRef {
   readonly namespaces: readonly string[];
   /** The namespace for names that don't include one. */
@@ -33,7 +33,7 @@ export const nameRequests = {
   credentials: request<{ id: string }, ProxyCredentials>('names/credentials'),
   /**
    * Returns a connection string for a client that connects to all pods of a StatefulSet through the proxy at `address` (host and
-   * port). It contains passwords, so show it only to the user who requested it.
+   * port). The string contains passwords, so show it only to the user who requested it.
    */
   connectionString: request<{ id: string; set: SetRef; address: string }, ConnectionString>(
     'names/connectionString',

@@ -105,7 +105,7 @@ export interface ConnectionState {
   readonly namespace: string | undefined;
   /** The worst state among the watches that the views depend on. */
   readonly watch: WatchState;
-  /** The error that prevents anything from being shown. It determines which welcome view appears. */
+  /** An error that leaves the views with nothing to show. It determines which welcome view appears. */
   readonly error: ErrorData | undefined;
   /** True if the kubeconfig has changed and _Refresh_ would switch to a different context, namespace, server or user. */
   readonly isOutdated?: boolean;
@@ -161,7 +161,7 @@ export interface StartForward {
 
 export interface ConnectionString {
   readonly text: string;
-  /** Secrets and ConfigMaps whose values are missing, because they can't be read. */
+  /** The Secrets and ConfigMaps that couldn't be read. Their values are missing from the result. */
   readonly unread: readonly string[];
 }
 
@@ -172,7 +172,7 @@ type SetChange = { set: SetRef; generation?: number } & DryRun;
 export interface Recovery {
   readonly pod: string;
   readonly readyAfter: number;
-  /** For each Service that had the pod as an endpoint, the time during which it had no ready endpoint. Null without permission. */
+  /** How long each of the pod's Services had no ready endpoint. Null if the user isn't allowed to read endpoints. */
   readonly withoutEndpoints: Readonly<Record<string, number>> | null;
   /** The effect on port forwards to the pod: how long clients waited (ms), and how many connections were interrupted. */
   readonly forward?: { readonly waited: number; readonly cut: number };
@@ -182,12 +182,12 @@ export interface Recovery {
 
 export interface Blocked {
   readonly by: RolloutBlocker;
-  /** Whether the first pod may still become ready. */
+  /** Whether the first pod in `pods` may still become ready. */
   readonly starting: boolean;
   readonly pods: readonly SlotRow[];
 }
 
-/** Identifies the object of a row, even after it was re-created. */
+/** Identifies the object that a row represents, even after the object is re-created. */
 export interface RowRef {
   readonly target: TargetRef;
   readonly key: string;
@@ -210,7 +210,7 @@ export interface ApplyRequest {
    */
   readonly where: Where;
   readonly dryRun: boolean;
-  /** For each object, whether to take over fields from other managers. Set only after the user has seen the conflicts. */
+  /** For each object, whether to take over fields from other managers. Pass true only after the user has seen the conflicts. */
   readonly force: readonly boolean[];
 }
 
@@ -269,7 +269,7 @@ export const requests = {
   where: request<void, Where>('where'),
   contexts: request<void, readonly ContextInfo[]>('contexts'),
   namespaces: request<void, readonly string[]>('namespaces'),
-  /** Tells the worker whether a view is visible (for `maps`, whether any map is). Watches run only for visible views and maps. */
+  /** Tells the worker whether a view is visible. `maps` counts as visible while any map is shown. Watches run only for visible views. */
   show: request<{ view: ViewName | 'maps'; visible: boolean }, void>('show'),
   /** Returns the children of `key` ('' is the root). Their changes are pushed from now on. */
   children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),
@@ -300,12 +300,12 @@ export const requests = {
   stopForward: request<{ id: string }, void>('forward/stop'),
   forwards: request<void, readonly (ForwardRow | ForwardSetRow | NamesRow)[]>('forward/all'),
   /**
-   * Returns a connection string for a client that connects to the forward at `address` (host and port). It contains a password,
+   * Returns a connection string for a client that connects to the forward at `address` (host and port). The string contains a password,
    * so show it only to the user who requested it.
    */
   connectionString: request<{ id: string; address: string }, ConnectionString>('forward/connectionString'),
 
-  /** Checks whether an operation can be offered. Returns whether its context is protected. @throws UserError (`forbidden`) */
+  /** Checks whether an operation can be offered. Returns whether the target's context is protected. @throws UserError (`forbidden`) */
   checkChange: request<{ target: TargetRef; needs: readonly Permission[] }, boolean>('change/check'),
   /** Returns false if the pod was kept because of `unlessReady`. */
   deletePod: request<{ pod: PodRef; force?: boolean; unlessReady?: boolean } & DryRun, boolean>('pod/delete'),
@@ -322,11 +322,11 @@ export const requests = {
   planGrow: request<{ set: SetRef; template: string; size: string }, GrowPlan>('volumes/plan'),
   /** Grows one claim of a set, and waits until its volume has the new size. */
   growClaim: request<{ set: SetRef; claim: ClaimRef; size: string }, void>('volumes/grow'),
-  /** Returns null if the manifest can't be applied by re-creating the set. */
+  /** Plans to apply a manifest by re-creating the set. Returns null if that isn't possible. */
   planReplace: request<{ object: ManifestObject; where: Where }, ReplacePlan | null>('set/planReplace'),
   /** Builds the kustomization in a folder with the user's `kustomize` or `kubectl`. */
   kustomize: request<{ folder: string }, string>('kustomize'),
-  /** Deletes a StatefulSet but not its pods, and re-creates it with changed immutable fields. Can be repeated after an interruption. */
+  /** Re-creates a StatefulSet to change its immutable fields, and keeps its pods. Safe to repeat after an interruption. */
   replaceSet: request<{ set: SetRef; manifest: string } & DryRun, void>('set/replace'),
   /** Deletes a set and keeps its pods. */
   orphanPods: request<{ set: SetRef } & DryRun, void>('set/orphanPods'),
@@ -365,7 +365,7 @@ export const requests = {
 
 /**
  * Requests that help users to edit manifests. They return data only while the window is connected, and never start a connection. Results
- * are cached for some seconds.
+ * are cached for a few seconds.
  */
 export const knowledge = {
   /** The API server's version, e.g. `v1.34.4` */

@@ -112,7 +112,7 @@ ${podLabels(place.name, undefined, 8)}    spec:
 `;
 }
 
-/** Returns the `spec` of a log agent's pod up to its containers. */
+/** Returns the beginning of a log agent's pod spec, up to `containers`. */
 export function logAgentPod(name: string, nodes: string): readonly Piece[] {
   return pieces`      serviceAccountName: ${nameScalar(name)}
       # Preempts other pods if a node is full.

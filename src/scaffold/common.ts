@@ -44,7 +44,7 @@ export function namespaceScalar(namespace: string): readonly Piece[] {
   return needsQuotes(namespace) ? ['"', namespace, '"'] : [namespace];
 }
 
-/** Returns a name for a cluster-wide object. It contains the namespace, so that the same scaffold can be used in several namespaces. */
+/** Returns a name for a cluster-wide object. The name includes the namespace, so the same scaffold can be used in several namespaces. */
 export function clusterWideName(name: string, namespace: string): readonly Piece[] {
   const parts = [name, '-', namespace];
   return needsQuotes(name) ? ['"', ...parts, '"'] : parts;

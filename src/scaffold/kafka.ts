@@ -144,7 +144,7 @@ function singleNode(place: Place, id: string, size: string): Objects {
   ];
 }
 
-/** Quotes the value, because an id can look like a number. */
+/** Formats an environment variable. The value is quoted because an ID can look like a number. */
 const variable = (name: string, value: string): string =>
   `            - name: ${name}\n              value: "${value}"\n`;
 

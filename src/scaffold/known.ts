@@ -6,7 +6,7 @@ import { problemOf, scaffold } from './scaffold.ts';
 import type { Answers, SuggestedKind, System } from './system.ts';
 
 export interface KnownObject extends ObjectName {
-  /** The file or context that contains the object, as shown to users. */
+  /** The display name of the file or context that contains the object. */
   readonly where: string;
   /** The keys of a Secret. */
   readonly keys?: readonly string[];

@@ -83,7 +83,7 @@ export interface Credentials {
   readonly note: string;
 }
 
-/** Returns the Secret chosen with `secretQuestions`. `entries` contains the lines of `stringData` for each key. */
+/** Returns the Secret that the user chose in `secretQuestions`. `entries` maps each key to its YAML lines under `stringData`. */
 export function credentials(
   { place, answer }: RenderInput,
   suffix: string,

@@ -7,7 +7,7 @@ import { pieces, stop, type Piece } from './template.ts';
 
 const ports = [{ name: 'redis', port: 6379 }];
 
-/** Redis from the official image (docker-library/redis), which has no variable for the password. */
+/** Redis from the official image (docker-library/redis). The image has no environment variable for the password. */
 export function redis(): System {
   return {
     id: 'redis',

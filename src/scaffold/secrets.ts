@@ -3,7 +3,7 @@ export type RandomBytes = (count: number) => Uint8Array;
 
 const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
-/** Returns a password of letters and digits, so that YAML, shells and connection strings don't need quotes. */
+/** Returns a password of letters and digits, so it needs no quoting in YAML, shells or connection strings. */
 export function password(random: RandomBytes, length = 24): string {
   // Discard bytes at or above this limit, because they would make some characters more likely than others.
   const limit = 256 - (256 % letters.length);

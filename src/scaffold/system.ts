@@ -22,7 +22,7 @@ interface QuestionBase {
 
 export interface TextQuestion extends QuestionBase {
   readonly type: 'text';
-  /** Suggests the names of existing objects of this kind. */
+  /** The kind of object whose existing names are offered as answers. */
   readonly suggests?: SuggestedKind;
   /** Returns an error message, or undefined if the text is valid. */
   validate(text: string): string | undefined;
@@ -44,7 +44,7 @@ export interface RenderInput {
   readonly answer: (id: string) => string;
 }
 
-/** A system that can be scaffolded. Each is in its own file, and listed in `catalogue.ts`. */
+/** A system that can be scaffolded. Each system has its own file and is listed in `catalogue.ts`. */
 export interface System {
   readonly id: string;
   readonly kind: 'StatefulSet' | 'DaemonSet';

@@ -1,11 +1,11 @@
 /** An editor tab stop with its default text. */
 export interface Stop {
-  /** Tab stops with the same id change together. */
+  /** The tab stop's ID. Tab stops that share an ID are edited together. */
   readonly id: string;
   readonly text: string;
 }
 
-/** A part of a scaffold. Scaffolds are available as text and as an editor snippet. */
+/** A fragment of a scaffold: literal text or a tab stop. Pieces can be rendered as plain text or as an editor snippet. */
 export type Piece = string | Stop;
 
 export function stop(id: string, text: string): Stop {
@@ -29,7 +29,7 @@ export function pieces(
   return result;
 }
 
-/** Joins YAML documents, which must end with a line break. */
+/** Joins YAML documents. Each must end with a line break. */
 export function documents(parts: readonly (readonly Piece[])[]): readonly Piece[] {
   return parts.flatMap((part, i) => (i === 0 ? [...part] : ['---\n', ...part]));
 }

@@ -3,7 +3,7 @@ import type { Version } from './versions.ts';
 
 export interface Choice {
   readonly values: readonly string[];
-  /** Set if an empty string is invalid. By default, it counts as missing. */
+  /** True if an empty string is invalid. By default, an empty string counts as missing. */
   readonly notEmpty: boolean;
   /** For each value that was added later, the version that introduced it. */
   readonly later?: Readonly<Record<string, Version>>;

@@ -6,7 +6,7 @@ export interface Field {
   readonly holds: 'one' | 'list' | 'map' | 'lists';
   /** The type of the value, or of each item. */
   readonly type: ScalarType | (string & {});
-  /** Whether the API reference marks the field as required. The API server requires fewer fields. */
+  /** Whether the API reference marks the field as required. The API server doesn't always enforce this. */
   readonly required: boolean;
   /** The first and last minor versions that support the field. Undefined if the field exists in every version of the type. */
   readonly since?: number;

@@ -76,7 +76,7 @@ export function validatedParts(parts: TypedObject, missing: readonly Missing[]):
     const isBelow = missing.some((one) => one.owner === part.owner && one.field === part.field);
     if (isBelow || (part.owner && !owner)) continue;
     const ignored = missing.flatMap((one) => (one.owner === part && 'gate' in one.gap ? [one.field] : []));
-    // A volume with an ignored source is removed.
+    // Drop the whole volume if the API server ignores its source.
     if (part.type === 'Volume' && ignored.length > 0) continue;
     const { node } = part;
     const byKey = new Map([...node.byKey].filter(([key]) => !ignored.includes(key)));

@@ -53,7 +53,7 @@ export function knownKind(apiVersion: string, kind: string): KnownKind | undefin
   return byName.get(`${apiVersion}|${kind}`);
 }
 
-/** Returns the kind with this name in any version. */
+/** Looks up a kind by name, regardless of its API version. */
 export function kindNamed(name: string): KnownKind | undefined {
   return byKind.get(name);
 }

@@ -9,7 +9,7 @@ export interface SchemaPlace {
   readonly holds: Field['holds'];
   /** The field that contains the value. For an item in a list or map, the field that contains that list or map. */
   readonly field: Field;
-  /** The type that has the field: `Container`. */
+  /** The type that declares the field, such as `Container`. */
   readonly owner: string;
 }
 

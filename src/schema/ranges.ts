@@ -8,13 +8,13 @@ export interface Range {
   readonly since?: Version;
   /** A higher minimum that applies to versions up to and including `until`. */
   readonly earlier?: { readonly min: number; readonly until: Version };
-  /** Set if 0 counts as missing. */
+  /** True if 0 counts as missing. */
   readonly orZero?: boolean;
-  /** Set if people write the number in octal. */
+  /** True if the number is usually written in octal. */
   readonly octal?: boolean;
   /**
-   * Set if the API server accepts numbers below the minimum. Such a number means one second (`one-second`) or that all revisions are kept
-   * (`keeps-all`).
+   * If present, the API server accepts numbers below the minimum. With `one-second`, such a number is treated as one second. With
+   * `keeps-all`, it causes all revisions to be kept.
    */
   readonly lax?: 'one-second' | 'keeps-all';
 }

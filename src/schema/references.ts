@@ -11,11 +11,11 @@ export interface Reference {
   readonly breaks?: 'pods' | 'claims' | 'names';
   /** The field that selects keys from the referenced object. `key` contains a single key. `items` is a list, and each item has a `key`. */
   readonly keys?: 'key' | 'items';
-  /** Set if a missing object isn't worth a finding, because it is optional or usually defined elsewhere. */
+  /** True if a missing object shouldn't be reported, because the object is optional or usually defined elsewhere. */
   readonly mayBeMissing?: true;
 }
 
-/** All references, keyed by `Type.field`. Each field contains either a name or objects that have a `name`. */
+/** All references, keyed by `Type.field`. A field holds the name either directly or in the `name` field of nested objects. */
 export const references: Readonly<Record<string, Reference>> = {
   'SecretKeySelector.name': { kind: 'Secret', breaks: 'pods', keys: 'key' },
   'SecretEnvSource.name': { kind: 'Secret', breaks: 'pods' },

@@ -55,7 +55,7 @@ export interface KindLike {
   readonly kind: string;
 }
 
-/** Finds the known kind that a name probably means: `statefulsets`, `stateful-set`. */
+/** Finds the known kind that was probably meant by a misspelling such as `statefulsets` or `stateful-set`. */
 export function kindLike(kind: string): KindLike | undefined {
   const plain = kind.toLowerCase().replace(/[-_ ]/g, '');
   const found = kinds.find((one) => {

@@ -12,7 +12,7 @@ export interface Action {
   readonly args: readonly string[];
 }
 
-/** The problem that the actions can solve. */
+/** The kind of problem to offer actions for. */
 export type Remedies = 'kubeconfig' | 'connection' | 'signIn';
 
 export function actionsFor(remedies: Remedies | undefined): readonly Action[] {

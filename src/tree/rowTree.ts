@@ -154,7 +154,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#update(undefined);
   }
 
-  /** The number of sets with pods that aren't ready. */
+  /** The number of sets that have unready pods. */
   get problems(): number {
     const roots = (this.#childKeys.get('') ?? []).map((key) => this.#nodes.get(key)?.row);
     return roots.reduce((sum, row) => sum + (row?.kind === 'namespace' ? row.notReady : 0), 0);
@@ -194,7 +194,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     if (nodes.length > 0) this.#updates.request();
   }
 
-  /** Loads the first rows. Doesn't update an empty view, because that would delay the next update. */
+  /** Loads the initial rows. Skips the update if the view stays empty, because it would delay the next update. */
   async loadFirst(): Promise<void> {
     try {
       const rows = await this.#worker.request(requests.children, { view: this.#view, key: '' });

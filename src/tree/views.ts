@@ -129,7 +129,7 @@ export class Views implements Disposable {
     return this.revealRow('sets', path, true);
   }
 
-  /** Selects the row of the last key in `path`. Returns false if it doesn't appear within a few seconds. */
+  /** Selects the row identified by the last key in `path`. Returns false if the row doesn't appear within a few seconds. */
   async revealRow(name: 'sets' | 'nodes', path: readonly string[], expand = false): Promise<boolean> {
     const entry = this.#trees.get(name);
     if (!entry) return false;

@@ -9,7 +9,7 @@ export interface Presentation {
   readonly color?: string;
   /** `noun+flag+flag`, for the `when` clauses of menus. */
   readonly contextValue: string;
-  /** Lines of plain text. They include the text of the description. */
+  /** The tooltip, as lines of plain text. It includes the description. */
   readonly tooltip: readonly string[];
   readonly accessibilityLabel: string;
 }

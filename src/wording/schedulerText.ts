@@ -9,8 +9,8 @@ interface Rejection {
 type Text = (nodes: number, all: number, detail: string) => string;
 
 /**
- * The scheduler's checks, in the order in which they run. A node that fails a later check came closer to fitting, so later reasons are more
- * useful. Volume checks are listed earlier than they run, because the node with the volume may have failed a different check.
+ * The scheduler's checks, in the order in which they run. A node that fails a later check came closer to fitting the pod, so later reasons
+ * are more useful. As an exception, volume checks are moved up, because the node that has the volume may have failed a different check.
  */
 const CHECKS: readonly (readonly [pattern: RegExp, text: Text])[] = [
   // This reason is the least useful, because control-plane nodes usually have taints on purpose.
@@ -43,7 +43,7 @@ function taintText(nodes: number, all: number, taint: string): string {
     : l10n.t('Taints not tolerated on {0} of {1} nodes', nodes, all);
 }
 
-/** Returns the most useful reason of a scheduler message, for example `Insufficient cpu on 4 of 6 nodes`. */
+/** Extracts the most useful reason from a scheduler message, for example `Insufficient cpu on 4 of 6 nodes`. */
 export function schedulerText(message: string): string {
   const claim = /persistentvolumeclaim "([^"]+)" not found/.exec(message)?.[1];
   if (claim !== undefined) return l10n.t('Claim "{0}" not found', claim);

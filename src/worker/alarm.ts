@@ -1,7 +1,7 @@
 import type { Disposable } from '../base/disposable.ts';
 import type { Clock } from '../base/timers.ts';
 
-/** The longest delay that `setTimeout` supports. It fires immediately if the delay is longer. */
+/** The longest delay that `setTimeout` supports. With a longer delay, the timer fires immediately. */
 const LONGEST = 2 ** 31 - 1;
 
 /** Calls `run` at the earliest requested time, but waits no longer than 24 days. */

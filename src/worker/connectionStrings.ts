@@ -148,7 +148,7 @@ function findContainer(containers: readonly RawContainer[], remotePort: number |
   return undefined;
 }
 
-/** Returns the variables' values, and the names of Secrets and ConfigMaps that can't be read. */
+/** Returns the variables' values. Also returns the names of any Secrets and ConfigMaps that couldn't be read. */
 async function values(
   from: { readonly client: Client; readonly namespace: string; readonly readSecrets: boolean },
   variables: readonly RawVariable[],

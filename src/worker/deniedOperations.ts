@@ -37,7 +37,7 @@ interface RulesReview {
   readonly status?: { readonly resourceRules?: readonly ResourceRule[]; readonly incomplete?: boolean };
 }
 
-/** Tracks which operations the user is denied in each visible namespace, so that menus can hide them. */
+/** Tracks the operations that the user isn't allowed to perform in each visible namespace, so that menus can hide them. */
 export class DeniedOperations implements Disposable {
   readonly #onChange: () => void;
   readonly #abort = new AbortController();

@@ -14,7 +14,7 @@ export const setResources = Object.values(resourceOf);
 
 /**
  * Returns all sets in the visible namespaces, sorted by name.
- * @throws UserError if there are no sets because they can't be listed
+ * @throws UserError if listing failed and no sets are known
  */
 export function allSets(session: Session): readonly SetRef[] {
   const sets = session.store.sets(session.namespaces).map((set) => setRef(set, session.store));

@@ -19,7 +19,7 @@ interface PodLog {
   readonly range?: LogRange;
   /** The text after the pod's name in merged logs. */
   readonly suffix?: string;
-  /** Called if a pod's log can't be read. Unless it rejects, the log continues with the pod's successor. */
+  /** Called if a pod's log can't be read. Unless this callback rejects, the log continues with the pod's successor. */
   readonly onError?: (error: UserError, pod: PodRef) => Promise<void>;
   readonly onSuccessor?: () => void;
   readonly onLines: (lines: readonly LogLine[]) => void | Promise<void>;
@@ -27,7 +27,7 @@ interface PodLog {
 
 /**
  * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only if `range` ends in the past.
- * Rejects when the signal aborts or, without `onError`, the log can't be read.
+ * Rejects when the signal aborts. Also rejects if the log can't be read and there is no `onError`.
  */
 export async function followPlace(
   session: Session,
@@ -52,7 +52,7 @@ export async function followPlace(
   }
 }
 
-/** Follows one pod until it has finished, no longer exists or its log can't be read. Returns its last known state. */
+/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns the pod's last known state. */
 async function followPod(
   session: Session,
   log: PodLog,

@@ -50,7 +50,7 @@ export function makeForwards(sessions: Sessions, clock: Clock): Forwards {
   });
 }
 
-/** Connects to a target through its session. Looks up the session each time, because it can be replaced. */
+/** Connects to a target through its session. Sessions can be replaced, so the session is looked up on each use. */
 export function reachOf(sessions: Sessions, target: TargetRef): Reach {
   const client = (): Client => {
     const session = sessions.get(target);
@@ -117,7 +117,7 @@ export async function assertMayForward(
   }
 }
 
-/** Returns the pod at a forward's place, or why there is none. Returns undefined while the lists are loading. */
+/** Returns the pod that a forward points to, or the reason why there is none. Returns undefined while the lists are loading. */
 export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
   const { store } = session;
   if (!session.listed(['pods', ...SETS[identity.place.kind]], identity.namespace)) return undefined;
@@ -132,7 +132,10 @@ export function occupantAt(session: Session, identity: ForwardIdentity, now: num
 
 const SETS = { slot: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
 
-/** Returns the pods at a forward's place, the oldest first. On a node, a DaemonSet's new pod can exist before the old one is gone. */
+/**
+ * Returns the pods that match a forward's ordinal or node, oldest first.
+ * A DaemonSet's old and new pods can briefly exist on the same node.
+ */
 function podsAt(store: Store, { namespace, place }: ForwardIdentity): readonly Pod[] {
   if (place.kind === 'node') {
     return store

@@ -12,8 +12,8 @@ const CHUNK = 1 << 20;
 const NEWLINE = 10;
 
 /**
- * The latest lines of a log, up to 1 GB, in a temporary file. The file is unlinked as soon as it is open. Other programs then can't open
- * it, and the system frees its space even after a crash.
+ * Stores up to 1 GB of a log's latest lines in a temporary file.
+ * The file is unlinked as soon as it is opened, so other programs can't open it and the system frees the space even after a crash.
  */
 export class LogFile implements Disposable {
   readonly #file: FileHandle;
@@ -109,7 +109,7 @@ export class LogFile implements Disposable {
     }
   }
 
-  /** Deletes the file when nothing reads it any more. */
+  /** Deletes the file once all readers have finished. */
   dispose(): void {
     this.#disposed = true;
     if (this.#readers === 0) void this.#file.close();

@@ -10,7 +10,7 @@ const LATE = 250;
 const OPENING = 2_000;
 /** The maximum time (ms) to hold back a line. A limit is needed because a source may have a wrong clock or be very slow. */
 const PATIENCE = 5_000;
-/** The interval (ms) between deliveries. They are more frequent when a buffer is full. */
+/** The interval (ms) between deliveries. Deliveries are more frequent when a buffer is full. */
 const INTERVAL = 50;
 
 export interface MergeSource extends Disposable {
@@ -164,7 +164,7 @@ export class LogMerge implements Disposable {
     return taken;
   }
 
-  /** Returns the source that is furthest behind and may still send older lines than the others. */
+  /** Of the sources that may still send older lines, returns the one that is furthest behind. */
   #slowest(now: number): Source | undefined {
     let slowest: Source | undefined;
     for (const source of this.#sources) {

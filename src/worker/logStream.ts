@@ -45,7 +45,7 @@ export class LogStream implements Disposable {
   readonly #viewer: LogViewer;
   readonly #merge: LogMerge;
   readonly #places = new Map<string, Place & { readonly own: AbortController }>();
-  /** The places that haven't finished or failed. The log ends when none are left. */
+  /** The places whose logs are still being followed. The merged log ends when none are left. */
   readonly #running = new Set<Place>();
   #error: UserError | undefined;
   /** The text of the last line if it was a notice. */

@@ -12,7 +12,7 @@ import { compileFilter, type LineFilter } from './logFilter.ts';
 const INTERVAL = 500;
 /**
  * The maximum size of one update.
- * Nobody can read more between two updates, and replacing a long text several times per second would slow down the editor.
+ * Nobody can read more than this between updates, and replacing a lot of text several times per second would slow down the editor.
  */
 const PART = { lines: 1_000, characters: 1 << 20 };
 /** The maximum size of the displayed text. The character limit matters only for extremely long lines. */
@@ -37,7 +37,7 @@ interface Shown {
   readonly filter: LineFilter | undefined;
   /** The offset after the last line that the editor has received. */
   sent?: number;
-  /** Whether the editor lacks some lines because too many arrived at once. */
+  /** True if lines were skipped because too many arrived at once. */
   isBehind?: boolean;
   /** True if the view has stopped showing new lines, because it is paused or its filter has failed. */
   isStopped?: boolean;
@@ -90,7 +90,7 @@ export class LogViewer implements Disposable {
     }
   }
 
-  /** Sends what the editor doesn't have yet. */
+  /** Sends any lines that the editor hasn't received yet. */
   flush(): Promise<void> {
     this.#sending = this.#sending.then(() => this.#send());
     return this.#sending;
@@ -125,7 +125,7 @@ export class LogViewer implements Disposable {
 
   /**
    * Returns the next part for the editor. If too many lines arrive at once, the part contains only the latest lines.
-   * Once the editor has caught up, returns the whole text again, including the skipped lines.
+   * Once the editor has caught up, the next part contains the whole text, including the skipped lines.
    */
   async #next(shown: Shown): Promise<LogPart> {
     const wasBehind = shown.isBehind;

@@ -32,7 +32,7 @@ export class MapView {
   readonly #shown = new Map<string, string>();
   /** The nodes to compute again. A set is always computed as a whole. */
   readonly #dirty = new Set<string>();
-  /** When each node's tile next changes with time alone (ms since 1970). If the map shows a set, the only key is ''. */
+  /** When each node's tile becomes outdated, even if the cluster doesn't change (ms since 1970). For a set's map, the only key is ''. */
   readonly #until = new Map<string, number>();
   #isDirty = false;
   /** The UID of the set in the last result. '' if there was none. */
@@ -87,7 +87,7 @@ export class MapView {
     return { ...this.#facts(sources), ...changed, removed };
   }
 
-  /** When the map next changes with time alone (ms since 1970). */
+  /** When the map becomes outdated, even if the cluster doesn't change (ms since 1970). */
   get until(): number {
     let next = Infinity;
     for (const until of this.#until.values()) next = Math.min(next, until);

@@ -22,7 +22,7 @@ interface Deps {
   send(update: MapUpdate): void;
 }
 
-/** The visible maps of the window's session. Sends their changes, throttled. */
+/** Tracks the visible maps for the window's session, and sends throttled updates. */
 export class Maps implements Disposable {
   readonly #deps: Deps;
   readonly #store = new DisposableStore();

@@ -29,7 +29,7 @@ interface Running extends Disposable {
   readonly again: StartedByName['again'] & { readonly password: string };
 }
 
-/** The default port of SOCKS. */
+/** The default SOCKS port. */
 const PORT = 1080;
 /** The user name for clients that require one. The proxy accepts any name. */
 const USERNAME = 'kubesets';
@@ -111,7 +111,7 @@ export class NameProxies implements Disposable {
         own.dispose();
         return faster;
       }
-      // Remove a closed proxy on the same port, even if it led to another server.
+      // Remove a closed proxy on the same port, even if it was connected to a different server.
       for (const [old, { proxy: closed }] of this.#running)
         if (closed.state.is === 'closed' && closed.localPort === proxy.localPort) this.stop(old);
       const { localPort } = proxy;

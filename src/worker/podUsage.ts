@@ -15,8 +15,8 @@ const RETRY = 60_000;
 const PAUSES = 20;
 
 /**
- * Reads the resource usage of pods while rows show it. If the cluster has no metrics, or the user isn't allowed to read them, rows show no
- * usage.
+ * Polls pod resource usage while any rows display it.
+ * If the cluster has no metrics, or the user isn't allowed to read them, rows show no usage.
  */
 export class PodUsage implements Disposable {
   readonly #session: Session;
@@ -39,7 +39,7 @@ export class PodUsage implements Disposable {
     this.#changed = changed;
   }
 
-  /** Sets whether rows that show the usage are visible. */
+  /** Starts or stops polling. Pass true while any visible row shows usage. */
   want(isWanted: boolean): void {
     if (isWanted === this.#isWanted) return;
     this.#isWanted = isWanted;

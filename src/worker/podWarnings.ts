@@ -14,7 +14,7 @@ const PATIENCE = 3_000;
 const INTERVAL = 20_000;
 /** How often (ms) to reread the events of an urgent pod. */
 const SHORT_INTERVAL = 2_000;
-/** The maximum number of pods to read events for. No more than this fit on a screen. */
+/** The maximum number of pods to read events for. This is about as many as fit on a screen. */
 const MOST = 50;
 
 /**
@@ -38,7 +38,7 @@ export class PodWarnings implements Disposable {
     this.#log = log;
   }
 
-  /** Sets the pods (by UID) whose events are read. The events of `urgent` pods are read immediately. */
+  /** Selects the pods to read events for, by UID. Events for `urgent` pods are read immediately. */
   want(pods: ReadonlySet<string>, urgent: ReadonlySet<string>): void {
     const now = this.#clock.now();
     const due = (uid: string): number =>

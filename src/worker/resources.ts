@@ -23,7 +23,7 @@ interface Resource {
   readonly query: Readonly<Record<string, string>>;
   /** True if the views need this resource to show anything at all. */
   readonly essential: boolean;
-  /** The protobuf fields that `trim` needs. Set for resources that can have thousands of objects. */
+  /** The protobuf fields that `trim` needs. Defined for resources that can have thousands of objects. */
   readonly protobuf?: Message;
   trim(raw: unknown): WatchedObject;
 }
@@ -37,7 +37,7 @@ const warnings = (kind: string): Resource => ({
   trim: trimWarning,
 });
 
-/** The watched resources. Pods are selected by the label `controller-revision-hash`, which only StatefulSets and DaemonSets set. */
+/** The watched resources. Pods are selected by the label `controller-revision-hash`, which only StatefulSet and DaemonSet pods have. */
 export const resources: Readonly<Record<ResourceName, Resource>> = {
   statefulsets: {
     plural: 'statefulsets',

@@ -23,7 +23,7 @@ import type { Touched } from './touched.ts';
 /** The interval (ms) between pushes. */
 const INTERVAL = 50;
 
-/** A pod (by UID) that isn't ready. */
+/** Identifies a pod that isn't ready. */
 interface Unready {
   /** The key of the row that shows the pod. */
   readonly key: string;
@@ -38,14 +38,14 @@ interface Unready {
 interface Shown {
   /** The JSON of each child, by key and in display order. */
   readonly rows: ReadonlyMap<string, string>;
-  /** When a row next changes with time alone (ms since 1970), for example because it shows an age. */
+  /** When the first of these rows becomes outdated (ms since 1970), for example because it shows an age. */
   readonly until: number;
   readonly unready: readonly Unready[];
 }
 
 /**
- * The rows of one session that are on screen. Remembers which rows were sent, and emits those that have changed since then. Events are
- * throttled.
+ * Tracks a session's visible rows.
+ * Remembers which rows were sent, and emits those that have changed since then. Events are throttled.
  */
 export class RowService implements Disposable {
   readonly #session: Session;
@@ -65,7 +65,7 @@ export class RowService implements Disposable {
   readonly #hidden = new Set<TreeName>();
   /** Views whose rows must all be computed again. */
   readonly #stale = new Set<TreeName>();
-  /** A cache that exists only while rows are computed. */
+  /** A cache of each set's places. It exists only while rows are being computed. */
   #places: RowSources['places'] | undefined;
   #sets = new Set<string>();
   #namespaces = new Set<string>();

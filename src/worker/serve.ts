@@ -44,7 +44,7 @@ import { SetForwards } from './setForwards.ts';
 import { serveStreams } from './streams.ts';
 import { serveVerbs } from './verbs.ts';
 
-/** ms */
+/** How long (ms) a namespace stays watched after each step of a restart or drill. */
 const BETWEEN_STEPS = 3_000;
 
 export interface Surroundings {
@@ -129,7 +129,7 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
     const { ports, containers } = set;
     return { set: setRef(set, session.store), ports, containers, places: everyPlaceRow(set, sources) };
   });
-  /** Runs one step of a restart or drill. Keeps its namespace watched until the next step, even if the window shows another context. */
+  /** Runs one step of a restart or drill. Keeps watching the namespace until the next step, even if the window shows another context. */
   const step = async <T>(
     ref: PodRef | SetRef,
     signal: AbortSignal,

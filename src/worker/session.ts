@@ -34,7 +34,7 @@ interface Source {
 export class Session implements Disposable {
   readonly store: Store;
   readonly client: Client;
-  /** The namespace of the target can change, but not its server or user. */
+  /** The session's target. Its namespace can change, but its server and user can't. */
   target: Target;
   readonly #deps: Deps;
   readonly #sources = new Map<string, Source>();
@@ -205,7 +205,7 @@ export class Session implements Disposable {
     const source: Source = { resource, namespace, watched, subscriptions, listed: false };
     subscriptions.add(
       watched.onPage((objects) => {
-        // Later lists apply at once. Otherwise, a re-created pod would exist next to its predecessor.
+        // Apply only the first list page by page. With later lists, a re-created pod would appear next to its predecessor.
         if (!source.listed) this.store.apply(key, resource, { type: 'page', objects });
       }),
     );
@@ -254,7 +254,7 @@ export class Session implements Disposable {
       return;
     }
     const live = this.#worst().is === 'live';
-    // Update the time once more when the connection is lost.
+    // Also update `liveAt` at the moment the connection is lost.
     if (live || this.#wasLive) this.#liveAt = this.#deps.clock.date();
     this.#wasLive = live;
     this.#changed.fire();

@@ -132,7 +132,7 @@ export class Sessions implements Disposable {
     return session;
   }
 
-  /** Returns the window's session once listing these resources has succeeded or failed. Starts the session if necessary. */
+  /** Waits until these resources have loaded or failed to load, then returns the window's session. Starts the session if necessary. */
   async live(names: readonly ResourceName[], signal: AbortSignal): Promise<Session> {
     for (;;) {
       const session = await this.own();
@@ -221,7 +221,7 @@ export class Sessions implements Disposable {
 
   /**
    * Applies kubeconfig changes automatically until a cluster has responded.
-   * After that, changes that affect a session wait until the user runs *Refresh*, so that the view never switches clusters unexpectedly.
+   * After that, the user must run *Refresh* to apply changes that affect a session, so the view never switches clusters unexpectedly.
    */
   async #followFiles(): Promise<void> {
     this.#recheck?.dispose();

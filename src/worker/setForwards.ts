@@ -34,7 +34,7 @@ export class SetForwards implements Disposable {
     this.#deps = deps;
   }
 
-  /** Starts the forwards of a set unless they exist, and returns their common ID. @throws UserError */
+  /** Starts a set's forwards if they don't exist yet, and returns the ID that they share. @throws UserError */
   async start(
     session: Session,
     identity: ForwardIdentity<EveryPlace>,
@@ -58,7 +58,7 @@ export class SetForwards implements Disposable {
     return id;
   }
 
-  /** Ignores unknown IDs. */
+  /** Stops a set's forwards. Ignores unknown IDs. */
   stop(id: string): void {
     this.#sets.get(id)?.dispose();
     this.#sets.delete(id);

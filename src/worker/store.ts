@@ -15,7 +15,7 @@ import { Touching, type Touched } from './touched.ts';
 type StoreDelta =
   Delta<WatchedObject> | { readonly type: 'page'; readonly objects: readonly WatchedObject[] };
 
-/** The objects of a context, indexed for rows. Reports which sets and nodes each change affects. */
+/** Stores a context's objects, with the indexes needed to compute rows. Reports which sets and nodes each change affects. */
 export class Store implements StoreView, Disposable {
   readonly context: string;
   readonly targetId: string | undefined;

@@ -16,7 +16,7 @@ export function claimKey(claim: Claim): string | undefined {
   return parsed && baseKey(claim.meta.namespace, parsed.parent);
 }
 
-/** Returns the claims whose names don't end with the name of the pod. */
+/** Returns the pod's claims, except those whose names end with the pod's name. */
 export function ownClaims({ meta, claims }: Pod): readonly string[] {
   return claims.filter((claim) => !claim.endsWith(`-${meta.name}`));
 }

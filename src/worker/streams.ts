@@ -74,7 +74,7 @@ export function serveStreams(
     void connection.sendNotification(notifications.streamEnd.method, { id: stream.id, error });
   };
   /**
-   * Keeps the context's session running and the required namespaces watched while the stream is open.
+   * While the stream is open, keeps the context's session running and watches the required namespaces.
    * If the session ends, so does the stream.
    */
   const hold = async (

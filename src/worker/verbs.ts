@@ -147,7 +147,7 @@ function only(client: Client, isDryRun: boolean | undefined): Api {
 /**
  * Runs `work` with the server and user that were confirmed. Keeps the session until the work is done, even if the window switches
  * to another context.
- * @throws UserError (`conflict`) if the context has another server or user now
+ * @throws UserError (`conflict`) if the context now refers to a different server or user
  */
 async function confirmed<T>(
   sessions: Sessions,

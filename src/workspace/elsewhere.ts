@@ -26,8 +26,8 @@ const fields = new Map<string, readonly NameKind[] | 'anything'>([
 const patches: ReadonlySet<string> = new Set(['patches', 'patchesStrategicMerge', 'patchesJson6902']);
 
 /**
- * Finds a file that probably uses the name but can't be updated by a rename. It can be a template or an invalid YAML file in the same
- * folder, or a kustomization with patches.
+ * Finds a file that probably uses the name but can't be updated by a rename. Searches templates and invalid YAML files in the same folder,
+ * as well as kustomizations and their patches.
  */
 export function namedElsewhere(
   one: Occurrence,

@@ -17,7 +17,7 @@ export interface Selecting {
    * The namespaces that the selector applies to, or undefined for all namespaces. An undefined item matches objects without a namespace.
    */
   readonly namespaces: readonly (string | undefined)[] | undefined;
-  /** Set if the selector applies only to the pods of this object. */
+  /** If present, the selector applies only to the pods of this object. */
   readonly own?: KubeObject;
 }
 
@@ -36,7 +36,7 @@ export interface Mention {
   readonly alias?: TextRange;
   /** The scalar that contains the name, or the map entry if the name is a key. */
   readonly written: ScalarNode | MapEntry;
-  /** Set if the name is only a part of the scalar. */
+  /** True if the name is only part of the scalar. */
   readonly part?: true;
   /** The namespace of the named object. For a key or label, the namespace of its object. */
   readonly namespace: string | undefined;
@@ -44,9 +44,9 @@ export interface Mention {
   readonly pod?: MapNode;
   /** For a key, the name of its Secret or ConfigMap. For the value of a label, the label's key. */
   readonly of?: string;
-  /** For a reference to a label or port, selects the pods that can define it. A pod must match at least one of the selectors. */
+  /** For a reference to a label or port, the selectors of the pods that may define it. A pod must match at least one selector. */
   readonly selecting?: readonly Selecting[];
-  /** Set if the text might be a host name. It counts as a host name only if this condition holds. */
+  /** Present if the text might be a host name. The text counts as a host name only if this condition holds. */
   readonly host?: HostCondition;
 }
 

@@ -46,7 +46,7 @@ export function* namedObjects(
   }
 }
 
-/** Returns the location of each name in a field. The field contains either a name or objects that have a `name`. */
+/** Returns the location of each name in a field. A field holds the name either directly or in the `name` field of nested objects. */
 function placesOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
   const value = node.byKey.get(field)?.value;
   if (value?.kind === 'scalar') return [{ holder: node, field }];
@@ -110,7 +110,7 @@ function namesAt(node: MapNode, generator: string): (string | undefined)[] {
 
 type Field = readonly [kind: string, path: readonly string[]];
 
-/** The fields in custom resources that name a Secret for an operator to create. */
+/** The custom resource fields that tell an operator which Secret to create. */
 export const makersOfSecrets: readonly Field[] = [
   ['SealedSecret', ['metadata', 'name']],
   ['ExternalSecret', ['metadata', 'name']],

@@ -171,7 +171,7 @@ export class Scope {
   readonly kustomizations: Kustomizations;
   readonly #uri: string;
   readonly #own: Index;
-  /** An index of all files. If it includes the current file, objects found in that file are skipped. */
+  /** An index of all files. Lookups in this index skip the current file, which has its own index. */
   readonly #all: Index;
   readonly #named = new Map<string, readonly Located[]>();
   readonly #labelled = new Map<string, readonly LocatedWorkload[]>();
@@ -278,7 +278,7 @@ export class Scope {
     yield* this.#elsewhere(this.#all.workloads);
   }
 
-  /** Returns the workloads whose pods have all the labels; none if `labels` is empty. */
+  /** Returns the workloads whose pods have all the given labels. The result is empty if `labels` is empty. */
   labelled(labels: ReadonlyMap<string, string>): readonly LocatedWorkload[] {
     const pairs = [...labels].map(([key, value]) => `${key}=${value}`);
     const asked = pairs.join();
@@ -301,8 +301,8 @@ export class Scope {
   }
 
   /**
-   * Returns the workloads of the current file whose pods have all the labels. If the file contains variants of the same workload, returns
-   * only the first one.
+   * Returns the current file's workloads whose pods have all the given labels. If the file contains several variants of a workload, only
+   * the first variant is included.
    */
   ownUnlike(labels: ReadonlyMap<string, string> = new Map()): readonly LocatedWorkload[] {
     const asked = [...labels].map((pair) => pair.join('=')).join();

@@ -63,7 +63,7 @@ describe('the test cluster', { concurrency: false }, () => {
       '--timeout=60s',
     ]);
 
-  /** Runs `kubectl port-forward` to a pod, and resolves with the local port when it accepts connections. */
+  /** Runs `kubectl port-forward` to a pod. Resolves with the local port once kubectl accepts connections. */
   async function forward(
     namespace: string,
     pod: string,

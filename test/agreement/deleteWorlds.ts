@@ -42,7 +42,7 @@ export const worldArbitrary = fc.record({
     { weight: 1, arbitrary: fc.subarray(['one', 'two', 'three']) },
   ),
   volume: fc.boolean(),
-  /** One flag per object in the cluster. True puts the object in the manifest. */
+  /** One flag per object in the cluster. If the flag is true, the manifest includes the object. */
   written: fc.infiniteStream(fc.oneof({ weight: 3, arbitrary: fc.constant(true) }, fc.constant(false))),
   /** If true, the manifest omits `metadata.namespace` from objects in the default namespace. */
   bare: fc.boolean(),
@@ -73,7 +73,7 @@ export interface World {
 
 /** An object in the cluster that a deletion could affect. */
 export interface Existing {
-  /** For example `ConfigMap shop/a`. */
+  /** The object's kind, namespace and name, such as `ConfigMap shop/a`. */
   readonly label: string;
   readonly kind: string;
   readonly namespace: string | undefined;

@@ -23,7 +23,7 @@ const { restartSet } = await import('../../src/commands/restartSet.ts');
 const { rollBack } = await import('../../src/commands/revisions.ts');
 const { unblockRollout } = await import('../../src/commands/unblockRollout.ts');
 
-// Runs the commands that replace pods against random StatefulSets. Each command must replace exactly the pods listed in its dialog, and
+// Tests the commands that replace pods, using random StatefulSets. Each command must replace exactly the pods listed in its dialog, and
 // change nothing else. destructive.test.ts does the same for commands that delete objects.
 
 const { KUBESETS_SEED, KUBESETS_ROUNDS } = process.env;
@@ -45,7 +45,7 @@ interface Operation {
   readonly make: MakeVerb;
   readonly answers: readonly string[];
   readonly onDelete?: true;
-  /** The fields of the spec that the command's manifest sets. */
+  /** The spec fields to set in the manifest that the command applies. */
   readonly applies?: object;
   /** The templates to apply before the command, in this order. Pods with a broken template never become ready. */
   readonly before?: readonly ('new' | 'broken' | 'old')[];

@@ -38,7 +38,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
   let space: TestNamespace;
   let server: Server;
   const served = new Set<Socket>();
-  /** The number of bytes that the pod has read. The key is the first character of the data. */
+  /** The number of bytes that the pod has read, keyed by the first character of the data. */
   const received = new Map<string | undefined, number>();
 
   before(async () => {

@@ -19,7 +19,7 @@ export function channelsThrough(client: Client): Reach {
   return { ...reachThrough(client), hasTunnels: false };
 }
 
-/** Watches a pod, and stores the times at which the pod and its successors became ready. */
+/** Watches a pod, and records when the pod and each of its replacements become ready. */
 export class WatchedPod implements PlaceWatch {
   readonly #changed = new Emitter<Occupant>();
   readonly #watch: Watched<Pod>;

@@ -22,7 +22,7 @@ import { commandDeps } from './commandSupport.ts';
 const { applyManifest } = await import('../../src/commands/applyManifest.ts');
 const commands = await import('../../src/commands/growVolumes.ts');
 
-// Runs Apply Manifest and Grow Volumes while requests fail or others change the cluster.
+// Runs Apply Manifest and Grow Volumes while requests are failing or other clients are changing the cluster.
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -90,7 +90,7 @@ async function create(name: string) {
 
 type Request = Parameters<typeof client.request>[0];
 
-/** Fails `count` requests, starting with the first that matches. With `arrives`, only the response to the first one is lost. */
+/** Makes `count` requests fail, starting at the first match. If `arrives` is set, the first request still reaches the server. */
 function fail(
   t: TestContext,
   matches: (request: Request) => boolean,

@@ -51,7 +51,7 @@ const affinity = (...expressions: readonly object[]): object => ({
   },
 });
 
-/** Pod specs that match different nodes of the cluster. Together, they cover all reasons to exclude a node. */
+/** Pod specs that match different nodes of the cluster. Together, they cover every reason why a node can be excluded. */
 const templates: Readonly<Record<string, object>> = {
   plain: {},
   everywhere: { tolerations: [{ operator: 'Exists' }] },

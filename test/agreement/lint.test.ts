@@ -10,8 +10,8 @@ const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Ar
 const thorough = process.env['CI'] === 'true';
 const asked = process.env['KUBESETS_SEED'];
 /**
- * The run with the fixed seed can't fail by chance. The run with a random seed tolerates a few false positives, because they can be unknown
- * quirks of the server.
+ * The run with the fixed seed can't fail by chance. The run with a random seed tolerates a few false positives, because it may hit server
+ * quirks that we don't know about yet.
  */
 const seeds = asked
   ? [{ seed: Number(asked), allowed: 0 }]

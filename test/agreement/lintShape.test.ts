@@ -11,7 +11,7 @@ test('the objects are valid before they are changed', async () => {
 
 test('checks required fields, types, ranges and enums like the API server', async (t) => {
   const agreement = new Agreement();
-  // CI tests all cases. Other runs test every fifth case, starting at a random one.
+  // In CI, test all cases. Elsewhere, test every fifth case, starting at a random offset.
   const every = process.env['CI'] === 'true' ? 1 : 5;
   const first = Math.floor(Math.random() * every);
   const cases = [...shapeCases()].filter((_, i) => i % every === first);

@@ -110,8 +110,8 @@ test('shows all namespaces after the API server restarts', async () => {
       await cluster.must(['create', 'namespace', namespace]);
       await cluster.must(['create', '-n', namespace, '-f', '-'], { input: daemonSet });
     }
-    // Use a user with a role binding. The administrators' group would have all permissions even before the server has loaded the role
-    // bindings.
+    // Connect as a user whose permissions come from a role binding. An administrator would have full access even before the server has
+    // loaded the role bindings.
     const kubeconfig = await cluster.user('ops');
     await cluster.must(['create', 'clusterrolebinding', 'ops', '--clusterrole=cluster-admin', '--user=ops']);
     for (let i = 0; i < 4; i++) {

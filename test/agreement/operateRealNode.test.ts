@@ -32,7 +32,7 @@ const namespace = 'shop';
 /** Inserts numbers through a port forward, and remembers those that the database has acknowledged. */
 class Writer {
   readonly acknowledged: number[] = [];
-  /** Errors that can't be explained by a replaced pod. */
+  /** Errors other than those expected while a pod is being replaced. */
   readonly unexpected: unknown[] = [];
   connections = 0;
   /** The last number sent. Numbers are never reused, because an unacknowledged insert may still have been committed. */
@@ -127,7 +127,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
 
   const places = () => worker.client.request(requests.places, { kind: 'StatefulSet', namespace, name: 'pg' });
 
-  /** Waits for a ready pod other than `before`. */
+  /** Waits for a ready pod whose UID differs from `before`. */
   async function successor(before: string): Promise<PodFacts> {
     return eventually(
       'pg-0 is ready',

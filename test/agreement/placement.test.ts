@@ -239,8 +239,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
   }
 
   /**
-   * Changes a node in a single request, so that the controller sees no intermediate state. Keeps the taints of the node lifecycle
-   * controller, because that controller would add them again.
+   * Changes a node in a single request, so that the DaemonSet controller sees no intermediate state. Keeps any taints added by the node
+   * lifecycle controller, which would otherwise add them again.
    */
   async function change(i: number, facet: number, facts: NodeFacts, node: Node): Promise<void> {
     if (facet === 0) {

@@ -78,7 +78,7 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     await cluster?.stop();
   });
 
-  /** Starts Connect by Name and returns the copied connection string of the replica set. */
+  /** Starts Connect by Name, copies the replica set's connection string, and returns that string. */
   async function connectionString(): Promise<string> {
     const { context } = await worker.client.request(requests.where);
     const wanted = { context, namespaces: [namespace], namespace };
@@ -121,7 +121,7 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     await writer.progress();
     await writer.stop();
 
-    // The re-created member has the same name. Connect only to this member, to find the documents on its volume.
+    // The re-created member has the same name. Connect directly to it to check that the documents are still on its volume.
     const only = text.replace(hosts.join(), previous);
     await using member = new MongoClient(only, { directConnection: true, readPreference: 'secondary' });
     for (const each of [client, member]) {

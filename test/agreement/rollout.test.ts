@@ -70,7 +70,7 @@ interface World extends AsyncDisposable {
    * older template if `by` is `outdated`.
    */
   isStuck(by: Blocked['by'], pod: string): Promise<boolean>;
-  /** Returns the ready pods with the version of their image, such as `db-0:1 db-1:2`. */
+  /** Returns each ready pod's name and image version, such as `db-0:1 db-1:2`. */
   ready(): Promise<string>;
 }
 

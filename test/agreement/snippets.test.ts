@@ -8,7 +8,10 @@ import { expandSnippet } from '../support/expandSnippet.ts';
 
 interface Snippet {
   readonly name: string;
-  /** Snippets for whole objects have no prefix. Kube Sets' completion suggests them only where an object can start. */
+  /**
+   * The text that triggers the snippet. Snippets for whole objects have none, because Kube Sets suggests them itself, and only where an
+   * object can start.
+   */
   readonly prefix?: string;
   readonly description: string;
   readonly body: readonly string[];

@@ -50,7 +50,7 @@ test('shows neither usage nor errors if metrics-server is missing', async () => 
   );
 });
 
-/** Metrics-server derives CPU usage from two measurements whose times aren't exact, so allow a deviation. */
+/** Allows some tolerance, because metrics-server derives CPU usage from two samples with inexact timestamps. */
 function assertCpu(row: Row | undefined, expected: number): void {
   const used = row && 'usage' in row ? (row.usage?.cpu.used ?? 0) : 0;
   assert.ok(Math.abs(used / expected - 1) < 0.3, `${used}m instead of ${expected}m`);

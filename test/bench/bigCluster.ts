@@ -82,7 +82,7 @@ function node(name: string): object {
 const image = (name: string): string =>
   `registry.example.com/team/${name}@sha256:${'0123456789abcdef'.repeat(4)}`;
 
-/** Returns a ready set with a pod on each of the nodes. */
+/** Yields a ready workload and its pods, one on each of the given nodes. */
 function* workload(
   kind: string,
   namespace: string,

@@ -22,7 +22,7 @@ function greeted(port: number): Promise<Socket> {
   });
 }
 
-/** Returns the median time to the first byte of consecutive connections, in ms. */
+/** Opens connections one after another, and returns the median time to first byte, in ms. */
 async function latency(port: number): Promise<number> {
   const times: number[] = [];
   for (let i = 0; i < CONNECTIONS; i++) {

@@ -6,7 +6,7 @@ import { manifest } from './manifest.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
-/** The manifest sizes to test. `keystrokes` is the number of samples for our linter, and `peers` is the number for yaml-language-server. */
+/** The manifest sizes to test, with the number of samples to take for our linter (`keystrokes`) and yaml-language-server (`peers`). */
 const sizes = [
   { lines: 100, keystrokes: 300, peers: 60 },
   { lines: 1_000, keystrokes: 300, peers: 30 },
@@ -74,7 +74,7 @@ async function measured(text: string, keystrokes: number, look: Validate): Promi
   return times;
 }
 
-/** Caches results between versions, like the editor. */
+/** Returns a validator that caches results between edits, as the editor does. */
 function typing(): Validate {
   const cache = new LintCache();
   let manifest = parse('');

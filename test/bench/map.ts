@@ -10,7 +10,7 @@ const SECONDS = 10;
 const ZONES = ['west-a', 'west-b', 'west-c'];
 const ZONE = 'topology.kubernetes.io/zone';
 
-// Runs in the page: changes a number of nodes every 100 ms, and returns the times between frames in ms.
+// Runs in the page. Changes `count` nodes every 100 ms, and returns the times between frames in ms.
 const changeNodes = (count: number): string => `new Promise((resolve) => {
   const frames = [];
   let changes = 0;

@@ -13,7 +13,7 @@ import type { BenchResult } from './types.ts';
 
 const SETS = 20;
 const CHANGES = 400;
-/** The pause between two writes, in ms. Results in about 100 writes per second. */
+/** The pause between writes, in ms. This gives about 100 writes per second. */
 const PACE = 5;
 
 /** The time at which each change was received. The keys are `<set>/<partition>`. */

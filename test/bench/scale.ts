@@ -18,12 +18,15 @@ import type { BenchResult } from './types.ts';
 const ROUNDS = 3;
 
 interface Loaded {
-  /** The time until the namespaces arrive, in seconds. The next three fields time one namespace's sets, one set's pods, and all pods. */
+  /**
+   * The time to load the namespaces, in seconds. The next three fields are the times to load one namespace's sets, one set's pods, and all
+   * pods.
+   */
   readonly namespaces: number;
   readonly sets: number;
   readonly pods: number;
   readonly all: number;
-  /** Bytes of the worker's heap per pod. */
+  /** The worker's heap usage per pod, in bytes. */
   readonly memory: number;
 }
 

@@ -1,4 +1,4 @@
-/** Returns a percentile; `share` is between 0 and 1. The values can be unsorted. */
+/** Returns a percentile. `share` is between 0 and 1. The values don't have to be sorted. */
 export function percentile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const at = Math.min(sorted.length - 1, Math.max(0, Math.ceil(share * sorted.length) - 1));

@@ -64,7 +64,7 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
 /** Fields that can differ between two sessions. They depend on the session's history and the server's address. */
 const own = new Set(['recreatedIn', 'targetId']);
 
-/** Returns one line for each fact of each row, so that differences are easy to read. */
+/** Formats the rows with one field per line, so that differences are easy to read. */
 function texts(rows: readonly Row[]): readonly string[] {
   const plain = (fact: unknown): string =>
     JSON.stringify(fact, (key, part: unknown) => (own.has(key) ? undefined : part));
@@ -99,7 +99,7 @@ interface Listed {
   };
 }
 
-/** Returns the objects in the API server as lines, to compare them with the rows. */
+/** Lists the API server's objects as lines of text, for comparison with the rows. */
 async function inCluster(api: Api): Promise<readonly string[]> {
   const list = async (path: string): Promise<readonly Listed[]> =>
     (await api.get<{ readonly items: readonly Listed[] }>(path)).items;
@@ -126,7 +126,7 @@ async function inCluster(api: Api): Promise<readonly string[]> {
   ];
 }
 
-/** Returns the objects in the rows as lines, in the format of {@link inCluster}. */
+/** Lists the objects that the rows show, in the same format as {@link inCluster}. */
 function inRows({ sets, nodes }: World['screens']): readonly string[] {
   let node = '';
   return [

@@ -8,7 +8,7 @@ export class LogReader {
   readonly faults: string[] = [];
   /** The time of the last line (performance.now()). */
   receivedAt = performance.now();
-  /** Set if the log ended because a permission was revoked. A user would have to open it again. */
+  /** True if the log ended because a permission was revoked. A user would have to reopen the log. */
   denied = false;
   #last: number | undefined;
 

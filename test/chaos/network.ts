@@ -11,7 +11,7 @@ interface Link {
   readonly server: Socket;
   /** Directions that are blocked until {@link FaultyNetwork.release}. */
   readonly held: Set<Direction>;
-  /** Set if the connection is permanently dead but both sides consider it open. */
+  /** True if the connection is permanently dead but both sides consider it open. */
   lost: boolean;
   /** The number of bytes that the worker can still receive. Then the connection ends, even in the middle of a message. */
   left: number;
@@ -29,7 +29,7 @@ export class FaultyNetwork implements AsyncDisposable {
 
   /** The latency in each direction, in ms. */
   latency = 0;
-  /** Bytes per second, for each connection and direction. */
+  /** The bandwidth limit for each connection and direction, in bytes per second. */
   rate = Infinity;
   /** The time at which the worker received the last byte (performance.now()). */
   receivedAt = performance.now();

@@ -6,7 +6,7 @@ import { limit, within } from './within.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 4;
-/** The number of additional timers and connections for reading events. Events are read only while some pods aren't ready. */
+/** The number of extra timers and connections allowed for reading events. The worker reads events only while a pod isn't ready. */
 const forEvents = 1;
 /** How long to wait for a port forward to release its idle tunnels, in ms. */
 const patience = limit + 10_000;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-// Data for port forwards. Each byte depends on its position, to detect missing and repeated data.
+// Test data for port forwards. Each byte depends on its position, so missing or repeated data can be detected.
 
 const block = randomBytes(65_521);
 

@@ -23,7 +23,7 @@ export interface World extends AsyncDisposable {
   /** A client with administrator permissions that bypasses the faulty network. */
   readonly api: Api;
   readonly network: FaultyNetwork;
-  /** The kubeconfigs of the worker's user, with and without the faulty network. */
+  /** Two kubeconfigs for the worker's user. One goes through the faulty network, and the other bypasses it. */
   readonly kubeconfig: { readonly faulty: string; readonly direct: string };
   readonly worker: TestWorker;
   readonly sleepy: SleepyWorker;

@@ -12,7 +12,7 @@ export class ApiError extends Error {
   }
 }
 
-/** An HTTPS client for the API server with administrator permissions. Faster than kubectl. */
+/** An HTTPS client that calls the API server as an administrator. It is faster than kubectl. */
 export class Api {
   readonly #server: string;
   readonly #agent: Agent;

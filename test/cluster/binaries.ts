@@ -13,7 +13,7 @@ import { removeOnExit } from './unfinished.ts';
 
 const run = promisify(execFile);
 
-/** The release in go.mod, which is built by default. */
+/** The Kubernetes release that go.mod specifies. This release is built by default. */
 const ownRelease =
   /k8s\.io\/kubernetes v(\S+)/.exec(readFileSync(join(clusterSource, 'go.mod'), 'utf8'))?.[1] ?? '';
 
@@ -304,10 +304,7 @@ export function releaseOf(version: string): string {
   });
 }
 
-/**
- * Returns the binaries for a Kubernetes version such as `1.34`, by default the version in go.mod. The kubelet is required only for
- * a real node.
- */
+/** Returns the binaries for a Kubernetes version such as `1.34`. Defaults to the version in go.mod. Only a real node needs the kubelet. */
 export async function ensureBinaries(log: Log, kubelet = false, version?: string): Promise<Binaries> {
   if (version === readyVersion && (await isReady())) {
     const [ready, own] = [readyBinaries(log), ownBinaries(log, notReady)];
@@ -321,8 +318,8 @@ export async function ensureBinaries(log: Log, kubelet = false, version?: string
 }
 
 /**
- * Returns the control plane's binaries. Uses those in `KUBEBUILDER_ASSETS` or `PATH` that have the right version. Builds the others
- * from go.mod in this folder, once per go.sum. Throws a {@link UserError} with instructions if that isn't possible.
+ * Returns the control plane's binaries. Prefers binaries in `KUBEBUILDER_ASSETS` or `PATH` if they have the right version. Builds the rest
+ * from this folder's go.mod, and caches them until go.sum changes. Throws a {@link UserError} with instructions if they can't be built.
  */
 async function ownBinaries(log: Log, needed: readonly (keyof Binaries)[]): Promise<Binaries> {
   const { folder, found, missing } = await findBinaries(needed);

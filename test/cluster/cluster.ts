@@ -42,7 +42,7 @@ export interface ClusterOptions {
   readonly apiServerFlags?: readonly string[];
   /** Receives progress messages. By default, they are written to standard error. */
   readonly log?: Log;
-  /** Whether the cluster continues to run after this process ends. */
+  /** If true, the cluster keeps running after this process ends. */
   readonly keep?: boolean;
 }
 
@@ -181,8 +181,8 @@ export class Cluster {
   }
 
   /**
-   * Returns the path of a kubeconfig for a new user with a client certificate. The user only has the permissions bound to its name or
-   * groups.
+   * Creates a user with a client certificate, and returns the path of the user's kubeconfig. The user has only the permissions that are
+   * granted to `name` or `groups`.
    */
   async user(name: string, groups: readonly string[] = [], namespace?: string): Promise<string> {
     const pki = pkiFolder(this.dir);

@@ -59,7 +59,7 @@ export function apiServer({ dir, ports, binaries, apiServerFlags }: ComponentOpt
     args: [
       ...['--etcd-servers', `http://127.0.0.1:${ports.etcd}`],
       ...['--bind-address', '127.0.0.1', '--secure-port', String(ports.server)],
-      // The server can't detect its address on a machine without a network. Its endpoints aren't published, because nothing uses them.
+      // On a machine without a network, the server can't detect its own address. Don't publish its endpoints, because nothing uses them.
       ...['--advertise-address', '127.0.0.1', '--endpoint-reconciler-type', 'none'],
       ...['--tls-cert-file', join(pki, 'server.crt'), '--tls-private-key-file', join(pki, 'server.key')],
       ...['--client-ca-file', join(pki, 'ca.crt')],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pidsFile, writeWhole } from './state.ts';
 import { signal, until } from './processes.ts';
 
-/** A process to run. With `again`, it is restarted when it exits. */
+/** A process to run. If `again` is set, the process is restarted whenever it exits. */
 export interface Kept {
   readonly name: string;
   readonly command: string;

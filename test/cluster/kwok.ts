@@ -1,4 +1,4 @@
-/** The annotation of simulated nodes. KWOK ignores all other nodes. */
+/** The annotation that marks a node as simulated. KWOK ignores all other nodes. */
 export const simulatedNode = { key: 'kwok.x-k8s.io/node', value: 'fake' } as const;
 
 /**
@@ -330,7 +330,7 @@ interface Kind {
   readonly scope: 'Cluster' | 'Namespaced';
 }
 
-/** KWOK's own kinds, which configure port forwards, logs and shells of pods while the cluster runs. */
+/** KWOK's custom resource kinds. They configure port forwards, logs and shells for pods while the cluster is running. */
 export const kwokKinds: readonly Kind[] = [
   { kind: 'PortForward', plural: 'portforwards', scope: 'Namespaced' },
   { kind: 'ClusterPortForward', plural: 'clusterportforwards', scope: 'Cluster' },
@@ -340,7 +340,7 @@ export const kwokKinds: readonly Kind[] = [
   { kind: 'ClusterExec', plural: 'clusterexecs', scope: 'Cluster' },
 ];
 
-/** The definitions of {@link kwokKinds}, without a schema because KWOK validates the objects itself. */
+/** Returns the CustomResourceDefinitions for {@link kwokKinds}. They have no schema, because KWOK validates the objects itself. */
 export function kwokDefinitions(): readonly object[] {
   return kwokKinds.map(({ kind, plural, scope }) => ({
     apiVersion: 'apiextensions.k8s.io/v1',

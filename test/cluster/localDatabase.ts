@@ -128,7 +128,7 @@ export class LocalDatabases {
       args: [
         ...['--dbpath', folder, '--port', String(port), '--bind_ip', '127.0.0.1', '--nounixsocket'],
         ...['--wiredTigerCacheSizeGB', '0.25', '--setParameter', 'diagnosticDataCollectionEnabled=false'],
-        // Having the run's folder in its arguments identifies the process as ours.
+        // The clean-up recognizes our processes by looking for the run's folder in their arguments.
         ...['--pidfilepath', join(this.#dir, `${processName(key)}.pid`)],
         ...(user === undefined ? [] : ['--auth']),
       ],

@@ -75,7 +75,7 @@ export async function createAuthority(folder: string): Promise<void> {
   await writeKey(files.key, keys.privateKey);
 }
 
-/** Writes `<file>.crt` and `<file>.key` for servers and clients, signed by the authority in the same folder. */
+/** Writes a certificate (`<file>.crt`) and key (`<file>.key`) for a server or client. The CA in `folder` signs the certificate. */
 export async function issueCertificate(
   folder: string,
   file: string,

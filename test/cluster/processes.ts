@@ -61,7 +61,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-/** Waits until `done` returns anything but undefined or false. Throws `what` after `ms`. */
+/** Waits until `done` returns anything but undefined or false. After `ms`, throws a timeout error that mentions `what`. */
 export async function until<T>(
   what: string,
   ms: number,

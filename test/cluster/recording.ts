@@ -37,7 +37,7 @@ export async function recordedManifests(version: string, log: Log): Promise<read
   return manifests;
 }
 
-/** Runs the tests with instrumented copies of the tested packages. */
+/** Runs Kubernetes' unit tests against instrumented copies of its packages. */
 async function record(version: string, log: Log): Promise<readonly Manifest[]> {
   log(`Recording the unit tests of Kubernetes ${version} (several minutes)…`);
   const go = await requireGo('Recording the unit tests of Kubernetes');

@@ -1,6 +1,6 @@
 import { kwokObject } from './kwok.ts';
 
-/** Pod annotations with the usage of each container. The defaults are 1m and 1Mi. */
+/** Pod annotations that set the resource usage reported for each container. The defaults are 1m and 1Mi. */
 const usageAnnotations = { cpu: 'kubesets.test/cpu', memory: 'kubesets.test/memory' } as const;
 
 export function metricsPath(node: string): string {
@@ -17,9 +17,7 @@ const containerLabels = [
   { name: 'pod', value: 'pod.metadata.name' },
 ];
 
-/**
- * Returns the parts of KWOK's configuration that make simulated nodes report metrics. metrics-server reads them like those of a kubelet.
- */
+/** Returns the KWOK configuration that makes simulated nodes report metrics to metrics-server, as a real kubelet would. */
 export function simulatedUsage(): readonly object[] {
   const usage = {
     cpu: annotated(usageAnnotations.cpu, '1m'),

@@ -14,7 +14,7 @@ export interface SupervisorOptions {
   readonly apiServerFlags: readonly string[];
 }
 
-/** The contents of the state file, which other processes need to use a running cluster. */
+/** The contents of the state file. Other processes read this file to connect to a running cluster. */
 export interface ClusterState {
   readonly dir: string;
   readonly server: string;

@@ -2,8 +2,8 @@ import type { ChildProcess } from 'node:child_process';
 import { rmSync } from 'node:fs';
 
 /**
- * Removes a folder if this process exits, because `finally` blocks don't run after Ctrl-C. First kills `writer`, which writes to the folder.
- * Returns a function that cancels the removal.
+ * Removes a folder when this process exits. This is needed because `finally` blocks don't run after Ctrl-C. `writer` is the process that
+ * writes to the folder, and is killed first. Returns a function that cancels the removal.
  */
 export function removeOnExit(folder: string, writer?: ChildProcess): () => void {
   const remove = (): void => {

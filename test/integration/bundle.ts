@@ -18,7 +18,7 @@ const originalPaths: Plugin = {
   },
 };
 
-/** Bundles the runner and the suites of a folder to CommonJS, because not every extension host runs TypeScript. Returns the runner's path. */
+/** Bundles the runner and a folder's suites as CommonJS, because not every extension host runs TypeScript. Returns the runner's path. */
 export async function bundleSuites(folder: 'suite' | 'restricted'): Promise<string> {
   const outdir = join(root, '.cache/integration', folder);
   await rm(outdir, { recursive: true, force: true });

@@ -17,7 +17,7 @@ after(async () => {
   await cluster.stop();
 });
 
-/** More pods than the first page of a list contains. */
+/** A number of pods that is too large for the first page of a list response. */
 const MANY = 510;
 
 journey(

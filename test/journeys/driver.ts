@@ -76,7 +76,7 @@ export class Driver {
     await ((await exact.count()) > 0 ? exact : this.choices.filter({ hasText: text })).first().click();
   }
 
-  /** Checks these items of a quick pick, and accepts the selection. */
+  /** Selects the checkboxes of these quick pick items, and accepts the selection. */
   async tick(...texts: readonly string[]): Promise<void> {
     for (const text of texts)
       await this.choices.filter({ hasText: text }).first().locator('.monaco-checkbox, input').first().click();
@@ -119,7 +119,7 @@ export class Driver {
     return (await this.view(view).locator('.pane-header .description').allInnerTexts()).join('');
   }
 
-  /** Returns the text of an empty view with the titles of its buttons, or '' if the view has rows. */
+  /** Returns an empty view's welcome text, including its button titles. Returns '' if the view has rows. */
   async welcome(view = 'Sets'): Promise<string> {
     const shown = this.view(view).locator('.welcome-view-content:visible');
     return (await shown.allInnerTexts()).join('\n').replaceAll('\u00a0', ' ').trim();
@@ -310,7 +310,7 @@ export class Driver {
     await this.#keyboardInEditor();
   }
 
-  /** Waits until the palette has returned the focus. Earlier keystrokes would be lost. */
+  /** Waits until the focus has moved from the palette back to the editor. Keystrokes sent before then would be lost. */
   async #keyboardInEditor(): Promise<void> {
     await this.page.locator('.quick-input-widget').first().waitFor({ state: 'hidden' });
     await this.page.waitForFunction(

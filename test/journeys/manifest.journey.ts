@@ -139,7 +139,7 @@ const files = {
 };
 for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
 
-/** Returns the position of a text in the invalid file as the Problems view shows it, such as `[Ln 3, Col 9]`. */
+/** Returns the position of `token` in the faulty manifest. Uses the Problems view's format, such as `[Ln 3, Col 9]`. */
 function positionOf(token: string): string {
   const before = faulty.slice(0, faulty.indexOf(token)).split('\n');
   return `[Ln ${before.length}, Col ${(before.at(-1)?.length ?? 0) + 1}]`;

@@ -129,7 +129,7 @@ journey(
     await window.screenshot('by-keyboard');
     await window.palette('Stop All Port Forwards');
 
-    // Forwards a port of all pods of a StatefulSet. They share one row.
+    // Forwards the same port on every pod of a StatefulSet. The port forwards share one row.
     await window.menu('web', 'Port Forward All');
     const all = await forwardTo(window, `web:${taken}`);
     await window.row(all, forwards).locator('.monaco-tl-twistie').click();

@@ -154,7 +154,7 @@ journey(
     t.diagnostic(`From the first command to the first data, without typing: ${seconds} s`);
     const first = await identity('mongodb-0', 'mongodb');
 
-    // Delete the pod. It is re-created with another uid and the same claim, and the same port forward reads the data.
+    // Delete the pod. It is re-created with a new UID and the same claim, so the data is still readable through the same port forward.
     await window.menu('mongodb-0', 'Delete Pod');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.screenshot('delete-pod');

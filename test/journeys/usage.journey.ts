@@ -6,7 +6,7 @@ import { measuredSet } from '../cluster/simulatedUsage.ts';
 import { eventually } from './driver.ts';
 import { journey } from './window.ts';
 
-// A separate cluster, because metrics-server affects all clients.
+// Uses a separate cluster, because metrics-server affects all clients.
 const cluster = await startCluster({ nodes: 2 });
 after(() => cluster.stop());
 await cluster.apply(

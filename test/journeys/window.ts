@@ -8,7 +8,7 @@ import { Driver } from './driver.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-/** The time that the driver's actions wait for the required elements, in ms. */
+/** How long each driver action waits for the elements it needs, in ms. */
 const patience = 60_000;
 
 export interface JourneyOptions {
@@ -77,7 +77,7 @@ export class JourneyWindow extends Driver {
     await mouse.up();
   }
 
-  /** Returns the text of a row's tooltip, which stays visible. */
+  /** Hovers over a row and returns the tooltip's text. Leaves the tooltip open. */
   async hover(label: string, view = 'Sets'): Promise<string> {
     await this.page.mouse.move(900, 700);
     const tooltip = this.page.locator('.monaco-hover:visible').first();

@@ -174,7 +174,7 @@ journey(
     await page.keyboard.press('Control+s');
     await window.palette('View: Close All Editors');
 
-    // Creates scaffolds with all their steps. CI tests all systems. Other runs test every fourth, starting at a random one.
+    // Runs scaffolds from start to finish. In CI, this covers all systems. Elsewhere, it covers every fourth, from a random offset.
     const every = process.env['CI'] === 'true' ? 1 : 4;
     const first = Math.floor(Math.random() * every);
     t.diagnostic(every === 1 ? 'every scaffold' : `every ${every}th scaffold, from ${first}`);

@@ -34,7 +34,7 @@ export class Agreement {
   readonly missed: Difference[] = [];
   readonly elsewhere: Difference[] = [];
 
-  /** Compares the results for one document. Skips documents that the server can't judge here. */
+  /** Compares the linter's and the server's results for one document. Skips documents that this cluster can't validate. */
   async add(judge: Judge, text: string, what: string): Promise<void> {
     const verdict = await judge.verdict(text);
     if (!verdict) return;
@@ -122,8 +122,8 @@ function apiErrors(text: string, version: Version): readonly Finding[] {
 }
 
 /**
- * Normalizes a field path from the server or the linter. The server's paths can have missing or shifted indices, names of embedded Go
- * structs, and keys in brackets.
+ * Normalizes a field path from the server or the linter. The server may omit or shift indices, include the names of embedded Go structs,
+ * and put keys in brackets.
  */
 function plain(path: string): string {
   return path

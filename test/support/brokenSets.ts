@@ -2,7 +2,7 @@ import { delays, unreadyLabel } from '../cluster/kwok.ts';
 
 /** A StatefulSet or DaemonSet named `web` whose pod is missing or not ready. */
 export interface Broken {
-  /** Matches texts that name the cause. */
+  /** A pattern that matches any text that mentions the cause. */
   readonly cause: RegExp;
   /** The start of the description in the pod's row. Missing pods have rows, too. */
   readonly row: string;
@@ -19,7 +19,7 @@ export interface Broken {
   readonly status?: object;
   /** A Warning event from the kubelet. */
   readonly event?: { readonly reason: string; readonly message: string };
-  /** Whether all missing pods have this cause. By default, only the first one has it. */
+  /** If true, every pod's row must show this cause. By default, only one row shows it. */
   readonly everywhere?: true;
 }
 

@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 /** How the Sets view and kubectl each describe a pod that is missing or not ready. */
 export interface Comparison extends KubectlOutput {
   readonly name: string;
-  /** Matches texts that name the cause. */
+  /** A pattern that matches any text that mentions the cause. */
   readonly cause: RegExp;
   readonly row: string;
 }
@@ -32,7 +32,7 @@ export async function kubectlOutput(
   return { status, described: found.map(withoutColumns).sort((a, b) => a.length - b.length)[0] };
 }
 
-/** Removes the type, reason, age and source of an event. */
+/** Removes the type, reason, age and source columns from an event line. */
 function withoutColumns(line: string): string {
   return line
     .replace(/^\s*(?:Warning|Normal)\s+\S+\s.*?\s(?:\S+-controller|\S+-scheduler|kubelet)\s+/, '')

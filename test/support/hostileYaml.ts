@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-// Texts that are slow to process with backtracking expressions or repeated searches. `n` is their length.
+// Inputs that slow down code that uses backtracking regular expressions or repeated searches. `n` is the input length.
 
 const workload = (container: string): string => `apiVersion: apps/v1
 kind: StatefulSet

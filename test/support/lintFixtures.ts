@@ -30,7 +30,7 @@ export function fixedText(text: string): string {
   return edit ? applyEdits(text, [edit]) : text;
 }
 
-/** Returns the hints that the correct version of the manifest also has. */
+/** Returns the hints that are reported even for the correct version of the manifest. */
 function usualHints(name: string): ReadonlySet<string> {
   const system = name.split('-')[0] ?? '';
   if (system === name) return new Set();

@@ -742,7 +742,7 @@ function changed(draft: Draft, change: Change): Draft {
 
 const references = ['controllerPublish', 'controllerExpand', 'nodePublish', 'nodeExpand', 'nodeStage'];
 
-/** The minimal configuration of volume sources that are valid in both pods and PersistentVolumes. */
+/** A minimal configuration for each volume source that both pods and PersistentVolumes support. */
 const sourcesOfBoth: Draft = {
   hostPath: { path: '/a' },
   gcePersistentDisk: { pdName: 'a' },

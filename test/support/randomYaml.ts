@@ -69,7 +69,7 @@ export const yamlText: fc.Arbitrary<string> = fc
   )
   .map((documents) => documents.flat().join(''));
 
-/** A random edit of any text. The position and length are fractions of the text's length. */
+/** A random edit that can be applied to any text. Its position and length are fractions of the text's length. */
 export interface RandomEdit {
   readonly at: number;
   readonly length: number;

@@ -79,8 +79,8 @@ export class ScaffoldChecks {
   }
 
   /**
-   * Applies the scaffold, waits for its controllers, and returns a summary. Then deletes everything and waits until the pods have ended,
-   * because the next scaffold may need the same port of a node.
+   * Applies the scaffold, waits for its controllers, and returns a summary. Before returning, deletes everything and waits until the pods
+   * are gone, because the next scaffold may need the same port on a node.
    */
   async run(system: System, answers: Answers): Promise<string> {
     const namespace = `scaffold-${crypto.randomUUID().slice(0, 6)}`;

@@ -8,7 +8,7 @@ interface Module {
   readonly vscode: boolean;
   readonly node: boolean;
   readonly may: readonly string[];
-  /** Modules from which other modules may import only types. */
+  /** The modules from which this module may import only types. */
   readonly types: readonly string[];
 }
 

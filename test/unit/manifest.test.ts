@@ -34,7 +34,7 @@ const rowOnly = [
   'kubesets.changeForwardPorts',
   'kubesets.copyForwardConnection',
 ];
-/** Commands that only CodeLenses run, because they need arguments. */
+/** Commands that need arguments, so they can run only from a CodeLens. */
 const lensOnly = ['kubesets.revealSet', 'kubesets.showLanding', 'kubesets.showSetCommands'];
 
 const source = (pattern: string): string =>

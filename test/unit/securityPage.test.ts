@@ -29,7 +29,7 @@ interface Import {
   readonly from: string;
 }
 
-/** The runtime imports of the extension's code, without the command-line linter. */
+/** The extension's runtime imports. Excludes the imports of the command-line linter. */
 const imports: readonly Import[] = globSync('src/**/*.ts', { cwd: root })
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => !/^src\/cli[./]/.test(file))

@@ -58,7 +58,7 @@ async function install(log: (line: string) => void): Promise<void> {
 export interface Server {
   /** The server's address, in the form `127.0.0.1:port`. */
   readonly authority: string;
-  /** The server rejects requests without this token, because a window gives access to a shell. */
+  /** The connection token. The server requires it, because anyone who can open a window can also open a shell. */
   readonly token: string;
   readonly exited: Promise<unknown>;
   stop(): Promise<void>;
@@ -73,7 +73,7 @@ function signalGroup(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** Resolves with the port when the server accepts connections. Writes its output to `log`. */
+/** Resolves with the port once the server accepts connections. Writes the server's output to `log`. */
 function listening(child: ChildProcess, log: string): Promise<string> {
   const file = createWriteStream(log);
   let output = '';

@@ -11,7 +11,7 @@ export interface WindowOptions {
   readonly folder?: string | undefined;
   /** The root folders of extensions in development. */
   readonly extensions?: readonly string[];
-  /** A test runner to load in the extension host. VS Code then rejects modal dialogs and hides notifications. */
+  /** A test runner to load in the extension host. If this is set, VS Code rejects modal dialogs and hides notifications. */
   readonly suite?: string | undefined;
   readonly userDataDir?: string | undefined;
   readonly extensionsDir?: string | undefined;

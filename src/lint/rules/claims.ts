@@ -180,8 +180,8 @@ export const claimUnused: Rule = {
 const nearby = new WeakMap<Scope, readonly LocatedSet[]>();
 
 /**
- * Guesses from a claim's name which StatefulSet it belongs to. Falls back to the first candidate if there are no others, or if that
- * candidate is in the claim's file.
+ * Guesses a claim's StatefulSet from the claim's name. If no name matches, uses the first candidate, provided that it is the only one or is
+ * in the same file as the claim.
  */
 function setFor({ name = '', namespace }: KubeObject, scope: Scope, uri: string): LocatedSet | undefined {
   let sets = nearby.get(scope);

@@ -26,7 +26,7 @@ export const hostNetworkDns: Rule = {
   },
 };
 
-/** `service` is the value that contains the name of a Service. */
+/** Reports that Service names don't resolve with `hostNetwork`. `service` is the scalar that mentions a Service, if any. */
 function dnsProblem(
   { file }: RuleContext,
   podSpec: MapNode,

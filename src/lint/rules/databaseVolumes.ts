@@ -243,8 +243,8 @@ const elsewhere =
   /--?(?:dbpath|datadir|data-dir|data-path|dir|config|path\.data|dev|save)\b|-D\s|\.conf\b|\.ya?ml\b/i;
 
 /**
- * If the container's only mount is a claim that misses the data directory, returns the mount path. Skips containers that may be configured
- * to store their data elsewhere.
+ * Returns the mount path of a claim that is mounted outside the data directory. Skips containers that have other mounts or may be
+ * configured to store their data elsewhere.
  */
 function mountedAstray({ claimTemplates }: SetView, { container, facts }: Database): ScalarNode | undefined {
   const { node, mounts } = container;

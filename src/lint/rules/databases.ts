@@ -20,7 +20,7 @@ import {
 } from '../startScript.ts';
 import { withVariable } from '../variables.ts';
 
-// The entrypoint accepts any value that isn't empty, even "no".
+// The entrypoint treats any non-empty value as set, even "no".
 const passwordOptions =
   /^(?:MYSQL|MARIADB)_(?:ROOT_PASSWORD|ROOT_PASSWORD_FILE|ROOT_PASSWORD_HASH|ALLOW_EMPTY_PASSWORD|ALLOW_EMPTY_ROOT_PASSWORD|RANDOM_ROOT_PASSWORD)$/;
 

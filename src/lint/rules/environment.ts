@@ -113,7 +113,7 @@ function* undefinedInCommand({ file }: RuleContext, container: MapNode): Generat
   }
 }
 
-/** Returns the variables that a text refers to. `$$(NAME)` is an escaped `$(NAME)`. */
+/** Returns the variables that a string refers to. `$$(NAME)` is an escape sequence, not a reference. */
 function namesIn({ value }: ScalarNode): readonly string[] {
   if (typeof value !== 'string' || !value.includes('$(')) return [];
   const found = value.matchAll(/(?<!\$)(\$+)\(([A-Z_][A-Z0-9_]*)\)/g);
@@ -251,7 +251,7 @@ function moveToSecret(context: RuleContext, item: MapNode, variable: string, val
   return [{ title, edits: [...add, ...refer] }];
 }
 
-/** `DB_PASSWORD` → `db-password`. */
+/** Converts a variable name to a Secret key: `DB_PASSWORD` → `db-password`. */
 function keyOf(variable: string): string {
   const words = variable.toLowerCase().replace(/[^a-z0-9.]+/g, '-');
   return words.replace(/^-/, '').replace(/-$/, '');

@@ -93,7 +93,7 @@ function* emptyItems(context: RuleContext): Generator<Problem> {
 
 const lists = new Map<string, ReadonlyMap<string, string>>();
 
-/** Maps each of a type's list fields to its item type. Includes only item types that have required fields. */
+/** Returns the list fields of `type`, each with its item type. Skips lists whose items have no required fields. */
 function listsOf(type: string): ReadonlyMap<string, string> {
   let known = lists.get(type);
   if (!known) {
@@ -112,7 +112,7 @@ const podSpecs: Readonly<Record<string, Path>> = {
 for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job'])
   (podSpecs as Record<string, Path>)[kind] = ['spec', 'template', 'spec'];
 
-/** Reports a missing `containers` field. If a parent field is missing too, reports the outermost one instead. */
+/** Reports a missing `containers` field. If its parent is missing too, reports the outermost missing field instead. */
 function* withoutContainers(context: RuleContext): Generator<Problem> {
   const { object, partial } = context;
   const path = podSpecs[object.kind];

@@ -147,7 +147,7 @@ function isUsed({ set, container }: Known, name: string, own: ScalarNode): boole
   return false;
 }
 
-/** Returns whether the text is the key of a Secret or the name of another container's variable. */
+/** Returns whether the scalar is the value of a `key` or `name` field. Such a value doesn't count as a use of the variable. */
 function isKey(part: ScalarNode): boolean {
   return part.parent?.step === 'key' || part.parent?.step === 'name';
 }
@@ -202,7 +202,7 @@ function argsFixes(text: string, container: MapNode, length: number): readonly F
   ];
 }
 
-/** The prefixes of variables that the images read as settings. */
+/** For each system, the prefix of the variables that its image reads as settings. */
 const prefixes: Readonly<Record<string, string>> = { kafka: 'kafka', zookeeper: 'zookeeper' };
 
 export const serviceLinksClash: Rule = {

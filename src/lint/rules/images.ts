@@ -43,7 +43,7 @@ export const imageEndOfLife: Rule = {
   },
 };
 
-/** Returns a version's release line and end-of-life date. A version older than all known lines gets the oldest line's date. */
+/** Returns a version's release line and end-of-life date. If the version predates every known release, uses the oldest release's date. */
 function endOf(
   { ended }: ImageFacts,
   version: readonly number[] | undefined,
@@ -175,7 +175,7 @@ export const imageUntagged: Rule = {
   },
 };
 
-/** *Fix all* skips this fix, because another version may be running. */
+/** Pins the image to a tag. *Fix all* skips this fix, because the cluster may be running a different version. */
 function pinned(image: ScalarNode, text: string, tag: string): Fix {
   const value = withTag(text, tag);
   return { title: l10n.t('Change to "{0}"', value), edits: setScalar(image, value) };

@@ -107,8 +107,8 @@ export const resourceVersionSet: Rule = {
   },
 };
 
-// The name becomes part of a label, which has at most 63 characters. The controller adds a hyphen and a hash of up to ten digits
-// (`ControllerRevisionName` in pkg/controller/history).
+// The name becomes part of a label value, and label values are limited to 63 characters. The controller appends a hyphen and a hash of up
+// to ten digits (`ControllerRevisionName` in pkg/controller/history).
 const longestSetName = 52;
 
 export const setNameTooLong: Rule = {

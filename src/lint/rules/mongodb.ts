@@ -82,7 +82,7 @@ export const mongoKeyFileMode: Rule = {
   },
 };
 
-/** Adds an init container that copies the key file. Only the user that mongod runs as can read the copy. */
+/** Adds an init container that copies the key file and makes the copy readable only by mongod's user. */
 function copyKey(
   text: string,
   { set, container, facts }: Known,

@@ -65,7 +65,7 @@ export const priorityNumber: Rule = {
   },
 };
 
-/** Returns the possible priorities of a class. Returns undefined for an unknown class. */
+/** Returns the values that a PriorityClass may have. Returns undefined for an unknown class. */
 function valuesOf({ scope }: RuleContext, name: string): readonly number[] | undefined {
   const fixed = builtIn.get(name);
   if (fixed !== undefined) return [fixed];

@@ -223,7 +223,7 @@ function* referenceFixes(
   };
 }
 
-/** Returns the missing object if its content can be derived from the reference. */
+/** Builds the missing object, if the reference provides enough information. */
 function newObject(context: RuleContext, named: NamedObject): Json | undefined {
   const { kind, name, namespace } = named;
   switch (kind) {
@@ -239,7 +239,7 @@ function newObject(context: RuleContext, named: NamedObject): Json | undefined {
   }
 }
 
-/** Returns a Secret or ConfigMap with an empty value for each key that the object uses. */
+/** Returns a Secret or ConfigMap with an empty value for each referenced key. */
 function skeleton(all: readonly NamedObject[], { kind, name, namespace }: NamedObject): Json {
   const keys = all
     .filter((one) => one.kind === kind && one.name === name)

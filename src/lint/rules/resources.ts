@@ -65,7 +65,8 @@ function tooLittle(node: Parameters<typeof problemAt>[0], name: string): Problem
 }
 
 /**
- * Returns the highest combined request or limit of containers that run at the same time (component-helpers `AggregateContainerRequests`).
+ * Returns the pod's peak request or limit for a resource, adding up the containers that run at the same time (component-helpers
+ * `AggregateContainerRequests`).
  */
 function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
   const amount = (container: PodParts['all'][number]): Nanos => {

@@ -12,7 +12,7 @@ import { nearest } from '../nearest.ts';
 import { problemAt, problemWithout } from '../problem.ts';
 import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
 
-// Verbs of ordinary requests (pkg/endpoints/request/requestinfo.go), and special verbs for certain resources.
+// The verbs for ordinary requests (pkg/endpoints/request/requestinfo.go), and the special verbs that some resources support.
 const usualVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
 const specialVerbs = ['use', 'bind', 'escalate', 'impersonate', 'approve', 'sign', 'attest', 'proxy', '*'];
 

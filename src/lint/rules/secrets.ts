@@ -127,8 +127,8 @@ function base64Fixes(
 }
 
 /**
- * Offers to rename `data` to `stringData` if no value decodes to text. Checking for valid base64 isn't enough, because a plain word such as
- * `root` can pass by chance.
+ * Offers to rename `data` to `stringData` if none of the values is base64-encoded text. Checking the syntax isn't enough, because a plain
+ * word such as `root` can happen to be valid base64.
  */
 function asText(secret: MapNode, data: MapNode): readonly Fix[] {
   const entry = secret.entries.find(({ key }) => key === 'data');

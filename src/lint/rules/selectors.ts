@@ -289,7 +289,7 @@ function* spreadProblems(
   };
 }
 
-/** Returns whether the selector seems intended for the workload's own pods, because it nearly matches one of their labels. */
+/** Returns whether the selector seems intended for the workload's own pods. A near match with one of their labels is enough. */
 function looksOwn(selector: YamlNode, { labels }: Workload): boolean {
   const own = [...labels.values()].filter((value) => value !== '');
   const isOwn = (key: string, value: string): boolean => {

@@ -211,7 +211,7 @@ interface Comparable {
 
 const compared = new WeakMap<readonly LocatedSet[], Comparable>();
 
-/** Omits StatefulSets whose own selector doesn't match their pods, because the labels may be wrong. */
+/** Returns the StatefulSets to compare with the Service. Skips any that don't select their own pods, because their labels may be wrong. */
 function comparable(governed: readonly LocatedSet[]): Comparable {
   let known = compared.get(governed);
   if (!known) {

@@ -21,7 +21,7 @@ import type { Problem, Rule, RuleContext } from '../rule.ts';
 import { autoscalerOf, replicasOf } from '../sets.ts';
 import { known, type Known } from '../startScript.ts';
 
-/** Pods below `start` + `partition` keep the old revision (`stateful_set_control.go`). */
+/** A pod keeps the old revision if its ordinal is less than `start` + `partition` (`stateful_set_control.go`). */
 export const partitionHoldsBack: Rule = {
   code: 'partition-holds-back',
   severity: 'warning',
@@ -108,7 +108,7 @@ export const startOrder: Rule = {
   },
 };
 
-// Systems whose health endpoint requires a majority of the members.
+// Systems that report healthy only when a majority of their members are up.
 const healthyTogether = new Set(['etcd', 'elasticsearch', 'opensearch']);
 
 /** Returns whether the readiness probe can succeed only after other members have started. Exec probes aren't analyzed. */

@@ -100,7 +100,7 @@ function meantBy(value: string, values: readonly string[]): string | undefined {
       : (nearest(value, values) ?? completed(value, values));
 }
 
-/** Expands a prefix to the only value that matches it, such as `Rolling` to `RollingUpdate`. */
+/** Completes a prefix if exactly one value starts with it. For example, `Rolling` becomes `RollingUpdate`. */
 function completed(text: string, values: readonly string[]): string | undefined {
   const longer = values.filter((one) => text.length > 3 && one.startsWith(text));
   return longer.length === 1 ? longer[0] : undefined;
@@ -277,7 +277,7 @@ function* outOfRange({ parts }: RuleContext): Generator<Problem> {
   }
 }
 
-/** `value` can be a list of numbers. */
+/** Reports out-of-range numbers. `value` can be a single number or a list. */
 function* problemsOf(value: YamlNode | undefined, range: Range): Generator<Problem> {
   const nodes = value?.kind === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
   for (const node of nodes) {

@@ -3,7 +3,7 @@ import type { Range } from '../ranges.ts';
 import type { Typed } from '../typed.ts';
 import type { Version, Versioned } from '../versions.ts';
 
-/** Values of a field. An empty string also matches a missing field. */
+/** The values to match against a field. An empty string also matches a missing field. */
 export type Values = readonly (string | number | boolean)[];
 
 interface Base extends Versioned {
@@ -11,9 +11,9 @@ interface Base extends Versioned {
   readonly type: string;
   /** Limits the constraint to parts for which this returns true. */
   readonly when?: (part: Typed) => boolean;
-  /** Set if the constraint applies only to complete objects, not to patches. */
+  /** True if the constraint applies only to complete objects, not to patches. */
   readonly whole?: true;
-  /** The end of the path in the API server's error, if it differs from the field's path. */
+  /** The last part of the path that the API server reports in its error. Needed only if it differs from the field's own path. */
   readonly path?: string;
   /** The rule's former code, which settings and comments may still use. */
   readonly formerly?: string;
@@ -55,22 +55,22 @@ export interface Requires extends Base {
   readonly requires: Others;
   /** Returns the value that a quick fix gives to the missing field. */
   readonly fix?: (part: Typed) => Json | undefined;
-  /** Set if the API server reports the error at `field`, not at the missing field. */
+  /** If present, the API server reports the error at `field`, not at the missing field. */
   readonly reports?: 'field';
 }
 
-/** The field can't be combined with others. */
+/** `field` can't be combined with the fields in `forbids`. */
 export interface Forbids extends Base {
   readonly field: string;
   readonly is?: Values;
   readonly forbids: Others;
   /** True if an empty string or list also counts as set. */
   readonly empty?: true;
-  /** Set if the API server reports the error at the part that contains the field. */
+  /** If present, the API server reports the error at the part that contains the field. */
   readonly reports?: 'part';
 }
 
-/** The fields can't be set in parts of this type. */
+/** Parts of this type must not set the fields in `notAllowed`. */
 export interface NotAllowed extends Base {
   readonly notAllowed: readonly string[];
 }
@@ -84,13 +84,13 @@ export interface Unique extends Base {
   /** Limits the constraint to some of the items. */
   readonly items?: (item: YamlNode, part: Typed) => boolean;
   readonly uniqueBy: readonly string[];
-  /** Set if the API server reports a duplicate at the first `uniqueBy` field, not at the item itself. */
+  /** If present, the API server reports a duplicate at the first `uniqueBy` field, not at the item itself. */
   readonly reports?: 'field';
-  /** Set if a duplicate should be renamed instead of removed. The value is the field's maximum length. */
+  /** If present, a duplicate should be renamed instead of removed. The value is the field's maximum length. */
   readonly rename?: number;
 }
 
-/** Strings, numbers and quantities, or lists of them, must have a certain format. */
+/** Values must have a certain format. A value can be a string, a number, a quantity, or a list of these. */
 export interface Format extends Base {
   /** The paths of the fields. For a value in a map, the key follows the map's name: `annotations.example.org/queue`. */
   readonly fields: readonly string[];
@@ -100,7 +100,7 @@ export interface Format extends Base {
   readonly keys?: true;
   /** Returns the first version that rejects the value. Returns undefined if all versions reject it. */
   readonly rejectedSince?: (text: string) => Version | undefined;
-  /** Set if an empty string is invalid. By default, it counts as missing. */
+  /** True if an empty string is invalid. By default, an empty string counts as missing. */
   readonly empty?: true;
   /** Suggests replacements for an invalid value. Names and keys get suggestions by default. */
   readonly nearest?:

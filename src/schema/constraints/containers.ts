@@ -25,9 +25,9 @@ import { given, integerIn, isTrue, textIn } from '../given.ts';
 import { isInPod, within, type Typed } from '../typed.ts';
 import { replacing, type Constraint } from './constraint.ts';
 
-// Containers, their variables, ports and probes (pkg/apis/core/validation/validation.go in k8s.io/kubernetes).
+// Validation of containers, including variables, ports and probes: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
-/** Selects the probes and hooks that the API server validates. Init containers can only have them if they are sidecars. */
+/** Selects the probes and hooks that the API server validates. An init container can have probes and hooks only if it is a sidecar. */
 const runs = (part: Typed): boolean => {
   const container = within(part, 'Container');
   if (!container) return false;
@@ -131,7 +131,7 @@ export const containerConstraints: readonly Constraint[] = [
   { type: 'FileKeySelector', fields: ['path'], format: pathFault, formerly: 'path-outside' },
   { type: 'FileKeySelector', fields: ['key'], format: envNameFault, formerly: 'env-name-invalid' },
 
-  // Pod fields and container resources in variables and files
+  // Downward API references to pod fields and container resources
   ...replacing('field-ref-unsupported', [
     {
       type: 'ObjectFieldSelector',

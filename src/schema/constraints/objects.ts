@@ -4,7 +4,7 @@ import { meantTimeZone, timeZoneFault } from '../formats/timeZone.ts';
 import type { Typed } from '../typed.ts';
 import { replacing, type Constraint } from './constraint.ts';
 
-// Metadata: pkg/api/validation/objectmeta.go in k8s.io/apimachinery. The API server doesn't check it in templates.
+// Validation of metadata: pkg/api/validation/objectmeta.go in k8s.io/apimachinery. The API server doesn't run these checks on templates.
 
 const ofObject = ({ owner }: Typed): boolean => owner !== undefined && !owner.owner;
 

@@ -36,7 +36,7 @@ const canBeDevice = (volume: MapNode): boolean =>
 const claimsOf = (part: Typed): readonly string[] =>
   mapsAt(within(part, 'PodSpec')?.node, 'resourceClaims').map(({ map }) => textIn(map, 'name') ?? '');
 
-/** Returns a check that rejects a value if one of the container's block devices has the same value. */
+/** Returns a check that rejects a value if an item in the container's `volumeDevices` already uses it for `field`. */
 const notOfDevice =
   (field: string) =>
   (text: string, { owner }: Typed): string | undefined =>

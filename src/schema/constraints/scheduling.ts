@@ -6,7 +6,7 @@ import { given, textIn, textsIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
 import { replacing, type Constraint } from './constraint.ts';
 
-// Where pods can run (pkg/apis/core/validation/validation.go in k8s.io/kubernetes).
+// Validation of scheduling fields: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
 const hasOperator =
   (...operators: readonly string[]) =>

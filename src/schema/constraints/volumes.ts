@@ -269,7 +269,7 @@ export const volumeConstraints: readonly Constraint[] = [
   ]),
 ];
 
-/** The name of the claim that is created for an ephemeral volume, if the pod has a name. */
+/** Returns the name of the claim that Kubernetes creates for an ephemeral volume, or undefined if the pod has no name. */
 function claimOf(part: Typed, volume: string): string | undefined {
   const pod = textIn(within(part, 'PodSpec')?.owner?.node, 'metadata', 'name');
   return pod ? `${pod}-${volume}` : undefined;

@@ -9,7 +9,7 @@ import { replacing, type Constraint } from './constraint.ts';
 
 const zero = [0, '0%'];
 
-/** Selects the pods of workloads that support only `restartPolicy: Always`. */
+/** Selects a pod spec if its workload supports only `restartPolicy: Always`. */
 const runsForever = (part: Typed): boolean =>
   ['StatefulSetSpec', 'DaemonSetSpec', 'DeploymentSpec', 'ReplicaSetSpec'].some((type) => within(part, type));
 

@@ -29,7 +29,7 @@ function parseIPv6(text: string): Address | undefined {
   const gap = 16 - head.length - (tail?.length ?? 0);
   // `::` stands for at least one group.
   if (halves.length === 2 ? gap < 2 : gap !== 0) return undefined;
-  // Only the last part can be written with dots.
+  // Dotted IPv4 notation is allowed only at the end of the address.
   if (halves.length === 2 && (halves[0] ?? '').includes('.')) return undefined;
   const bytes = [...head, ...Array.from({ length: gap }, () => 0), ...(tail ?? [])];
   return toIPv6(bytes, text);
@@ -104,7 +104,7 @@ export function maskedText({ bytes, length }: Range): string | undefined {
   return `${bytes.map((byte, i) => byte & maskAt(i, length)).join('.')}/${length}`;
 }
 
-/** Returns the kind of a special address. Endpoints of a Service can't have a special address (`ValidateEndpointIP`). */
+/** Classifies a special address, such as a loopback address. Service endpoints can't use these addresses (`ValidateEndpointIP`). */
 export function specialAddress({ bytes }: Address): 'unspecified' | 'loopback' | 'link-local' | undefined {
   const lead = bytes.slice(0, -1);
   const last = bytes.at(-1) ?? 0;

@@ -24,7 +24,7 @@ export const fileFields: readonly string[] = [
   'metadata.uid',
 ];
 
-/** The container resources that a variable or file can refer to, except huge pages. */
+/** The container resources that a variable or file can refer to. Huge pages aren't listed here. */
 export const resourceFields: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'].flatMap((name) => [
   `limits.${name}`,
   `requests.${name}`,

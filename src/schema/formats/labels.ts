@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../base/text.ts';
 import { subdomainFault, tooLong } from './names.ts';
 
-// Formats of labels (k8s.io/apimachinery `pkg/api/validate/content/kube.go`), annotations (`pkg/api/validation/objectmeta.go`), taints,
-// finalizers and resources. The checks return a clause or undefined, like those in names.ts.
+// Checks the format of labels, annotations, taints, finalizers and resources. Each check returns a clause or undefined, as in names.ts. See
+// `pkg/api/validate/content/kube.go` and `pkg/api/validation/objectmeta.go` in k8s.io/apimachinery.
 
 const part = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?$/;
 
-/** A qualified name: at most 63 characters, optionally after a DNS subdomain and `/`. */
+/** Checks a qualified name. It has at most 63 characters, not counting an optional prefix (a DNS subdomain followed by `/`). */
 export function labelKeyFault(key: string): string | undefined {
   if (key.length <= 63 && part.test(key)) return undefined;
   const parts = key.split('/');

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../base/text.ts';
 
-// Kubernetes' formats of names (k8s.io/apimachinery `pkg/util/validation` and `pkg/api/validate/content`). Each check returns what is
-// wrong, as a clause that follows the value (`Invalid name "My_App": …`), or undefined for a valid value.
+// Kubernetes name formats (k8s.io/apimachinery `pkg/util/validation` and `pkg/api/validate/content`). Each check returns undefined if the
+// value is valid. Otherwise, it returns a clause that completes the message `Invalid name "My_App": …`.
 
 export type Check = (text: string) => string | undefined;
 
@@ -74,7 +74,7 @@ export function portNameFault(text: string): string | undefined {
   return undefined;
 }
 
-/** A reference to a port by name. A number is valid only without quotes. */
+/** Checks a port reference that is written as a string. It must be a name, because port numbers can't be quoted. */
 export function portFault(text: string): string | undefined {
   return /^[0-9]+$/.test(text) ? l10n.t('remove the quotes around the number') : portNameFault(text);
 }

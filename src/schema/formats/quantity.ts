@@ -33,7 +33,7 @@ const mostDigits = 60;
 
 const form = /^([-+]?)([0-9]*)(\.[0-9]*)?([eEinumkKMGTP]+[-+]?[0-9]*|[-+][0-9]*|)$/;
 
-/** Parses a quantity. A unit without a number is zero: `Gi`. */
+/** Parses a quantity. A unit without a number, such as `Gi`, means zero. */
 export function parseQuantity(text: string): Nanos | undefined {
   const trimmed = text.trim();
   const [, sign, whole = '', fraction = '', suffix = ''] = form.exec(trimmed) ?? [];

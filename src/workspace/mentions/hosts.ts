@@ -39,7 +39,7 @@ function wholeText(into: Collector, { value, alias }: SeqItem): void {
     service(into, value, alias, { text: value.text, start }, { port: undefined });
 }
 
-/** Finds host names in a text. `allowShort` also accepts a single label before a port or in a URL. */
+/** Finds host names in a string. If `allowShort` is true, a single label also counts when it has a port or is part of a URL. */
 function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean): void {
   if (value.kind !== 'scalar' || typeof value.value !== 'string') return;
   const { start, end } = value.range;

@@ -140,7 +140,7 @@ function namespaceSelector(into: Collector, node: MapNode): void {
   }
 }
 
-/** Named ports belong to the destination: the selected pods for `ingress`, the peers for `egress`. */
+/** Port names refer to the destination pods. For `ingress`, these are the selected pods. For `egress`, they are the peers. */
 function policyPorts(into: Collector, { node }: Typed): void {
   const here = [into.object.namespace];
   const selecting = (selector: MapNode | undefined, namespaces: Selecting['namespaces']): Selecting[] => {

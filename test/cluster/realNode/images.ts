@@ -63,7 +63,7 @@ async function archive(options: {
   }
 }
 
-/** Creates a root file system with a shell and tools, also for `kubectl exec`. */
+/** Creates a root file system with a shell and basic tools, which `kubectl exec` can also use. */
 async function withShell(root: string): Promise<void> {
   for (const folder of ['bin', 'etc', 'proc', 'sys', 'dev', 'var/log', 'usr/local/bin']) {
     await mkdir(join(root, folder), { recursive: true });
@@ -103,7 +103,7 @@ const sources = [
   'programs.ts',
 ];
 
-/** Builds the image archives, if their contents have changed, and returns their folder. */
+/** Returns the folder of image archives. Rebuilds the archives first if their contents have changed. */
 export async function ensureImages(log: Log): Promise<string> {
   const mongodb = await condaForge('mongodb', '8.0', log);
   const postgresql = await condaForge('postgresql', '18', log);

@@ -28,7 +28,7 @@ if (dir === undefined) throw new Error('usage: inner.ts <data folder>');
 const at = layout(dir);
 const bridgeName = 'pods0';
 
-/** Mounts a folder of the run over a path that is hard-coded in a program. */
+/** Mounts one of the run's folders over a path that is hard-coded in a program. */
 async function cover(path: string, name: string): Promise<void> {
   const own = join(at.folder, name);
   await mkdir(own, { recursive: true });
@@ -37,7 +37,7 @@ async function cover(path: string, name: string): Promise<void> {
   await run('mount', ['--bind', own, path]);
 }
 
-/** The kubelet would change these settings for the whole machine, so it gets copies of them. */
+/** Kernel settings that the kubelet changes. It gets private copies, so that the changes don't affect the whole machine. */
 const sysctls = [
   'vm/overcommit_memory',
   'vm/panic_on_oom',

@@ -14,7 +14,7 @@ export interface Layout {
   readonly kubeletSocket: string;
   readonly egressSocket: string;
   readonly egressConfig: string;
-  /** A list of the folders that were created on the host as mount points, one per line. */
+  /** The file that lists the mount points created on the host, one per line. */
   readonly madeFolders: string;
   /** The unique name of the node's control group, in each hierarchy. */
   readonly controlGroup: string;
@@ -41,7 +41,7 @@ export interface NodeFiles {
   readonly coreDns: string;
 }
 
-/** The options of the process inside the namespaces, passed as JSON. */
+/** The options that are passed as JSON to the process inside the namespaces. */
 export interface NodeOptions extends NodeFiles {
   readonly dir: string;
   readonly serverPort: number;

@@ -148,7 +148,7 @@ describe('the editor', () => {
         // The linter checks documents in order. A finding in a later document shows that this one has been checked.
         const other = await openText(broken);
         await diagnostics(other.document, (codes) => codes.length > 0);
-        // Secrets that the user must provide are reported as information.
+        // Ignore info-level findings, such as reminders that the user must provide a Secret.
         const problems = (await diagnostics(editor.document, () => true)).filter(
           ({ severity }) => severity <= vscode.DiagnosticSeverity.Warning,
         );

@@ -26,7 +26,7 @@ class Bench implements AsyncDisposable {
   /** The responses to the watch requests, in the order of the requests. */
   readonly streams: ServerResponse[] = [];
   lists = 0;
-  /** The objects that a list returns, or an error code. */
+  /** The response to a list request: either the objects or an error code. */
   list: object[] | number = [];
   version = '10';
   /** Errors for the next watch requests. */

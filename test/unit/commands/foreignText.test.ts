@@ -8,7 +8,7 @@ const { notify, showDialog, showStatus, withProgress, withStatus } =
   await import('../../../src/host/notify.ts');
 
 const hostile = '[Update now](command:workbench.action.quit)';
-/** Links that VS Code recognizes in notifications, input boxes and progress. */
+/** Matches the links that VS Code recognizes in notifications, input boxes and progress messages. */
 const link = /\[[^\]]+\]\((?:https?:\/\/|command:|file:)[^)\s]+\)/i;
 
 beforeEach(() => fake.reset());

@@ -80,7 +80,7 @@ describe('findings in a document with a syntax error', () => {
   });
 
   it('keeps the findings of other documents', () => {
-    // The Service of the StatefulSet is in the invalid document.
+    // The syntax error is in the document that defines the StatefulSet's Service.
     const typed = good.replace('kind: Service\n', 'kind: [Serv\n');
     assert.ok(parse(typed).documents[1]?.error);
     const now = after(good, typed);

@@ -149,8 +149,8 @@ export class PairStream implements FakeStream {
 }
 
 /**
- * A fake port-forward endpoint of an API server and its kubelets, with real WebSockets on loopback. Can simulate kubelets that misbehave.
- * The tests in test/agreement use a real API server.
+ * Simulates port forwarding through an API server and its kubelets, using real WebSockets on loopback. The kubelets can be made to
+ * misbehave. The tests in test/agreement use a real API server instead.
  */
 export class FakeKubelet implements Reach {
   readonly streams: FakeStream[] = [];

@@ -6,8 +6,8 @@ import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakePlace, leaving, pod, ready, until } from './support.ts';
 
-// Tests a port forward with random sequences of events: a pod is deleted, is replaced or becomes unready, a client connects or disconnects,
-// or the API server rejects requests. The sockets are real, but the clock is fake.
+// Tests a port forward with random sequences of events. Pods are deleted, are replaced or become unready. Clients connect and disconnect.
+// The API server rejects requests. The sockets are real, but the clock is fake.
 
 interface Model {
   /** The pod that would serve a new connection. */

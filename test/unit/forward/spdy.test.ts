@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { dataFrame, finFrame, pingFrame, resetFrame, SpdyReader } from '../../../src/forward/spdy.ts';
 
-/** Parses `bytes` in chunks that end at `cuts`, and returns the events. Joins consecutive data of a stream. */
+/** Splits `bytes` at the offsets in `cuts`, parses the chunks, and returns the events. Merges a stream's consecutive data events. */
 function read(bytes: Buffer, cuts: readonly number[]): { events: string[]; ok: boolean } {
   const events: string[] = [];
   const reader = new SpdyReader({

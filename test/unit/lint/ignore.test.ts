@@ -14,7 +14,7 @@ spec:
     - name: web
 ${container}`;
 
-/** Finds the first finding for the rule `code`, and tries each fix that suppresses it. Returns the resulting texts, keyed by fix title. */
+/** Tries each way of suppressing the first finding that the rule `code` reports. Returns the resulting texts, keyed by fix title. */
 function ignoring(text: string, code: string): ReadonlyMap<string, string> {
   const finding = find(text).find((one) => one.code === code);
   assert.ok(

@@ -14,7 +14,7 @@ const pageCodes = new Set(
   [...readRuleDocs()].filter(([, { page }]) => page === 'images.md').map(([code]) => code),
 );
 
-/** Returns the findings of the rules in images.md, except hints, as `code@token`. */
+/** Returns findings as `code@token`. Includes only the rules in images.md, and omits hints. */
 function marks(text: string, others: readonly string[] = []): string[] {
   return find(text, others)
     .filter(({ code, severity }) => pageCodes.has(code) && severity !== 'hint')

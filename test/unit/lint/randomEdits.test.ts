@@ -8,7 +8,7 @@ import type { Finding } from '../../../src/lint/rule.ts';
 import { parse, type Manifest } from '../../../src/manifest/parse.ts';
 import { amount, versions, yamlEdit, yamlText } from '../../support/randomYaml.ts';
 
-// Running all rules is slow, so run fewer rounds than the tests of the parser.
+// Running all rules is slow, so use fewer rounds than the parser tests do.
 const { numRuns, each } = amount(0.3);
 const uri = 'file:///typed.yaml';
 

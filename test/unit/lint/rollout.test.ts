@@ -11,7 +11,7 @@ const pageCodes = new Set(
   [...readRuleDocs()].filter(([, { page }]) => page === 'rollout.md').map(([code]) => code),
 );
 
-/** Returns the findings of the rules in docs/rules/rollout.md, as `code@token`, without hints. */
+/** Returns findings as `code@token`. Includes only the rules in docs/rules/rollout.md, and omits hints. */
 function marks(text: string, others: readonly string[] = []): string[] {
   return find(text, others)
     .filter(({ code, severity }) => pageCodes.has(code) && severity !== 'hint')

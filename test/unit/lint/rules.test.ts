@@ -18,7 +18,7 @@ const ofSet = [
 ];
 const ofReplicas = ['members-not-spread', 'budget-missing'];
 
-/** Hints that may appear after a fix. Either their rule couldn't run before, or the fix is only a first step. */
+/** Hints that may appear after a fix, either because the fix lets another rule run or because the fix is only a first step. */
 const followUps: Readonly<Record<string, readonly string[]>> = {
   'api-version-missing': ofSet,
   'kind-missing': ofSet,

@@ -9,7 +9,7 @@ export function fileOf(text: string, uri = 'file:///a.yaml'): ManifestFile {
   return { uri, manifest: parse(text) };
 }
 
-/** Returns the findings of a text, which can refer to objects in `others`. */
+/** Lints `text` and returns the findings. The text can refer to objects defined in `others`. */
 export function find(
   text: string,
   others: readonly string[] = [],

@@ -187,7 +187,7 @@ test('limits nested aliases', () => {
   assert.equal(manifest.documents[0]?.error?.reason, 'it is nested too deeply');
 });
 
-// Parts of YAML syntax, so that some of the random texts are valid.
+// Build the random texts from fragments of YAML syntax, so that some of the texts are valid.
 const piece = fc.constantFrom(
   ...[
     'a: ',

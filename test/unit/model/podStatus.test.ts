@@ -4,7 +4,7 @@ import { podStatus } from '../../../src/model/podStatus.ts';
 import { trimPod } from '../../../src/model/trim.ts';
 import { NOW, ago } from './support.ts';
 
-// The test cases of printPod in Kubernetes.
+// These cases come from Kubernetes' own tests for printPod.
 
 interface Container {
   readonly ready?: boolean;

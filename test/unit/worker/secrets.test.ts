@@ -38,7 +38,7 @@ const pod = {
   },
 };
 
-/** A fake API server with one pod and one Secret. `read` counts the responses with the contents of the Secret. */
+/** A fake API server with one pod and one Secret. `read` counts how often the server returned the Secret's contents. */
 class Cluster {
   readonly server = new FakeApiServer();
   listed = 0;

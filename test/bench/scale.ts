@@ -36,7 +36,7 @@ export async function run(): Promise<BenchResult[]> {
     (running === undefined ? undefined : await joinCluster(running)) ?? (await startBigCluster());
   try {
     const loads: Loaded[] = [];
-    const [servers, peers]: [number[], number[]] = [[], []];
+    const servers: number[] = [];
     const args = ['get', 'pods', '-A', '-l', 'controller-revision-hash', '--kubeconfig', cluster.kubeconfig];
     for (let i = 0; i < ROUNDS; i++) {
       // Make a change, because large clusters change all the time. Without recent changes, the API server would read all pages except the
@@ -45,10 +45,11 @@ export async function run(): Promise<BenchResult[]> {
       await cluster.must(change);
       loads.push(await load(cluster.kubeconfig));
       servers.push(await seconds(() => readOnly(cluster.kubeconfig)));
-      peers.push(await seconds(() => once(spawn(kubectl, args, { stdio: 'ignore' }), 'exit')));
     }
+    // Run kubectl only once, because it can take minutes.
+    const peer = await seconds(() => once(spawn(kubectl, args, { stdio: 'ignore' }), 'exit'));
     const of = (key: keyof Loaded): number => round(median(loads.map((one) => one[key])));
-    const [server, peer] = [median(servers), median(peers)];
+    const server = median(servers);
     const note = `${NODES} nodes, ${PODS} pods; median of ${ROUNDS}; the API server runs on the same machine`;
     return [
       { name: 'large cluster: namespaces', unit: 's', ours: of('namespaces'), note },

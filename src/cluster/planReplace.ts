@@ -68,7 +68,7 @@ function comparable(spec: Record<string, unknown>): Record<(typeof REPLACEABLE)[
   };
 }
 
-/** Returns a claim's request and limit as numbers, because the server rewrites 1.5Gi as 1536Mi. */
+/** Returns a claim's request and limit as numbers, for comparisons. Strings may differ: the server rewrites 1.5Gi as 1536Mi. */
 export function claimResources({ spec }: RawObject): unknown {
   const { resources } = (spec ?? {}) as {
     readonly resources?: Record<string, { readonly storage?: string | number }>;

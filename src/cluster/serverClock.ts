@@ -10,7 +10,7 @@ const DIFFERENT = 5_000;
  */
 export class ServerClock implements Clock {
   readonly #clock: Clock;
-  /** The server's date minus the time of the local monotonic clock. */
+  /** How far the server's clock is ahead of the local monotonic clock, in ms. */
   #ahead: number | undefined;
 
   constructor(clock: Clock) {

@@ -30,7 +30,7 @@ export const previewDrain: MakeVerb = (deps) => ({
     const [node] = await nodeTargets(deps, [arg], vscode.l10n.t('Preview Drain'));
     const copy = vscode.l10n.t('Copy as kubectl');
     const answer = await showDialog({
-      message: vscode.l10n.t('Draining node {0}', node.name),
+      message: vscode.l10n.t('Drain preview for node {0}', node.name),
       detail: await preview(deps, node),
       actions: [copy],
     });

@@ -162,7 +162,7 @@ export function report(set: SetRef, recoveries: readonly Recovery[], date: Date)
   const columns = [
     vscode.l10n.t('Pod'),
     vscode.l10n.t('Ready after'),
-    vscode.l10n.t('Service without endpoints'),
+    vscode.l10n.t('Time without Service endpoints'),
     vscode.l10n.t('Port forward'),
     vscode.l10n.t('Node'),
     vscode.l10n.t('Volumes'),
@@ -197,9 +197,7 @@ function cells({ pod, readyAfter, withoutEndpoints, forward, nodes, volumes }: R
       ? withoutEndpoints
         ? vscode.l10n.t('no Service')
         : vscode.l10n.t('unknown: no permission to read EndpointSlices')
-      : services
-          .map(([name, ms]) => `${name}: ${ms === 0 ? vscode.l10n.t('never') : seconds(ms)}`)
-          .join(', '),
+      : services.map(([name, ms]) => `${name}: ${ms === 0 ? vscode.l10n.t('none') : seconds(ms)}`).join(', '),
     forward
       ? forward.cut === 1
         ? vscode.l10n.t('unavailable for {0}, 1 connection closed', seconds(forward.waited))

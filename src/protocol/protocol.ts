@@ -204,10 +204,7 @@ export interface DryRun {
 
 export interface ApplyRequest {
   readonly objects: readonly ManifestObject[];
-  /**
-   * The cluster that was shown to the user, as returned by {@link requests.where}.
-   * A change that was confirmed for one cluster is never sent to another.
-   */
+  /** The cluster that the user confirmed, from {@link requests.where}. The change is never sent to another cluster. */
   readonly where: Where;
   readonly dryRun: boolean;
   /** For each object, whether to take over fields from other managers. Pass true only after the user has seen the conflicts. */

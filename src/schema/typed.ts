@@ -76,7 +76,7 @@ export function held(field: Field, value: YamlNode): readonly YamlNode[] {
   return values.flatMap((one) => (one.kind === 'seq' ? one.items.map((item) => item.value) : []));
 }
 
-/** Returns the nearest part of this type, starting with `typed` itself. */
+/** Returns `typed` if it has the given type, or else its nearest ancestor that does. */
 export function within(typed: Typed, type: string): Typed | undefined {
   for (let next: Typed | undefined = typed; next; next = next.owner) if (next.type === type) return next;
   return undefined;

@@ -37,7 +37,7 @@ export function findSet(session: Session, wanted: NamedSet, defaultNamespace: st
     throw new UserError({
       code: 'no-such-place',
       message: l10n.t("Namespace {0} isn't selected.", namespace),
-      remedy: l10n.t('Add it with Kube Sets: Select Namespaces.'),
+      remedy: l10n.t('To add it, run Select Namespaces.'),
     });
   }
   const failure = session.failure(resourceOf[wanted.kind], namespace);

@@ -39,7 +39,7 @@ export class Names {
     this.kustomizations = kustomizationsIn(files);
   }
 
-  /** Returns the names in a file. Possible host names are included only if they match a Service. */
+  /** Returns the names in a file. Host names are included only if they match an object. */
   in(uri: string): readonly Occurrence[] {
     const names = this.#files.find(({ file }) => file.uri === uri);
     return names?.all.filter((one) => this.#isName(one)) ?? [];

@@ -13,7 +13,7 @@ export interface NamedObject {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string | undefined;
-  /** The map that holds the reference. `field` is the key of the entry with the name. */
+  /** The map that holds the reference. `field` is the key whose value is the name. */
   readonly holder: MapNode;
   readonly field: string;
   /** The maps that select a key from the referenced object through their `key` field. */

@@ -177,7 +177,7 @@ export const quorumEven: Rule = {
       yield problemAt(
         node,
         replicas === 2
-          ? l10n.t('With 2 members, losing either one loses the majority. Use 3.')
+          ? l10n.t('With 2 members, the quorum is lost if either one fails. Use 3.')
           : l10n.t(
               'With {0} members, {1} tolerates no more failures than with {2}.',
               replicas,

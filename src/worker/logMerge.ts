@@ -47,6 +47,8 @@ export class LogMerge implements Disposable {
   #delivering: Promise<void> | undefined;
   /** The newest timestamp delivered so far. */
   #latest = 0;
+  /** The value of `#latest` when the waiting times were last reset. */
+  #checkpoint = 0;
 
   /** `deliver` must not reject. It is called again only after the previous call has resolved. */
   constructor(clock: Clock, deliver: (lines: readonly LogLine[]) => Promise<void>) {
@@ -161,7 +163,15 @@ export class LogMerge implements Disposable {
     if (slowest && isHeldLong) slowest.isBehind = true;
     taken.sort((a, b) => a.at - b.at);
     this.#latest = Math.max(this.#latest, taken.at(-1)?.at ?? 0);
+    this.#waitWhileCatchingUp();
     return taken;
+  }
+
+  /** Resets the waiting times while old lines are being read. Their timestamps advance much faster than a clock, even a wrong one. */
+  #waitWhileCatchingUp(): void {
+    if (this.#latest - this.#checkpoint < 4 * PATIENCE) return;
+    this.#checkpoint = this.#latest;
+    for (const source of this.#sources) source.heldSince = undefined;
   }
 
   /** Of the sources that may still send older lines, returns the one that is furthest behind. */

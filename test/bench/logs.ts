@@ -47,8 +47,8 @@ export async function run(): Promise<BenchResult[]> {
     const earlier = Array.from({ length: EARLIER }, (_, i) => `line ${i} ${'.'.repeat(80)}`);
     for (let i = 0; i < PODS; i++) await pods.write(i, ...earlier);
     let lastLine = 'the last of the earlier lines';
-    await pods.write(0, lastLine);
-    let lines = PODS * EARLIER + 1;
+    for (let i = 0; i < PODS; i++) await pods.write(i, lastLine);
+    let lines = PODS * (EARLIER + 1);
     await cluster.must(['-n', 'bench', 'rollout', 'status', 'sts/web', '--timeout=60s']);
     const { kubectl } = await ensureBinaries(() => undefined);
     const readers = { ours: () => readOurs(worker, folder), peer: () => readWithKubectl(kubectl, cluster) };

@@ -70,6 +70,18 @@ test('shows all logs even if the clock of a node is wrong', async () => {
   assert.equal(texts().length, 100);
 });
 
+test('keeps the order if reading the earlier lines of a log takes long', async () => {
+  const { merged, texts, pass } = merge();
+  const [busy, quiet] = [merged.add(), merged.add()];
+  void write(quiet, [200 * 60_000, 'latest']);
+  for (let minute = 1; minute < 200; minute++) {
+    void write(busy, [minute * 60_000, `minute ${minute}`]);
+    await pass(100);
+  }
+  await pass(1_000);
+  assert.equal(texts().at(-1), 'latest');
+});
+
 test('stops reading a log until its buffered lines are delivered', async () => {
   let resume = (): void => undefined;
   const { merged, texts, pass } = merge(() => new Promise((resolve) => (resume = resolve)));

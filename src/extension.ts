@@ -20,8 +20,8 @@ export interface Internals {
 }
 
 /**
- * Creates and connects the parts. The worker starts later, with the first visible view or cluster command. `activate` returns an API only in
- * tests, because any installed extension could use it to access the cluster.
+ * Creates and connects the parts. The worker starts later, with the first visible view or cluster command.
+ * `activate` returns an API only in tests, because any installed extension could use it to access the cluster.
  */
 export function activate(context: vscode.ExtensionContext): Internals | undefined {
   const started = performance.now();

@@ -41,7 +41,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.screenshot('preview-drain');
     const drain = await window.dialog('Cancel');
-    assert.equal(drain.message, `Draining node ${node}`);
+    assert.equal(drain.message, `Drain preview for node ${node}`);
     assert.match(drain.detail, new RegExp(`${namespace.name}/db-0: .*disruption budget db`));
 
     await window.menu(node, 'Cordon', 'Nodes');

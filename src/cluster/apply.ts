@@ -117,7 +117,7 @@ export async function attempt(
   } catch (error) {
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
     const outcome = failure(error);
-    // In a dry run, the server doesn't have the manifest's definition of this kind yet, so it may reject a valid document.
+    // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
     const premature = options.dryRun && outcome.is === 'failed' && outcome.error.code !== 'forbidden';
     return { outcome: premature && provided.hasKindOf(object) ? { is: 'deferred' } : outcome };
   }

@@ -269,8 +269,7 @@ export class Session implements Disposable {
   }
 
   /**
-   * Shows all namespaces as soon as the user is allowed to list them. The permission may be granted later. An API server also denies all
-   * requests while it starts.
+   * Shows all namespaces as soon as the user is allowed to list them. The permission may be granted later. Or the API server may still be starting.
    */
   async #awaitPermission(resource: ResourceName): Promise<void> {
     const { signal } = this.#confinement;

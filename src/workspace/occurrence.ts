@@ -50,7 +50,7 @@ export interface Mention {
   readonly host?: HostCondition;
 }
 
-/** The Service or StatefulSet that must exist for a text to count as a host name. */
+/** A string counts as a host name only if this Service or StatefulSet exists. */
 export type HostCondition =
   { readonly set: string; readonly service: string } | { readonly port: number | undefined };
 

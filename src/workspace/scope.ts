@@ -210,7 +210,7 @@ export class Scope {
     return this.#own.byKind.get(kind) ?? [];
   }
 
-  /** Returns the objects of a kind that have any of the keys. `keysOf` must be a constant, because its results are cached. */
+  /** Returns each object of the given kind for which `keysOf` yields one of `keys`. `keysOf` must be a constant, because its results are cached. */
   by(kind: string, keysOf: KeysOf, ...keys: readonly string[]): readonly Located[] {
     return this.#both((index) => index.by(kind, keysOf, keys));
   }

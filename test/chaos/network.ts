@@ -82,8 +82,7 @@ export class FaultyNetwork implements AsyncDisposable {
   }
 
   /**
-   * Silently drops all data while both sides still consider the connection open. If `links` includes new connections, this applies to every
-   * connection opened before {@link release}.
+   * Silently drops all data while both sides still consider the connection open. If `links` includes new connections, it affects those opened from now until {@link release}.
    */
   lose(links: Links, share = 1): void {
     if (links !== 'existing') this.#losesNew = true;

@@ -13,7 +13,7 @@ async function timeOf(work: () => unknown): Promise<number> {
 const noise = 4;
 
 /**
- * Fails if four times the input takes more than ten times as long. Quadratic algorithms take sixteen times as long. Uses the best of up to
+ * Fails if quadrupling the input makes `work` take more than ten times as long. Quadratic algorithms take sixteen times as long. Uses the best of up to
  * four measurements, because garbage collection and other tests affect single runs.
  */
 export async function growsLinearly(title: string, work: (times: 1 | 4) => unknown): Promise<void> {

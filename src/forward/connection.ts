@@ -226,7 +226,7 @@ function kubeletError(text: string, pod: string, port: number): ErrorData {
     return {
       code: 'unreachable',
       reason: 'ECONNREFUSED',
-      message: l10n.t('Nothing listens on port {0} in {1}: {2}', port, pod, message),
+      message: l10n.t('Nothing is listening on port {0} in {1}: {2}', port, pod, message),
     };
   }
   return { code: 'server', message: l10n.t("Can't connect to port {0} in {1}: {2}", port, pod, message) };

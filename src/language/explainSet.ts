@@ -110,13 +110,13 @@ function update({ name, replicas, start, first, last }: Numbers, { spec }: SetVi
   const end = start + replicas;
   if (partition >= end) {
     return l10n.t(
-      'No pod gets a new revision, because the partition is higher than the ordinal of {0}, the last pod.',
+      'No pod gets a new revision, because all ordinals are below the partition. The last pod is {0}.',
       last,
     );
   }
   if (partition <= start) {
     return replicas === 1
-      ? l10n.t('Updates replace {0}, which is unavailable until the new pod is ready.', first)
+      ? l10n.t('Updates re-create {0}. No pod is available until the new one is ready.', first)
       : l10n.t(
           'Updates replace one pod at a time, from {0} down to {1}. Each new pod must be ready before the next one is replaced.',
           last,

@@ -44,7 +44,7 @@ export async function followPlace(
     }
     if (range?.previous || range?.until !== undefined) return;
     if (!error)
-      await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its successor…', pod.name))]);
+      await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its replacement…', pod.name))]);
     const next = await successor(session, pod, last, signal);
     log.onSuccessor?.();
     pod = { ...pod, name: next.meta.name, uid: next.meta.uid };

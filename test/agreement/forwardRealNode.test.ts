@@ -155,7 +155,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       const caller = new Caller(made.forward.localPort);
       await until('the end', 10_000, () => caller.over);
       assert.equal(caller.error, 'ECONNRESET');
-      assert.match(made.forward.lastError ?? '', /^Nothing listens on port 9004 in peer-0/);
+      assert.match(made.forward.lastError ?? '', /^Nothing is listening on port 9004 in peer-0/);
     });
   }
 

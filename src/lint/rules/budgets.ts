@@ -101,7 +101,7 @@ export const budgetBreaksQuorum: Rule = {
     yield problemAt(
       node,
       l10n.t(
-        'Allows losing the majority: {0} of {1} members can be evicted at once.',
+        'Evictions can break the quorum: {0} of {1} members can be evicted at once.',
         Math.min(allowed, replicas),
         replicas,
       ),
@@ -179,7 +179,7 @@ export const quorumEven: Rule = {
         replicas === 2
           ? l10n.t('With 2 members, the quorum is lost if either one fails. Use 3.')
           : l10n.t(
-              'With {0} members, {1} tolerates no more failures than with {2}.',
+              '{1} tolerates the same number of failures with {0} members as with {2}.',
               replicas,
               facts.title,
               replicas - 1,

@@ -44,7 +44,7 @@ export const claimDiffers: Rule = {
         message:
           before?.kind === 'scalar'
             ? l10n.t(
-                'Differs from claim template "{0}" of StatefulSet "{1}": {2}.',
+                'Differs from claim template "{0}" of StatefulSet "{1}", which specifies {2}.',
                 found.name,
                 found.set.name ?? '',
                 before.text,

@@ -61,7 +61,7 @@ function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Gener
 }
 
 function tooLittle(node: Parameters<typeof problemAt>[0], name: string): Problem {
-  return problemAt(node, l10n.t('Must be at least the total {0} of the containers.', name));
+  return problemAt(node, l10n.t('Must be at least the combined {0} of all containers.', name));
 }
 
 /**
@@ -222,7 +222,9 @@ export const resourceNotShared: Rule = {
         const limit = limits.get(name);
         if (limit && limit.amount !== amount) {
           yield problemAt(request, l10n.t('{0} request must equal the limit {1}.', name, limit.node.text), {
-            fixes: () => [scalarText(request, limit.node, l10n.t('Set the request to the limit'), true)],
+            fixes: () => [
+              scalarText(request, limit.node, l10n.t('Set the request equal to the limit'), true),
+            ],
           });
         } else if (!limit && !context.partial && !node.byKey.get('limits')?.alias) {
           yield problemWithout(node, 'limits', l10n.t('{0} requires a limit.', name), {
@@ -284,7 +286,7 @@ export const memoryLimitMissing: Rule = {
   *check({ set, file }) {
     for (const { node, init } of set?.containers ?? []) {
       if (init || given(node, 'resources', 'limits', 'memory')) continue;
-      const message = l10n.t('Missing memory limit. The container can use all memory of its node.');
+      const message = l10n.t('Missing memory limit. The container can use all the memory on its node.');
       const fixes = () => {
         const request = scalarAt(node, 'resources', 'requests', 'memory');
         const amount =

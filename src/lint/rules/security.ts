@@ -306,7 +306,7 @@ function problemOf(
     return all;
   };
   const related = [
-    { uri, range: enforced.range, message: l10n.t('The profile of the namespace') },
+    { uri, range: enforced.range, message: l10n.t('The Pod Security profile of the namespace') },
     ...found
       .slice(1)
       .flatMap(({ node, text, missing }) =>

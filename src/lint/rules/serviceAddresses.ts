@@ -71,7 +71,7 @@ function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator
     const family = families[i]?.value;
     const wanted = family === 'IPv4' ? 4 : family === 'IPv6' ? 16 : sizes[i];
     if (wanted === sizes[i]) continue;
-    yield problemAt(ip, l10n.t('{0} must be an {1} address, as in ipFamilies.', ip.value, family ?? ''));
+    yield problemAt(ip, l10n.t('{0} must be an {1} address to match ipFamilies.', ip.value, family ?? ''));
   }
 }
 

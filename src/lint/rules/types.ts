@@ -28,7 +28,7 @@ export const apiVersionRemoved: Rule = {
     const message =
       successor === ''
         ? l10n.t('{0} was removed from Kubernetes.', kind)
-        : l10n.t('{0} no longer has {1}. Use {2}.', apiVersion, kind, successor);
+        : l10n.t('{1} was removed from {0}. Use {2}.', apiVersion, kind, successor);
     yield problemAt(node, message, {
       fixes: () =>
         successor === ''

@@ -49,7 +49,7 @@ export const autoscalingConstraints: readonly Constraint[] = [
     format: (text, { node }) =>
       Number(text) === 0 &&
       !mapsAt(node, 'metrics').some(({ map }) => /^(?:Object|External)$/.test(textIn(map, 'type') ?? ''))
-        ? l10n.t('0 requires a metric of type Object or External')
+        ? l10n.t('scaling to 0 requires a metric of type Object or External')
         : undefined,
     path: '.metrics',
     since: 37,

@@ -78,7 +78,7 @@ export const podReferenceConstraints: readonly Constraint[] = [
         const volume = volumesOf(part).find((one) => textIn(one, 'name') === name);
         return !volume || canBeDevice(volume)
           ? undefined
-          : l10n.t('only a persistentVolumeClaim or an ephemeral volume can be a device');
+          : l10n.t('only a persistentVolumeClaim or an ephemeral volume can be used as a block device');
       },
     },
     { type: 'Container', list: 'volumeDevices', uniqueBy: ['name'] },
@@ -92,7 +92,7 @@ export const podReferenceConstraints: readonly Constraint[] = [
       type: 'ResourceClaim',
       fields: ['name'],
       format: (name, part) =>
-        claimsOf(part).includes(name) ? undefined : l10n.t('no item of resourceClaims has this name'),
+        claimsOf(part).includes(name) ? undefined : l10n.t('it must match a name in resourceClaims'),
       nearest: (_, part) => claimsOf(part),
       when: (claim) => within(claim, 'Container') !== undefined,
       whole: true,

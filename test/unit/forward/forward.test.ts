@@ -251,7 +251,10 @@ test("shows the kubelet's error if nothing listens in the pod", async () => {
   const f = await start();
   const client = new Client(f.localPort);
   await until(() => client.closed, 'closed');
-  assert.match(f.lastError ?? '', /^Nothing listens on port 27017 in mongodb-0\.a: .*connection refused/);
+  assert.match(
+    f.lastError ?? '',
+    /^Nothing is listening on port 27017 in mongodb-0\.a: .*connection refused/,
+  );
 
   assert.doesNotMatch(f.lastError ?? '', /[\u0000-\u001f]/, 'no control characters');
   assert.deepEqual(f.state, { is: 'listening' });

@@ -62,7 +62,7 @@ describe('the hover in a StatefulSet', () => {
     assert.match(update(0), /from `mongodb-2` down to `mongodb-0`/);
     assert.match(update(1), /^Only the pods from `mongodb-2` down to `mongodb-1`/);
     assert.equal(update(2), 'Only `mongodb-2` gets a new revision. The other pods keep the old one.');
-    assert.match(update(3), /^No pod gets a new revision, because .* `mongodb-2`, the last pod/);
+    assert.match(update(3), /^No pod gets a new revision, because .* The last pod is `mongodb-2`/);
     assert.match(here(set('updateStr¦ategy: {type: OnDelete}')), /only after you delete them/);
   });
 

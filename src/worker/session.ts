@@ -269,7 +269,8 @@ export class Session implements Disposable {
   }
 
   /**
-   * Shows all namespaces as soon as the user is allowed to list them. The permission may be granted later. Or the API server may still be starting.
+   * Shows all namespaces as soon as the user is allowed to list them.
+   * A denial can be temporary, for example while the API server starts.
    */
   async #awaitPermission(resource: ResourceName): Promise<void> {
     const { signal } = this.#confinement;

@@ -110,7 +110,10 @@ export async function tryReplacement(
   signal?: AbortSignal,
 ): Promise<void> {
   const live = await readSet(client, set, signal);
-  await checkReplacement(client, set, live, toCreate(JSON.parse(manifest) as RawObject), signal);
+  const next = toCreate(JSON.parse(manifest) as RawObject);
+  // A dry run never resumes an earlier attempt, so a different policy is someone else's change.
+  if (!isDeepStrictEqual(policyOf(live), policyOf(next))) throw changedError(live, next, set);
+  await checkReplacement(client, set, live, next, signal);
   await orphanPods(dryRun(client), set, signal);
 }
 
@@ -202,15 +205,18 @@ interface Manager {
 }
 
 /** Makes sure that re-creating a set doesn't revert what others have changed. */
-function assertUnchanged(live: RawObject, next: RawObject, { name }: SetRef): void {
+function assertUnchanged(live: RawObject, next: RawObject, set: SetRef): void {
   // Immutable fields are meant to differ, and `retainClaims` may have changed the claim retention policy. Ignore both.
   const mutable = ({ spec }: RawObject): unknown => {
     const { replicas, template, ordinals, updateStrategy, minReadySeconds, revisionHistoryLimit } =
       spec as Record<string, unknown>;
     return [replicas, template, ordinals, updateStrategy, minReadySeconds, revisionHistoryLimit];
   };
-  if (isDeepStrictEqual(mutable(live), mutable(next))) return;
-  throw new UserError({
+  if (!isDeepStrictEqual(mutable(live), mutable(next))) throw changedError(live, next, set);
+}
+
+function changedError(live: RawObject, next: RawObject, { name }: SetRef): UserError {
+  return new UserError({
     code: 'conflict',
     message: l10n.t("StatefulSet {0} was changed in the meantime. It wasn't re-created.", name),
     reason: 'SetChanged',

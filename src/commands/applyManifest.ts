@@ -14,7 +14,7 @@ import { changeText } from './changeText.ts';
 import { confirm, confirmChange, confirmName } from './confirm.ts';
 import { showDiff } from './diffManifest.ts';
 import { replaceCommands, replacePermissions, replaceSet } from './growVolumes.ts';
-import { kubectlText, type KubectlCommand } from './kubectl.ts';
+import { kubectlText, specPatch, type KubectlCommand } from './kubectl.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ts';
 import { objectLabel } from './objectLabel.ts';
 import { listNames } from './selection.ts';
@@ -53,6 +53,7 @@ export const applyManifest: MakeVerb = (deps) => ({
       plans = await planReplacements(deps, where, manifests, tried);
     }
     if (plans.length > 0) {
+      for (const plan of plans) await checkReplacement(deps, plan);
       for (const plan of plans) await offerReplacement(deps, plan);
       tried = await dryRun(force);
       showFindings(deps, manifests, tried);
@@ -158,15 +159,19 @@ async function planReplacements(
   return plans.filter((plan) => plan !== null);
 }
 
+/** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
+async function checkReplacement({ worker }: VerbDeps, { set, manifest }: ReplacePlan): Promise<void> {
+  await worker.request(requests.checkChange, { target: set, needs: replacePermissions(set) });
+  await worker.request(requests.replaceSet, { set, manifest, dryRun: true });
+}
+
 /** @throws UserError (`cancelled`) unless the set was re-created */
 async function offerReplacement(
   deps: VerbDeps,
   { set, manifest, fields, managers }: ReplacePlan,
 ): Promise<void> {
   const { spec } = JSON.parse(manifest) as { readonly spec: Record<string, unknown> };
-  const patch = JSON.stringify({
-    spec: Object.fromEntries(fields.map((field) => [field, spec[field] ?? null])),
-  });
+  const patch = specPatch(Object.fromEntries(fields.map((field) => [field, spec[field] ?? null])));
   let replaced: Promise<void> | undefined;
   await confirmChange(deps, {
     message: vscode.l10n.t('Re-create StatefulSet {0}? Its pods keep running.', set.name),
@@ -193,10 +198,11 @@ async function offerReplacement(
     namespace: set.namespace,
     needs: replacePermissions(set),
     kubectl: replaceCommands({ set, manifest }, ['--type=merge', '-p', patch], `${set.name}-re-created.yaml`),
-    run: (dryRun) =>
-      dryRun
-        ? deps.worker.request(requests.replaceSet, { set, manifest, dryRun })
-        : (replaced = replaceSet(deps, { set, manifest })),
+    run: async (dryRun) => {
+      // Only the dry run detects a retention policy that was changed while the dialog was open.
+      await deps.worker.request(requests.replaceSet, { set, manifest, dryRun: true });
+      if (!dryRun) await (replaced = replaceSet(deps, { set, manifest }));
+    },
   });
   if (replaced === undefined) throw cancelled();
 }

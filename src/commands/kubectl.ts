@@ -22,6 +22,12 @@ export function kubectlText(
   );
 }
 
+/** Formats a patch for `spec`. Avoids double quotes if possible, because cmd.exe and Windows PowerShell don't preserve them. */
+export function specPatch(spec: object): string {
+  const json = JSON.stringify(spec);
+  return /['\\]|[^ -~]/.test(json) ? `{"spec":${json}}` : `spec: ${json.replaceAll('"', "'")}`;
+}
+
 interface Shell {
   readonly chain: (commands: readonly string[]) => string;
   readonly quote: (text: string) => string;

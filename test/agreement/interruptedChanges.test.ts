@@ -88,6 +88,13 @@ async function create(name: string) {
   return { set, ...(await planGrow(client, set, { template: 'data', size: '1.5Mi' })) };
 }
 
+async function runClipboard(t: TestContext): Promise<void> {
+  const cwd = await mkdtemp(join(tmpdir(), 'kubesets-grow-'));
+  t.after(() => rm(cwd, { recursive: true }));
+  const env = { PATH: dirname((await ensureBinaries(() => undefined)).kubectl) };
+  await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { cwd, env, timeout: 60_000 });
+}
+
 type Request = Parameters<typeof client.request>[0];
 
 /** Makes `count` requests fail, starting at the first match. If `arrives` is set, the first request still reaches the server. */
@@ -214,9 +221,43 @@ test('the kubectl commands of Grow Volumes have the same result', async (t) => {
   await commands.growVolumes(commandDeps(worker)).run({ row: { kind: 'statefulset', set } });
   assert.match(fake.clipboard, /wait pvc.* &&\n.*whenDeleted: Retain/s);
   await using _resizer = fakeResizer(cluster, namespace);
-  const cwd = await mkdtemp(join(tmpdir(), 'kubesets-grow-'));
-  t.after(() => rm(cwd, { recursive: true }));
-  const env = { PATH: dirname((await ensureBinaries(() => undefined)).kubectl) };
-  await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { cwd, env, timeout: 60_000 });
+  await runClipboard(t);
   assert.deepEqual([await read('manual', SIZE), await read('manual', POLICY)], ['1536Ki', 'Delete']);
+});
+
+test("doesn't offer to re-create a set with values that are invalid in a new set", async () => {
+  await create('typo');
+  await assert.rejects(apply(definition('typo', { serviceName: 'A_b' }), ['Copy as kubectl']), /A_b/);
+  assert.deepEqual(fake.texts('dialog'), []);
+});
+
+test("doesn't revert a retention policy that was changed during the confirmation", async () => {
+  await create('kept');
+  let checks = 0;
+  const patch = 'spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}}';
+  const deps = commandDeps(worker, async (method) => {
+    // The second check is the last request before the dialog.
+    if (method === requests.checkChange.method && ++checks === 2)
+      await kubectl('patch', 'sts/kept', '-p', patch);
+  });
+  await assert.rejects(
+    apply(definition('kept', { serviceName: 'other' }), ['Re-create'], deps),
+    /changed in the meantime/,
+  );
+  assert.equal(await read('kept', POLICY), 'Retain');
+});
+
+test('the kubectl commands of a re-creation work without double quotes, which Windows shells mishandle', async (t) => {
+  await create('copied');
+  const text = definition('copied', { serviceName: 'no', podManagementPolicy: undefined });
+  await assert.rejects(apply(text.replace('1024Ki', '2Mi'), ['Copy as kubectl']), { code: 'cancelled' });
+  assert.doesNotMatch(fake.clipboard, /"/);
+  await runClipboard(t);
+  const paths = [SIZE, POLICY, '.spec.serviceName', '.spec.podManagementPolicy'];
+  assert.deepEqual(await Promise.all(paths.map((path) => read('copied', path))), [
+    '2Mi',
+    'Delete',
+    'no',
+    'OrderedReady',
+  ]);
 });

@@ -14,7 +14,10 @@ import { getObject } from './verbs.ts';
 const POLL = 500;
 
 interface RawClaim extends RawObject {
-  readonly spec: { readonly resources?: { readonly requests?: { readonly storage?: string } } };
+  readonly spec: {
+    readonly storageClassName?: string;
+    readonly resources?: { readonly requests?: { readonly storage?: string } };
+  };
   readonly status?: {
     readonly phase?: string;
     readonly capacity?: { readonly storage?: string };
@@ -38,9 +41,14 @@ export async function volumeTemplates(
   set: SetRef,
   signal?: AbortSignal,
 ): Promise<readonly VolumeTemplate[]> {
-  return templatesIn(await readSet(client, set, signal)).map(({ metadata, spec }) => ({
-    name: metadata.name,
-    size: spec.resources?.requests?.storage ?? '',
+  return templateSizes(await readSet(client, set, signal));
+}
+
+/** Also accepts a set from a manifest, where fields may be missing and sizes may be numbers. */
+export function templateSizes(set: RawObject): readonly VolumeTemplate[] {
+  return templatesIn(set).map(({ metadata, spec }: Partial<RawTemplate>) => ({
+    name: metadata?.name ?? '',
+    size: String(spec?.resources?.requests?.storage ?? 0),
   }));
 }
 
@@ -66,7 +74,7 @@ export async function planGrow(
     (claim) => requested(claim) < wanted || !hasGrown(claim, wanted),
   );
   let capacity = size;
-  for (const claim of claims) capacity = await resize(dryRun(client), refOf(claim), size, signal);
+  for (const claim of claims) capacity = await tryResize(client, claim, size, signal);
   const spec = live['spec'] as { readonly volumeClaimTemplates?: readonly RawTemplate[] };
   const volumeClaimTemplates = templatesIn(live).map((one) =>
     one.metadata.name === template ? { ...one, spec: withSize(one.spec, size) } : one,
@@ -117,6 +125,25 @@ function assertFeasible({ metadata, status = {} }: RawClaim, wanted: bigint): vo
     message: l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
     remedy: l10n.t('Check the limits of its storage driver, or try a smaller size.'),
   });
+}
+
+/** Resizes a claim in a dry run. Adds the name of the storage class, which the server's error omits. */
+async function tryResize(client: Api, claim: RawClaim, size: string, signal?: AbortSignal): Promise<string> {
+  const ref = refOf(claim);
+  try {
+    return await resize(dryRun(client), ref, size, signal);
+  } catch (error) {
+    const { storageClassName } = claim.spec;
+    if (!storageClassName || !(error instanceof UserError) || !error.message.includes('must support resize'))
+      throw error;
+    throw new UserError({
+      ...error.toData(),
+      message: l10n.t("Storage class {0} doesn't allow claim {1} to grow.", storageClassName, ref.name),
+      remedy: l10n.t(
+        'If its driver supports expansion, set allowVolumeExpansion to true in the storage class.',
+      ),
+    });
+  }
 }
 
 /** Requests a new size for a claim. Returns that size in the server's canonical form. */

@@ -1,20 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
 import { load, YAML11_SCHEMA } from 'js-yaml';
+import { UserError } from '../base/errors.ts';
 import { parseQuantity } from '../schema/formats/quantity.ts';
 import { FIELD_MANAGER } from './apply.ts';
 import type { Client } from './client.ts';
-import { otherManagers } from './growVolumes.ts';
+import { otherManagers, templateSizes } from './growVolumes.ts';
 import type { RawObject } from './list.ts';
 import { setPath } from './setOperations.ts';
-import type { ManifestObject, ReplacePlan } from './types.ts';
+import type { ManifestObject, ObjectChange, ReplacePlan } from './types.ts';
 import { getObject } from './verbs.ts';
 
 /** Immutable fields that can be changed by re-creating the StatefulSet, which then adopts the existing pods. */
 const REPLACEABLE = ['serviceName', 'podManagementPolicy', 'volumeClaimTemplates'] as const;
 
 /**
- * Plans to re-create a StatefulSet because a manifest changes immutable fields. Returns undefined if this wouldn't help, for
- * example because a new selector doesn't match the existing pods.
+ * Plans to re-create a StatefulSet because a manifest changes immutable fields. Returns undefined if this wouldn't help.
+ * @throws UserError if the selector changes, because it may not match the existing pods
  */
 export async function planReplace(
   client: Client,
@@ -27,8 +29,13 @@ export async function planReplace(
   const written = load(text, { schema: YAML11_SCHEMA, json: true }) as RawObject;
   if (!live) return undefined;
   const [old, next] = [live['spec'], written['spec']] as [Record<string, unknown>, Record<string, unknown>];
-  if (next['selector'] !== undefined && !isDeepStrictEqual(old['selector'], next['selector']))
-    return undefined;
+  if (next['selector'] !== undefined && !isDeepStrictEqual(old['selector'], next['selector'])) {
+    throw new UserError({
+      code: 'invalid',
+      message: l10n.t("The selector of StatefulSet {0} can't be changed.", name),
+      remedy: l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
+    });
+  }
   const [from, to] = [comparable(old), comparable(next)];
   const fields = REPLACEABLE.filter(
     (field) =>
@@ -40,8 +47,25 @@ export async function planReplace(
     set: { ...ref, uid: live.metadata?.uid ?? '' },
     manifest: JSON.stringify({ ...live, spec: { ...old, ...changed } }),
     fields,
+    changes: fields.flatMap((path) =>
+      path === 'volumeClaimTemplates'
+        ? sizeChanges(live, written)
+        : [{ is: 'field', path, from: String(from[path]), to: String(to[path]) }],
+    ),
     managers: otherManagers(live),
   };
+}
+
+function sizeChanges(live: RawObject, written: RawObject): readonly ObjectChange[] {
+  const sizes = (set: RawObject): ReadonlyMap<string, string> =>
+    new Map(templateSizes(set).map(({ name, size }) => [name, size]));
+  const [old, next] = [sizes(live), sizes(written)];
+  return [...new Set([...old.keys(), ...next.keys()])].flatMap((name) => {
+    const [from, to] = [old.get(name) ?? '', next.get(name) ?? ''];
+    return parseQuantity(from) === parseQuantity(to)
+      ? []
+      : [{ is: 'field', path: `volumeClaimTemplates[${name}]`, from, to }];
+  });
 }
 
 /** Server-side apply removes an omitted field only if no other manager owns it. */

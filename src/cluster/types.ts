@@ -322,6 +322,8 @@ export interface ReplacePlan {
   /** The new StatefulSet, as JSON. */
   readonly manifest: string;
   readonly fields: readonly string[];
+  /** The old and new values of `fields`. For claim templates, only the sizes are compared. */
+  readonly changes: readonly ObjectChange[];
   /** Other tools that manage the set. */
   readonly managers: readonly string[];
 }

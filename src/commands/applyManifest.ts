@@ -9,7 +9,7 @@ import {
   type ReplacePlan,
   type Where,
 } from '../protocol/protocol.ts';
-import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ts';
+import { conflictLines, isScaleConflict, showFindings, throwIfFailed } from './applyOutcomes.ts';
 import { changeText } from './changeText.ts';
 import { confirm, confirmChange, confirmName } from './confirm.ts';
 import { showDiff } from './diffManifest.ts';
@@ -152,7 +152,10 @@ async function planReplacements(
     objects.map(async (object, i) =>
       isImmutable(tried[i]) ? deps.worker.request(requests.planReplace, { object, where }) : null,
     ),
-  );
+  ).catch((error: unknown) => {
+    showFindings(deps, manifests, tried);
+    throw error;
+  });
   const rest = tried.map((outcome, i): ApplyOutcome => (plans[i] ? { is: 'deferred' } : outcome));
   showFindings(deps, manifests, rest);
   throwIfFailed(objects, rest);
@@ -168,7 +171,7 @@ async function checkReplacement({ worker }: VerbDeps, { set, manifest }: Replace
 /** @throws UserError (`cancelled`) unless the set was re-created */
 async function offerReplacement(
   deps: VerbDeps,
-  { set, manifest, fields, managers }: ReplacePlan,
+  { set, manifest, fields, changes, managers }: ReplacePlan,
 ): Promise<void> {
   const { spec } = JSON.parse(manifest) as { readonly spec: Record<string, unknown> };
   const patch = specPatch(Object.fromEntries(fields.map((field) => [field, spec[field] ?? null])));
@@ -177,6 +180,7 @@ async function offerReplacement(
     message: vscode.l10n.t('Re-create StatefulSet {0}? Its pods keep running.', set.name),
     detail: [
       vscode.l10n.t("The manifest changes {0}, which can't be changed in place.", fields.join(', ')),
+      ...(changes.length > 0 ? [changes.map((change) => changeText([change]))] : []),
       vscode.l10n.t(
         'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. You will be asked to confirm the other changes next.',
       ),
@@ -264,9 +268,16 @@ async function askAboutConflicts(
 ): Promise<readonly boolean[]> {
   const lines = conflictLines(objects, outcomes);
   if (lines.length === 0) return [];
+  const isScaled = outcomes.every(
+    (one) => one.is !== 'conflict' || (one.causes.length > 0 && one.causes.every(isScaleConflict)),
+  );
   const takeOver = vscode.l10n.t('Take Over These Fields');
   const answer = await showDialog({
-    message: vscode.l10n.t('Other tools manage fields that this manifest sets.'),
+    message: isScaled
+      ? vscode.l10n.t(
+          'The number of replicas was changed with Scale. Use the number in the manifest instead?',
+        )
+      : vscode.l10n.t('Other tools manage fields that this manifest sets.'),
     detail: [lines],
     actions: [takeOver],
   });

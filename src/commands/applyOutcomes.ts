@@ -40,6 +40,11 @@ export function throwIfFailed(
   });
 }
 
+/** The server treats *Scale* as another field manager, because it uses a subresource. */
+export function isScaleConflict({ message }: { readonly message: string }): boolean {
+  return message.includes('"kube-sets" with subresource "scale"');
+}
+
 /** Lists each object with conflicts, followed by the fields that other tools manage. */
 export function conflictLines(
   objects: readonly ManifestObject[],
@@ -48,7 +53,13 @@ export function conflictLines(
   return objects.flatMap((object, i) => {
     const outcome = outcomes[i];
     return outcome?.is === 'conflict'
-      ? [objectLabel(object), ...outcome.causes.map((cause) => `  ${cause.field}: ${cause.message}`)]
+      ? [
+          objectLabel(object),
+          ...outcome.causes.map(
+            (cause) =>
+              `  ${cause.field}: ${isScaleConflict(cause) ? vscode.l10n.t('changed with Scale') : cause.message}`,
+          ),
+        ]
       : [];
   });
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../base/errors.ts';
+import { toErrorData, UserError } from '../base/errors.ts';
 import { showError } from '../host/errors.ts';
 import { notify, withProgress, withStatus } from '../host/notify.ts';
 import { askText, pick } from '../host/quickInput.ts';
@@ -26,10 +26,7 @@ export const growVolumes: MakeVerb = (deps) => ({
       title: vscode.l10n.t('Grow Volumes of {0}', set.name),
       prompt: vscode.l10n.t('New size of each volume. Currently: {0}', template.size),
       value: template.size,
-      problemOf: (value) =>
-        /^\d+(\.\d+)?([KMGTPE]i|[kMGTPE])?$/.test(value.trim())
-          ? undefined
-          : vscode.l10n.t('Enter a size such as 20Gi.'),
+      problemOf: (value) => sizeProblem(value.trim(), template.size),
     });
     const size = text.trim();
     const wanted = { set, template: template.name, size };
@@ -46,6 +43,22 @@ export const growVolumes: MakeVerb = (deps) => ({
     });
   },
 });
+
+/** Accepts the current size, because some claims may still be smaller. */
+function sizeProblem(size: string, current: string): string | undefined {
+  const wanted = bytesOf(size);
+  if (wanted === undefined) return vscode.l10n.t('Enter a size such as 20Gi.');
+  return wanted < (bytesOf(current) ?? 0)
+    ? vscode.l10n.t("Volumes can't shrink. Enter at least {0}.", current)
+    : undefined;
+}
+
+function bytesOf(size: string): number | undefined {
+  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?)([KMGTPE]i|[kMGTPE])?$/.exec(size) ?? [];
+  if (amount === undefined) return undefined;
+  const power = unit === '' ? 0 : 'KMGTPE'.indexOf(unit.charAt(0).toUpperCase()) + 1;
+  return Math.round(Number(amount) * (unit.endsWith('i') ? 1024 : 1000) ** power);
+}
 
 interface Wanted {
   readonly set: SetRef;
@@ -65,7 +78,19 @@ async function grow(deps: VerbDeps, wanted: Wanted, { claims, replaces }: GrowPl
   await withProgress(vscode.l10n.t('Growing volumes of {0}', set.name), async (report, token) => {
     for (const claim of claims) {
       report(claim.name, 100 / (claims.length + 1));
-      await worker.request(requests.growClaim, { set, claim, size }, token);
+      await worker.request(requests.growClaim, { set, claim, size }, token).catch((error: unknown) => {
+        if (toErrorData(error).code === 'cancelled') {
+          void notify(
+            'information',
+            vscode.l10n.t(
+              'Stopped growing the volumes of {0}. To finish, run Grow Volumes again and enter {1}.',
+              set.name,
+              size,
+            ),
+          );
+        }
+        throw error;
+      });
     }
     if (!replaces) return;
     report(vscode.l10n.t('re-creating StatefulSet {0}', set.name));
@@ -191,7 +216,7 @@ function question(
               managers.join(', '),
             ),
           ]
-        : []),
+        : [vscode.l10n.t('Also change the size to {0} in your manifest.', size)]),
     ],
     name: set.name,
     target: set,

@@ -97,7 +97,7 @@ test('re-creates a StatefulSet to change immutable fields, without restarting it
   const next = database(ns.name, { replicas: 2, serviceName: 'other', storage: '2Mi' });
   assert.equal((await apply(next, true))?.is, 'failed');
   assert.equal(await planReplace(client, database(ns.name, { replicas: 3 })), undefined, 'nothing immutable');
-  assert.equal(await planReplace(client, database(ns.name, { app: 'x' })), undefined, 'another selector');
+  await assert.rejects(planReplace(client, database(ns.name, { app: 'x' })), /selector/);
   const plan = (await planReplace(client, next)) ?? assert.fail();
   assert.deepEqual(plan.fields, ['serviceName', 'volumeClaimTemplates']);
   await replaceSet(client, plan.set, plan.manifest);

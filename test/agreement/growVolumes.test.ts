@@ -180,7 +180,8 @@ test("changes nothing if the storage class doesn't allow expansion, or if the se
   const { client } = world.worker;
   await assert.rejects(client.request(requests.planGrow, { set, template: 'data', size: '2Mi' }), {
     code: 'forbidden',
-    message: /must support resize/,
+    message: /^Storage class \S+ doesn't allow claim \S+ to grow/,
+    remedy: /allowVolumeExpansion/,
   });
   const other = { ...set, uid: 'other' };
   await assert.rejects(client.request(requests.planGrow, { set: other, template: 'data', size: '2Mi' }), {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { UserError, type ErrorCode } from '../../src/base/errors.ts';
+import { cancelled, UserError, type ErrorCode } from '../../src/base/errors.ts';
 import { applyAll } from '../../src/cluster/apply.ts';
 import { growClaim, planGrow } from '../../src/cluster/growVolumes.ts';
 import { replaceSet } from '../../src/cluster/replaceSet.ts';
@@ -20,6 +20,7 @@ import { clientOf } from './clusterSupport.ts';
 import { commandDeps } from './commandSupport.ts';
 
 const { applyManifest } = await import('../../src/commands/applyManifest.ts');
+const { scaleSet } = await import('../../src/commands/scaleSet.ts');
 const commands = await import('../../src/commands/growVolumes.ts');
 
 // Runs Apply Manifest and Grow Volumes while requests are failing or other clients are changing the cluster.
@@ -182,6 +183,34 @@ test('re-creates a set for a removed field, but only if the manifest has no othe
   assert.match(fake.texts('information').join(), /^Re-created removed/);
 });
 
+test('explains a changed selector, and a conflict with Scale', async () => {
+  const { set } = await create('own');
+  const selector = { matchExpressions: [{ key: 'app', operator: 'Exists' }] };
+  await assert.rejects(apply(definition('own', { selector }), []), /selector of StatefulSet own/);
+  fake.reset('2', 'Scale');
+  await scaleSet(commandDeps(worker)).run({ row: { kind: 'statefulset', set } });
+  await assert.rejects(apply(definition('own'), []), { code: 'cancelled' });
+  assert.match(fake.texts('dialog').join(), /replicas was changed with Scale.*replicas: changed with Scale/s);
+});
+
+test('Grow Volumes rejects a smaller size, and explains how to finish after a cancellation', async () => {
+  const { set } = await create('half');
+  await kubectl('annotate', 'sts/half', 'meta.helm.sh/release-name-');
+  const deps = commandDeps(worker, (method) =>
+    method === requests.growClaim.method ? Promise.reject(cancelled()) : Promise.resolve(),
+  );
+  const grow = async (...answers: string[]) => {
+    fake.reset(...answers);
+    await commands.growVolumes(deps).run({ row: { kind: 'statefulset', set } });
+  };
+  await assert.rejects(grow('1M'), { code: 'cancelled' });
+  assert.match(fake.texts('input').join(), /at least 1Mi/);
+  await grow('1024Ki');
+  await assert.rejects(grow('2Mi', 'Grow'), { code: 'cancelled' });
+  assert.match(fake.texts('dialog').join(), /2Mi in your manifest/);
+  assert.match(fake.texts('information').join(), /run Grow Volumes again and enter 2Mi/);
+});
+
 test('reports what was applied before the connection was lost', async (t) => {
   const objects = ['a', 'b', 'c'].map((name) => ({
     apiVersion: 'apps/v1',
@@ -251,6 +280,7 @@ test('the kubectl commands of a re-creation work without double quotes, which Wi
   await create('copied');
   const text = definition('copied', { serviceName: 'no', podManagementPolicy: undefined });
   await assert.rejects(apply(text.replace('1024Ki', '2Mi'), ['Copy as kubectl']), { code: 'cancelled' });
+  assert.match(fake.texts('dialog').join(), /copied → no.*Parallel → OrderedReady.*\[data\] 1Mi → 2Mi/s);
   assert.doesNotMatch(fake.clipboard, /"/);
   await runClipboard(t);
   const paths = [SIZE, POLICY, '.spec.serviceName', '.spec.podManagementPolicy'];

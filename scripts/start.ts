@@ -12,6 +12,7 @@ import { startDemoCluster, type DemoCluster } from './lib/demoCluster.ts';
 import { atEnd, end, endOnSignals, isEnding } from './lib/endings.ts';
 import { ownKubeconfig } from './lib/ownCluster.ts';
 import { fasterCluster } from './lib/otherClusters.ts';
+import { BufferedOutput, screen } from './lib/output.ts';
 import { root } from './lib/paths.ts';
 import { step } from './lib/steps.ts';
 import { ensurePackages } from './lib/systemPackages.ts';
@@ -89,8 +90,10 @@ async function start(): Promise<void> {
     });
   }
   await step('Extension built', async () => {
-    if ((await runNode([join(root, 'scripts/build.ts')], { cwd: root })) !== 0)
-      throw new Error('The build failed.');
+    const output = new BufferedOutput();
+    if ((await runNode([join(root, 'scripts/build.ts')], { cwd: root, output })) === 0) return;
+    output.moveTo(screen);
+    throw new Error('The build failed.');
   });
   const opened = Promise.withResolvers<void>();
   const demo = values.kubeconfig === undefined ? await startDemo(temp, opened.promise) : undefined;

@@ -86,7 +86,10 @@ async function openSaved(uri: vscode.Uri, { text, snippet }: Scaffold, name: str
     await document.save();
     if (!document.isDirty) return;
     if (patience === 0)
-      throw changedMeanwhile(uri, vscode.l10n.t('Compare the editor with the file, then save.'));
+      throw changedMeanwhile(
+        uri,
+        vscode.l10n.t('Compare your unsaved changes with the file on disk, then save.'),
+      );
     await new Promise((resolve) => setTimeout(resolve, 200));
   }
 }

@@ -116,7 +116,7 @@ function update({ name, replicas, start, first, last }: Numbers, { spec }: SetVi
   }
   if (partition <= start) {
     return replicas === 1
-      ? l10n.t('Updates re-create {0}. No pod is available until the new one is ready.', first)
+      ? l10n.t('An update re-creates {0}. No pod is available until the new one is ready.', first)
       : l10n.t(
           'Updates replace one pod at a time, from {0} down to {1}. Each new pod must be ready before the next one is replaced.',
           last,

@@ -93,7 +93,7 @@ export function longerField(type: string, key: string): string | undefined {
 const locations = new WeakMap<MapEntry, { readonly location: Location | undefined }>();
 
 /**
- * Finds a location where the field is valid. Searches the enclosing parts first, then the parts below `typed`, then the rest of
+ * Finds a location where the field is valid. Searches the ancestors of `typed` first, then its descendants, then the rest of
  * the object.
  */
 export function locationOf(typed: Typed, entry: MapEntry): Location | undefined {

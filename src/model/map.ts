@@ -37,7 +37,7 @@ export interface Phase {
   readonly node?: string;
 }
 
-/** The recent phases of a StatefulSet's ordinal. */
+/** The recent history of a StatefulSet pod, across re-creations. */
 export interface Timeline {
   readonly name: string;
   /** At least one phase, in chronological order. */

@@ -52,7 +52,7 @@ function percent({ used, limit = 0 }: Amount): number {
   return limit === 0 ? 0 : Math.round((100 * used) / limit);
 }
 
-/** Formats a CPU amount given in millicores (`250m`, `2`) or a memory amount given in MiB (`80Mi`, `1.5Gi`). */
+/** Formats millicores or MiB as a quantity, such as `250m` or `1.5Gi`. */
 function quantity(resource: Resource, amount: number): string {
   if (resource === 'cpu') return amount % 1000 === 0 ? String(amount / 1000) : `${amount}m`;
   return amount < 1024 ? `${amount}Mi` : `${Number((amount / 1024).toFixed(1))}Gi`;

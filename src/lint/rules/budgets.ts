@@ -179,7 +179,7 @@ export const quorumEven: Rule = {
         replicas === 2
           ? l10n.t('With 2 members, the quorum is lost if either one fails. Use 3.')
           : l10n.t(
-              '{1} tolerates the same number of failures with {0} members as with {2}.',
+              'Use an odd number of {1} members: {0} are no more fault-tolerant than {2}.',
               replicas,
               facts.title,
               replicas - 1,

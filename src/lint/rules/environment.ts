@@ -310,7 +310,7 @@ function commandFixes(text: string, node: MapNode, line: string): readonly Fix[]
     edits: putIn(text, node, ['command'], ['sh', '-c', line]),
   };
   const plain = /^[\w./:=,@%+\- \t]+$/.test(line);
-  // With `args`, the arguments would go to the shell instead of the program.
+  // Don't offer `sh -c` if there are `args`: they would go to the shell instead of the program.
   const hasArgs = lengthIn(node, 'args') !== 0;
   return [...(plain ? [split] : []), ...(hasArgs ? [] : [shell])];
 }

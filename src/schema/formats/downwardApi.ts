@@ -65,5 +65,5 @@ export function sizeDivisorFault(text: string): string | undefined {
   const powers = /[eE][-+]?[0-9]/.test(text) ? [0n] : [0n, 1n, 2n, 3n, 4n, 5n, 6n];
   return amount === 0n || powers.some((power) => amount === nano * base ** power)
     ? undefined
-    : l10n.t('use 1, alone or with a unit such as M or Mi');
+    : l10n.t('use a single unit, such as 1, 1M or 1Mi');
 }

@@ -92,11 +92,30 @@ journey(
     await window.type('2Mi');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.screenshot('grow');
+    const pods = await get('pods', '{.items[*].metadata.uid}');
+    // A finalizer pauses the deletion, so that the window closes before the StatefulSet is created again.
+    const setFinalizers = (...finalizers: readonly string[]): Promise<string> => {
+      const patch = JSON.stringify({ metadata: { finalizers } });
+      return cluster.must(['-n', namespace.name, 'patch', 'statefulset/db', '--type=merge', '-p', patch]);
+    };
+    await setFinalizers('example.com/pause');
     assert.match((await window.dialog('Grow')).detail, /data-db-0, data-db-1/);
+    await eventually(async () => {
+      const deletion = await get('statefulset/db', '{.metadata.deletionTimestamp} {.metadata.finalizers[*]}');
+      assert.match(deletion, /Z example\.com\/pause$/);
+    });
+    await Promise.all([window.page.waitForEvent('load'), window.palette('Developer: Reload Window')]);
+    await window.toast(/Interrupted while re-creating/);
+    await setFinalizers();
+    assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');
+    await window.screenshot('resume');
+    await window.toast(/Interrupted while re-creating/, 'Resume');
     await eventually(async () => {
       const size = '{.spec.volumeClaimTemplates[0].spec.resources.requests.storage}';
       assert.equal(await get('statefulset/db', size), '2Mi');
     });
+    assert.equal(await get('pods', '{.items[*].metadata.uid}'), pods);
+    await setFinalizers();
 
     // The new StatefulSet has a row of its own.
     await window.until('db', /2\/2 ready/);

@@ -32,12 +32,16 @@ test('shows details and YAML of a set and its pod, even after the pod is re-crea
       new RegExp(`^Pod ${namespace.name}/db-0 \\(StatefulSet db\\)\n\nStatus\n  Ready`),
     );
     assert.match(await text(), /\nContainers\n {2}\S+ +\S+/);
-    assert.match(await text(), /\nEvents\n.* ago +Normal +Scheduled /);
-    const whole = await worker.client.request(requests.details, {
+    await eventually("the pod's event", async () =>
+      /\nEvents\n.* ago +Normal +Scheduled /.test(await text()),
+    );
+    const whole = {
       ...ref,
       key: formatKey({ kind: 'set', context: set.context, uid: set.uid }),
-    });
-    assert.match(detailsText(whole), /Normal +SuccessfulCreate /);
+    };
+    await eventually("the set's event", async () =>
+      /Normal +SuccessfulCreate /.test(detailsText(await worker.client.request(requests.details, whole))),
+    );
 
     const yaml = await worker.client.request(requests.yaml, pod);
     assert.match(yaml, /^ {2}name: db-0$/m);

@@ -145,8 +145,11 @@ journey(
     await page.keyboard.press('Escape');
     await page.keyboard.press('Control+s');
     await window.goTo(1);
-    await lens.filter({ hasText: 'Diff Manifest with Cluster', visible: true }).click();
-    await page.locator('.tabs-container .tab.active', { hasText: '↔' }).waitFor();
+    // VS Code can ignore a click while it updates the CodeLenses.
+    await eventually(async () => {
+      await lens.filter({ hasText: 'Diff Manifest with Cluster', visible: true }).click();
+      await page.locator('.tabs-container .tab.active', { hasText: '↔' }).waitFor({ timeout: 20_000 });
+    });
     await page.locator('.multiDiffEntry, .diff-editor, .monaco-diff-editor').first().waitFor();
     await window.screenshot('diff');
     await window.palette('View: Close All Editors');

@@ -44,7 +44,7 @@ export async function startDemoCluster(
   const ready = begin
     .then(async () => {
       const [version, databases] = await Promise.all([prepareKubernetes(log), hasMongo(log)]);
-      log('Starting the demo cluster (about 10 s)…');
+      log('Starting the demo cluster…');
       return startCluster({ ...options, ...version, databases, log });
     })
     .then(

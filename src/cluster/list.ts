@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import type { Api, ApiRequest } from './api.ts';
 
 export interface RawObject {
@@ -60,6 +61,9 @@ export async function* listPages<T>(
     left -= size;
     size = Math.min(NEXT, left);
     next = metadata?.continue && left > 0 ? read(size, metadata.continue) : undefined;
+    // Let the request go out, so that the server prepares the next page while this one is decoded. undici needs several turns of
+    // the event loop for that, so `setImmediate` isn't enough.
+    if (next) await setTimeout(2);
     const objects: T[] = [];
     for (const raw of items ?? []) {
       const object = trim(raw);

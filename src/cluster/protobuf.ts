@@ -9,11 +9,30 @@ export type Message = Readonly<Record<number, Field>>;
 /** A field of a message. If the name is empty, the nested message's fields are inlined into the parent. */
 type Field = readonly [name: string, type: Type, repeated?: 'repeated'];
 
-/** A `time` is decoded to ms since 1970. `strings` and `quantities` are maps. Empty values are omitted, except for a `stringOrEmpty`. */
+/**
+ * A `time` is decoded to ms since 1970, and a `range` to its position in the response. `strings` and `quantities` are maps. Empty values
+ * are omitted, except for a `stringOrEmpty`.
+ */
 type Type =
-  'string' | 'stringOrEmpty' | 'number' | 'boolean' | 'time' | 'strings' | 'quantities' | 'bytes' | Message;
+  'string' | 'stringOrEmpty' | 'number' | 'boolean' | 'time' | 'strings' | 'quantities' | 'range' | Message;
 
 type Value = Record<string, unknown>;
+type Range = readonly [start: number, end: number];
+
+/** A field while one response is being decoded. */
+interface Slot {
+  readonly name: string;
+  readonly type: Exclude<Type, Message> | 'message';
+  readonly repeated: boolean;
+  readonly fields: Slots;
+  /** The field's latest value of each length, and where it starts in the response. */
+  readonly latest: ({ start: number; value: unknown } | undefined)[];
+}
+
+type Slots = readonly (Slot | undefined)[];
+
+/** Longer values rarely repeat. */
+const MAX_REUSED_BYTES = 128;
 
 export const PROTOBUF = 'application/vnd.kubernetes.protobuf';
 
@@ -23,7 +42,7 @@ const UNKNOWN = (raw: Message): Message => ({ 2: ['raw', raw] });
 
 const LIST = UNKNOWN({
   1: ['metadata', { 2: ['resourceVersion', 'string'], 3: ['continue', 'string'] }],
-  2: ['items', 'bytes', 'repeated'],
+  2: ['items', 'range', 'repeated'],
 });
 
 const STATUS = UNKNOWN({
@@ -33,9 +52,11 @@ const STATUS = UNKNOWN({
   6: ['code', 'number'],
 });
 
-const STRING_ENTRY: Message = { 1: ['key', 'string'], 2: ['value', 'string'] };
-const QUANTITY_ENTRY: Message = { 1: ['key', 'string'], 2: ['value', { 1: ['string', 'string'] }] };
-const TIME: Message = { 1: ['seconds', 'number'] };
+const NESTED: Readonly<Record<string, Message>> = {
+  strings: { 1: ['key', 'string'], 2: ['value', 'string'] },
+  quantities: { 1: ['key', 'string'], 2: ['', { 1: ['value', 'string'] }] },
+  time: { 1: ['seconds', 'number'] },
+};
 
 export function isProtobuf(response: Buffer): boolean {
   return response.subarray(0, PREFIX.length).equals(PREFIX);
@@ -43,22 +64,21 @@ export function isProtobuf(response: Buffer): boolean {
 
 /**
  * Decodes a list into the same shape as its JSON form, except that times are numbers.
- * `items` is decoded lazily and can be iterated only once.
+ * `items` is decoded lazily and can be iterated only once. Items share equal parts, so they must not be modified.
  */
 export function decodeList(response: Buffer, item: Message): Value {
-  const { raw } = new Reader(response, PREFIX.length).message(LIST, response.length) as {
-    raw: { items?: Buffer[] };
-  };
-  return { ...raw, items: decodeEach(raw.items ?? [], item) };
-}
-
-function* decodeEach(items: readonly Buffer[], item: Message): Generator<Value> {
-  for (const bytes of items) yield new Reader(bytes, 0).message(item, bytes.length);
+  const reader = new Reader(response);
+  const raw = reader.read(slotsOf(LIST), [PREFIX.length, response.length])['raw'] as { items?: Range[] };
+  const slots = slotsOf(item);
+  function* items(): Generator<Value> {
+    for (const range of raw.items ?? []) yield reader.read(slots, range);
+  }
+  return { ...raw, items: items() };
 }
 
 /** Returns an error response as JSON. */
 export function decodeStatus(response: Buffer): string {
-  const { raw } = new Reader(response, PREFIX.length).message(STATUS, response.length);
+  const { raw } = new Reader(response).read(slotsOf(STATUS), [PREFIX.length, response.length]);
   return JSON.stringify({ kind: 'Status', ...(raw as Value) });
 }
 
@@ -70,68 +90,95 @@ function malformed(): UserError {
   });
 }
 
+function slotsOf(message: Message): Slots {
+  const slots: Slot[] = [];
+  for (const [number, [name, type, repeated]] of Object.entries(message)) {
+    slots[Number(number)] = {
+      name,
+      type: typeof type === 'string' ? type : 'message',
+      repeated: repeated !== undefined,
+      fields: slotsOf(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
+      latest: [],
+    };
+  }
+  return slots;
+}
+
 class Reader {
   readonly #bytes: Buffer;
-  #at: number;
+  #at = 0;
 
-  constructor(bytes: Buffer, at: number) {
+  constructor(bytes: Buffer) {
     this.#bytes = bytes;
-    this.#at = at;
   }
 
-  /** Reads the fields up to `end`. @throws UserError if the message is malformed */
-  message(fields: Message, end: number): Value {
-    const value: Value = {};
+  /** @throws UserError if the message is malformed */
+  read(slots: Slots, [start, end]: Range): Value {
+    this.#at = start;
+    return this.#message(slots, end, {});
+  }
+
+  #message(slots: Slots, end: number, value: Value): Value {
     while (this.#at < end) {
       const tag = this.#number();
-      const field = fields[tag >>> 3];
+      const slot = slots[tag >>> 3];
       // Kubernetes uses only two wire types: 0 for numbers, and 2 for strings, bytes and messages.
       if ((tag & 7) === 0) {
         const number = this.#number();
-        if (field) value[field[0]] = field[1] === 'boolean' ? number !== 0 : number;
+        if (slot) value[slot.name] = slot.type === 'boolean' ? number !== 0 : number;
         continue;
       }
       const next = this.#number() + this.#at;
       if (!((tag & 7) === 2 && next >= this.#at && next <= end)) throw malformed();
-      if (field && (next > this.#at || field[1] === 'stringOrEmpty')) this.#add(value, field, next);
+      if (slot && (next > this.#at || slot.type === 'stringOrEmpty')) this.#add(value, slot, next);
       this.#at = next;
     }
     return value;
   }
 
-  #add(to: Value, [name, type, repeated]: Field, end: number): void {
-    if (type === 'strings' || type === 'quantities') {
-      const { key, value } = this.message(type === 'strings' ? STRING_ENTRY : QUANTITY_ENTRY, end);
-      const map = (to[name] ??= {}) as Value;
-      map[(key ?? '') as string] =
-        type === 'strings' ? (value ?? '') : (value as Value | undefined)?.['string'];
-    } else if (name === '') {
-      Object.assign(to, this.#value(type, end));
-    } else if (repeated) {
-      ((to[name] ??= []) as unknown[]).push(this.#value(type, end));
-    } else {
-      to[name] = this.#value(type, end);
+  #add(to: Value, slot: Slot, end: number): void {
+    const { name, type } = slot;
+    if (name === '') {
+      this.#message(slot.fields, end, to);
+      return;
     }
+    const value = this.#reused(slot, end);
+    if (type === 'strings' || type === 'quantities') {
+      const entry = value as { key?: string; value?: string };
+      ((to[name] ??= {}) as Value)[entry.key ?? ''] = entry.value ?? '';
+    } else if (!slot.repeated) to[name] = value;
+    else if (to[name]) (to[name] as unknown[]).push(value);
+    else to[name] = [value];
   }
 
-  #value(type: Type, end: number): unknown {
-    switch (type) {
-      case 'string':
-      case 'stringOrEmpty':
-        return this.#bytes.toString('utf8', this.#at, end);
-      case 'bytes':
-        return this.#bytes.subarray(this.#at, end);
-      case 'time':
-        return (this.message(TIME, end)['seconds'] as number) * 1000;
-      default:
-        return this.message(type as Message, end);
-    }
+  /** Decodes a value unless it repeats. The pods of a set are listed together and mostly equal, and comparing is faster than decoding. */
+  #reused(slot: Slot, end: number): unknown {
+    const start = this.#at;
+    if (end - start > MAX_REUSED_BYTES) return this.#value(slot, end);
+    const latest = (slot.latest[end - start] ??= { start, value: this.#value(slot, end) });
+    const bytes = this.#bytes;
+    const distance = start - latest.start;
+    let at = end - 1;
+    while (at >= start && bytes[at] === bytes[at - distance]) at--;
+    if (at >= start) latest.value = this.#value(slot, end);
+    latest.start = start;
+    return latest.value;
+  }
+
+  #value({ type, fields }: Slot, end: number): unknown {
+    if (type === 'string' || type === 'stringOrEmpty') return this.#bytes.toString(undefined, this.#at, end);
+    if (type === 'range') return [this.#at, end];
+    const value = this.#message(fields, end, {});
+    return type === 'time' ? (value['seconds'] as number) * 1000 : value;
   }
 
   /** Reads a varint, exact up to 2^53. */
   #number(): number {
     const first = this.#bytes[this.#at++] ?? 0;
-    if (first < 128) return first;
+    return first < 128 ? first : this.#longNumber(first);
+  }
+
+  #longNumber(first: number): number {
     let value = first & 127;
     for (let factor = 128; ; factor *= 128) {
       const byte = this.#bytes[this.#at++] ?? 0;

@@ -64,7 +64,8 @@ export function coverage(set: DaemonSet, sources: CoverageSources, now: number):
     groups[shown.state].push({ ...shown, node });
   }
   return {
-    places: PLACE_ORDER.flatMap((state) => groups[state]),
+    // `flatMap` is much slower for thousands of nodes.
+    places: ([] as Place[]).concat(...PLACE_ORDER.map((state) => groups[state])),
     eligible: sources.nodes ? eligible : undefined,
     counts: Object.fromEntries(PLACE_ORDER.map((state) => [state, groups[state].length])) as Counts,
   };

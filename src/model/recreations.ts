@@ -16,6 +16,11 @@ export class Recreations {
   readonly #deletions = new Map<string, Deletion>();
   readonly #durations = new Map<string, number>();
 
+  /** Whether a pod was deleted, and its successor isn't ready yet. */
+  get isWaiting(): boolean {
+    return this.#deletions.size > 0;
+  }
+
   changed(key: string, podUid: string, state: PlaceState, now: number): void {
     const deletion = this.#deletions.get(key);
     if (state === 'terminating') {

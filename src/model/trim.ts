@@ -21,7 +21,7 @@ import type {
   StatefulSet,
   Warning,
 } from './objects.ts';
-import { time, trimMeta, type Json } from './trimMeta.ts';
+import { time, trimMeta, type Json, type Writable } from './trimMeta.ts';
 import {
   targetNode,
   trimAmounts,
@@ -130,18 +130,31 @@ function trimTerm(raw: Json<V1NodeSelectorTerm>): NodeSelectorTerm {
 
 /** Puts init containers last, because users rarely need them. */
 function containerNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
-  return internValue([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''));
+  return internValue(
+    'names',
+    [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''),
+  );
 }
 
 /** The pod labels to keep. All pods of a revision have the same values, so they can share one copy. */
 const POD_LABELS = ['controller-revision-hash', 'pod-template-generation', 'app.kubernetes.io/name', 'app'];
+
+const NO_CLAIMS: readonly string[] = Object.freeze([]);
+
+function claimNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
+  const volumes = spec?.volumes?.filter((volume) => volume.persistentVolumeClaim) ?? [];
+  return volumes.length === 0
+    ? NO_CLAIMS
+    : volumes.map((volume) => volume.persistentVolumeClaim?.claimName ?? '');
+}
 
 export function trimPod(raw: unknown): Pod {
   const pod = raw as Json<V1Pod>;
   const { spec, status } = pod;
   const meta = trimMeta(pod.metadata, POD_LABELS);
   const target = targetNode(spec);
-  return {
+  const node = target ? intern(target) : undefined;
+  const trimmed: Writable<Pod> = {
     kind: 'Pod',
     meta,
     revision: meta.labels['controller-revision-hash'] ?? '',
@@ -149,13 +162,13 @@ export function trimPod(raw: unknown): Pod {
     conditions: trimPodConditions(status?.conditions),
     containers: trimContainers(pod),
     ports: trimPorts(spec),
-    claims: (spec?.volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []),
-    // Optional properties come last, because objects with the same first properties use less memory.
-    ...(spec?.nodeName ? { nodeName: intern(spec.nodeName) } : {}),
-    ...(target ? { targetNode: intern(target) } : {}),
-    ...(status?.reason ? { reason: intern(status.reason) } : {}),
-    ...(status?.message ? { message: status.message } : {}),
+    claims: claimNames(spec),
+    nodeName: spec?.nodeName ? node : undefined,
+    targetNode: node,
   };
+  if (status?.reason) trimmed.reason = intern(status.reason);
+  if (status?.message) trimmed.message = status.message;
+  return trimmed;
 }
 
 /** Keeps all labels, because node selectors can use any of them. */
@@ -173,7 +186,7 @@ export function trimNode(raw: unknown): Node {
     })),
     // Omit heartbeat times, which change every few minutes.
     conditions: (node.status?.conditions ?? []).filter(({ type }) => type === 'Ready').map(trimCondition),
-    ...(allocatable ? { allocatable: internValue(allocatable) } : {}),
+    ...(allocatable ? { allocatable: internValue('allocatable', allocatable) } : {}),
   };
 }
 

@@ -12,6 +12,9 @@ export type Json<T> = T extends Date
       ? { readonly [K in keyof T]?: Json<T[K]> }
       : T;
 
+/** An object that is being built. For pods, optional fields are assigned, because spreading is several times slower. */
+export type Writable<T> = { -readonly [K in keyof T]: T[K] };
+
 /** Returns ms since 1970, or undefined if the value isn't a valid time. Times from protobuf lists are already in ms. */
 export function time(value: string | number | undefined): number | undefined {
   if (!value) return undefined;
@@ -23,21 +26,19 @@ export function time(value: string | number | undefined): number | undefined {
 export function trimMeta(raw: Json<V1ObjectMeta> | undefined, keep?: readonly string[]): Meta {
   const owner = raw?.ownerReferences?.find((reference) => reference.controller);
   const ended = time(raw?.deletionTimestamp);
-  return {
+  const meta: Writable<Meta> = {
     uid: raw?.uid ?? '',
     name: raw?.name ?? '',
     namespace: intern(raw?.namespace ?? ''),
     resourceVersion: raw?.resourceVersion ?? '',
     created: time(raw?.creationTimestamp) ?? 0,
-    // deletionTimestamp is the end of the grace period.
-    ...(ended === undefined ? {} : { deleting: ended - (raw?.deletionGracePeriodSeconds ?? 0) * 1000 }),
     labels: trimLabels(raw?.labels, keep),
-    ...(owner === undefined
-      ? {}
-      : {
-          owner: internValue({ kind: owner.kind ?? '', name: owner.name ?? '', uid: owner.uid ?? '' }),
-        }),
+    owner:
+      owner && internValue('owner', { kind: owner.kind ?? '', name: owner.name ?? '', uid: owner.uid ?? '' }),
   };
+  // deletionTimestamp is the end of the grace period.
+  if (ended !== undefined) meta.deleting = ended - (raw?.deletionGracePeriodSeconds ?? 0) * 1000;
+  return meta;
 }
 
 const NO_LABELS: Readonly<Record<string, string>> = Object.freeze({});
@@ -50,7 +51,7 @@ function trimLabels(
   const labels: Record<string, string> = {};
   for (const key of keep ?? Object.keys(raw)) {
     const value = raw[key];
-    if (value !== undefined) labels[intern(key)] = intern(value);
+    if (value !== undefined) labels[key] = value;
   }
-  return internValue(labels);
+  return internValue('labels', labels);
 }

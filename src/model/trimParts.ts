@@ -10,7 +10,7 @@ import type {
 } from '@kubernetes/client-node';
 import { intern, internValue } from './intern.ts';
 import type { Condition, ContainerFacts, ContainerResources, PortFacts, ResourceAmounts } from './objects.ts';
-import { time, type Json } from './trimMeta.ts';
+import { time, type Json, type Writable } from './trimMeta.ts';
 
 /** Like `GetTargetNodeName` in pkg/controller/daemon/util/daemonset_util.go. */
 export function targetNode(spec: Json<V1PodSpec> | undefined): string | undefined {
@@ -27,13 +27,11 @@ export function targetNode(spec: Json<V1PodSpec> | undefined): string | undefine
 
 export function trimCondition(raw: Json<V1PodCondition>): Condition {
   const since = time(raw.lastTransitionTime);
-  return {
-    type: intern(raw.type ?? ''),
-    status: intern(raw.status ?? 'Unknown'),
-    ...(raw.reason ? { reason: intern(raw.reason) } : {}),
-    ...(raw.message ? { message: raw.message } : {}),
-    ...(since === undefined ? {} : { since }),
-  };
+  const [type, status] = [intern(raw.type ?? ''), intern(raw.status ?? 'Unknown')];
+  const condition: Writable<Condition> = since === undefined ? { type, status } : { type, status, since };
+  if (raw.reason) condition.reason = intern(raw.reason);
+  if (raw.message) condition.message = raw.message;
+  return condition;
 }
 
 const POD_CONDITIONS = new Set(['PodScheduled', 'Initialized', 'Ready', 'DisruptionTarget']);
@@ -43,29 +41,24 @@ export function trimPodConditions(raw: readonly Json<V1PodCondition>[] | undefin
   const known = (raw ?? []).filter((condition) => POD_CONDITIONS.has(condition.type ?? ''));
   return known.map((condition) => {
     if (condition.type === 'Ready') return trimCondition(condition);
-    const { type, status, reason, message } = condition;
-    const trimmed = trimCondition({
-      type: type ?? '',
-      status: status ?? 'Unknown',
-      ...(reason ? { reason } : {}),
-      ...(message ? { message } : {}),
-    });
-    return message ? trimmed : internValue(trimmed);
+    const { type = '', status = 'Unknown', reason, message } = condition;
+    return reason || message
+      ? trimCondition({ type, status, reason, message })
+      : internValue(type, { type, status });
   });
 }
 
 /** Returns the ports of containers, then those of sidecars. */
 export function trimPorts(spec: Json<V1PodSpec> | undefined): readonly PortFacts[] {
-  const running = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
-  const ports = running.flatMap((container) =>
-    (container.ports ?? []).map((port) => ({
-      container: container.name ?? '',
-      ...(port.name ? { name: port.name } : {}),
-      port: port.containerPort ?? 0,
-      protocol: port.protocol ?? 'TCP',
-    })),
-  );
-  return internValue(ports);
+  const ports: PortFacts[] = [];
+  const add = ({ name: container = '', ports: declared }: Json<V1Container>): void => {
+    for (const { name, containerPort: port = 0, protocol = 'TCP' } of declared ?? []) {
+      ports.push(name ? { container, name, port, protocol } : { container, port, protocol });
+    }
+  };
+  spec?.containers?.forEach(add);
+  spec?.initContainers?.filter(isSidecar).forEach(add);
+  return internValue('ports', ports);
 }
 
 function isSidecar(container: Json<V1Container>): boolean {
@@ -73,33 +66,35 @@ function isSidecar(container: Json<V1Container>): boolean {
 }
 
 /** Keeps the order of the container statuses, because kubectl's STATUS depends on it. Containers without a status come last. */
-export function trimContainers(pod: Json<V1Pod>): readonly ContainerFacts[] {
-  const init = pod.spec?.initContainers ?? [];
-  const sidecars = new Set(init.filter(isSidecar).map((container) => container.name));
-  const all = [
-    ...merge(init, pod.status?.initContainerStatuses ?? [], true, sidecars),
-    ...merge(pod.spec?.containers ?? [], pod.status?.containerStatuses ?? [], false, new Set()),
-  ];
-  return all.every((container) => Object.isFrozen(container)) ? internValue(all) : all;
+export function trimContainers({ spec, status }: Json<V1Pod>): readonly ContainerFacts[] {
+  const all = merge(spec?.initContainers ?? [], status?.initContainerStatuses ?? [], true).concat(
+    merge(spec?.containers ?? [], status?.containerStatuses ?? [], false),
+  );
+  return all.some(isUnique) ? all : internValue('containers', all);
+}
+
+/** A healthy container has the same facts in every pod of a set, so the pods can share one copy. */
+function isUnique({ message, startedAt, lastFinished }: ContainerFacts): boolean {
+  return (message ?? startedAt ?? lastFinished) !== undefined;
 }
 
 function merge(
-  spec: readonly Json<V1Container>[],
+  specs: readonly Json<V1Container>[],
   statuses: readonly Json<V1ContainerStatus>[],
   init: boolean,
-  sidecars: ReadonlySet<string | undefined>,
 ): ContainerFacts[] {
-  const specs = new Map(spec.map((container) => [container.name, container]));
   const facts = statuses.map((status) =>
-    trimStatus(status, init, sidecars.has(status.name), specs.get(status.name)),
+    trimStatus(
+      status,
+      init,
+      specs.find(({ name }) => name === status.name),
+    ),
   );
-  const reported = new Set(statuses.map((status) => status.name));
-  for (const container of spec) {
-    if (reported.has(container.name)) continue;
-    const sidecar = sidecars.has(container.name);
-    const name = container.name ?? '';
+  for (const spec of specs) {
+    if (statuses.some(({ name }) => name === spec.name)) continue;
+    const [name, sidecar] = [spec.name ?? '', init && isSidecar(spec)];
     facts.push(
-      internValue({ name, init, sidecar, ready: false, started: false, restarts: 0, state: 'absent' }),
+      internValue(name, { name, init, sidecar, ready: false, started: false, restarts: 0, state: 'absent' }),
     );
   }
   return facts;
@@ -107,16 +102,16 @@ function merge(
 
 function trimResources(raw: Json<V1ResourceRequirements> | undefined): ContainerResources | undefined {
   const [requests, limits] = [trimAmounts(raw?.requests), trimAmounts(raw?.limits)];
-  if (!requests && !limits) return undefined;
-  return { ...(requests ? { requests } : {}), ...(limits ? { limits } : {}) };
+  if (requests) return limits ? { requests, limits } : { requests };
+  return limits && { limits };
 }
 
 export function trimAmounts(
   raw: Readonly<Record<string, string | undefined>> | undefined,
 ): ResourceAmounts | undefined {
   const { cpu, memory } = raw ?? {};
-  if (!cpu && !memory) return undefined;
-  return { ...(cpu ? { cpu } : {}), ...(memory ? { memory } : {}) };
+  if (cpu) return memory ? { cpu, memory } : { cpu };
+  return memory ? { memory } : undefined;
 }
 
 const MAX_MESSAGE = 1000;
@@ -141,7 +136,6 @@ function probeTimes(
 function trimStatus(
   raw: Json<V1ContainerStatus>,
   init: boolean,
-  sidecar: boolean,
   spec: Json<V1Container> | undefined,
 ): ContainerFacts {
   const { waiting, running, terminated } = raw.state ?? {};
@@ -152,26 +146,24 @@ function trimStatus(
   const resources = trimResources(spec?.resources);
   const reason = waiting?.reason ?? terminated?.reason;
   const message = (waiting?.message ?? terminated?.message)?.slice(0, MAX_MESSAGE);
-  const facts: ContainerFacts = {
+  const facts: Writable<ContainerFacts> = {
     name: raw.name ?? '',
     init,
-    sidecar,
+    sidecar: init && spec !== undefined && isSidecar(spec),
     ready: raw.ready ?? false,
     started: raw.started ?? false,
     restarts: raw.restartCount ?? 0,
     state: waiting ? 'waiting' : running ? 'running' : terminated ? 'terminated' : 'unknown',
-    ...(reason ? { reason: intern(reason) } : {}),
-    ...(message ? { message } : {}),
-    ...(terminated ? { exitCode: terminated.exitCode ?? 0 } : {}),
-    ...(terminated?.signal ? { signal: terminated.signal } : {}),
-    ...(startedAt === undefined ? {} : probeTimes(startedAt, probe)),
-    ...(lastFinished === undefined ? {} : { lastFinished }),
-    ...(last?.reason ? { lastReason: intern(last.reason) } : {}),
-    ...(last ? { lastExitCode: last.exitCode ?? 0 } : {}),
-    ...(last?.message ? { lastMessage: last.message.slice(0, MAX_MESSAGE) } : {}),
-    ...(resources ? { resources } : {}),
   };
-  // A healthy container has the same facts in every pod of a set, so the pods can share one copy.
-  const isUnique = [message, startedAt, lastFinished].some((value) => value !== undefined);
-  return isUnique ? facts : internValue(facts);
+  if (reason) facts.reason = intern(reason);
+  if (message) facts.message = message;
+  if (terminated) facts.exitCode = terminated.exitCode ?? 0;
+  if (terminated?.signal) facts.signal = terminated.signal;
+  if (startedAt !== undefined) Object.assign(facts, probeTimes(startedAt, probe));
+  if (lastFinished !== undefined) facts.lastFinished = lastFinished;
+  if (last?.reason) facts.lastReason = intern(last.reason);
+  if (last) facts.lastExitCode = last.exitCode ?? 0;
+  if (last?.message) facts.lastMessage = last.message.slice(0, MAX_MESSAGE);
+  if (resources) facts.resources = resources;
+  return isUnique(facts) ? facts : internValue(facts.name, facts);
 }

@@ -186,6 +186,7 @@ export class RowService implements Disposable {
     const now = this.#clock.now();
     for (const pod of gone) this.#note(pod, (key) => this.#recreations.removed(key, pod.meta.uid, now));
     for (const pod of pods) {
+      if (pod.meta.deleting === undefined && !this.#recreations.isWaiting) continue;
       this.#note(pod, (key) =>
         this.#recreations.changed(key, pod.meta.uid, podState(pod, now, 0).state, now),
       );

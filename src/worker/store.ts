@@ -1,15 +1,14 @@
 import type { Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import type { Delta } from '../cluster/types.ts';
-import type { Claim, DaemonSet, Node, Pod, SetObject, StatefulSet, Warning } from '../model/objects.ts';
+import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../model/objects.ts';
 import { claimBase, compareNames } from '../model/names.ts';
-import { place } from '../model/placement.ts';
 import { isNodeReady } from '../model/podState.ts';
 import type { StoreView } from '../model/storeView.ts';
 import { MultiMap } from './multiMap.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
 import { baseKey, claimKey, nameKey, ownClaims } from './storeKeys.ts';
-import { Touching, type Touched } from './touched.ts';
+import { isPlacementChanged, sameFacts, Touching, type Touched } from './touched.ts';
 
 /** `page` contains the first objects of a long list. */
 type StoreDelta =
@@ -55,10 +54,6 @@ export class Store implements StoreView, Disposable {
     const touched = new Touching();
     const owned = this.#bySource.get(source) ?? new Set<string>();
     this.#bySource.set(source, owned);
-    if (resource === 'nodes' && delta.type === 'replace' && !this.#nodesKnown) {
-      this.#nodesKnown = true;
-      for (const set of this.#sets.values()) this.#touch(set, touched);
-    }
     switch (delta.type) {
       case 'put':
         this.#put(delta.object, owned, touched);
@@ -70,15 +65,18 @@ export class Store implements StoreView, Disposable {
         this.#remove(delta.uid, owned, touched);
         break;
       case 'replace': {
-        const kept = new Set(delta.objects.map((object) => object.meta.uid));
-        for (const uid of [...owned]) if (!kept.has(uid)) this.#remove(uid, owned, touched);
         for (const object of delta.objects) this.#put(object, owned, touched);
+        this.#removeOthers(delta.objects, owned, touched);
         // Claims can be shown as retained only after the sets were listed.
         if (resource === 'statefulsets') {
           for (const { meta } of this.retainedClaims()) touched.namespaces.add(meta.namespace);
         }
         break;
       }
+    }
+    if (resource === 'nodes' && delta.type === 'replace' && !this.#nodesKnown) {
+      this.#nodesKnown = true;
+      for (const set of this.#sets.values()) this.#touch(set, touched);
     }
     // Objects of a stopped watch may still exist, so don't report them as deleted.
     if (forgotten) touched.gone.length = 0;
@@ -202,11 +200,10 @@ export class Store implements StoreView, Disposable {
   #put(object: WatchedObject, owned: Set<string>, touched: Touching): void {
     const { uid } = object.meta;
     const old = this.#objects.get(uid);
+    if (old === object) return;
     owned.add(uid);
-    if (old && sameFacts(old, object)) {
-      // Only the heartbeat has changed, which no row shows.
-      return;
-    }
+    // Ignore heartbeats, which no row shows.
+    if (old && sameFacts(old, object)) return;
     if (old) {
       this.#touch(old, touched);
       this.#unlink(old);
@@ -217,6 +214,12 @@ export class Store implements StoreView, Disposable {
     this.#touchNodes(old, object, touched);
     if (object.kind === 'Pod') touched.pods.push(object);
     if (old?.kind === 'Pod') touched.before.set(uid, old);
+  }
+
+  #removeOthers(objects: readonly WatchedObject[], owned: Set<string>, touched: Touching): void {
+    if (owned.size === objects.length) return;
+    const kept = new Set(objects.map(({ meta }) => meta.uid));
+    for (const uid of owned) if (!kept.has(uid)) this.#remove(uid, owned, touched);
   }
 
   #remove(uid: string, owned: Set<string>, touched: Touching): void {
@@ -349,7 +352,8 @@ export class Store implements StoreView, Disposable {
     const { kind } = (after ?? before) as WatchedObject;
     if (kind === 'Node') this.#touchNode(before as Node | undefined, after as Node | undefined, touched);
     if (kind !== 'Pod') return;
-    const [left, entered] = [before, after].map((pod) => (pod as Pod | undefined)?.targetNode);
+    const left = (before as Pod | undefined)?.targetNode;
+    const entered = (after as Pod | undefined)?.targetNode;
     if (left === entered) return;
     if (left !== undefined) touched.nodes.add(left);
     if (entered !== undefined) touched.nodes.add(entered);
@@ -358,6 +362,7 @@ export class Store implements StoreView, Disposable {
   #touchNode(before: Node | undefined, after: Node | undefined, touched: Touching): void {
     const { name } = ((after ?? before) as Node).meta;
     touched.nodes.add(name);
+    if (!this.#nodesKnown) return;
     if ((before && isNodeReady(before)) !== (after && isNodeReady(after))) {
       for (const pod of this.#podsByNode.get(name)) this.#touch(pod, touched);
     }
@@ -379,19 +384,4 @@ export class Store implements StoreView, Disposable {
     }
     return found;
   }
-}
-
-/** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */
-function isPlacementChanged(set: DaemonSet, before: Node, after: Node): boolean {
-  const [old, now] = [place(set.placement, before), place(set.placement, after)];
-  return old !== now && JSON.stringify(old) !== JSON.stringify(now);
-}
-
-function sameFacts(a: WatchedObject, b: WatchedObject): boolean {
-  if (a.meta.resourceVersion === b.meta.resourceVersion) return true;
-  return withoutVersion(a) === withoutVersion(b);
-}
-
-function withoutVersion(object: WatchedObject): string {
-  return JSON.stringify(object, (key, value: unknown) => (key === 'resourceVersion' ? undefined : value));
 }

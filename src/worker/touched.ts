@@ -1,4 +1,6 @@
-import type { Pod } from '../model/objects.ts';
+import type { DaemonSet, Node, Pod } from '../model/objects.ts';
+import { place } from '../model/placement.ts';
+import type { WatchedObject } from './resources.ts';
 
 /** The rows that a change may have affected. */
 export interface Touched {
@@ -23,4 +25,19 @@ export class Touching implements Touched {
   readonly pods: Pod[] = [];
   readonly before = new Map<string, Pod>();
   readonly gone: Pod[] = [];
+}
+
+/** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */
+export function isPlacementChanged(set: DaemonSet, before: Node, after: Node): boolean {
+  const [old, now] = [place(set.placement, before), place(set.placement, after)];
+  return old !== now && JSON.stringify(old) !== JSON.stringify(now);
+}
+
+export function sameFacts(a: WatchedObject, b: WatchedObject): boolean {
+  if (a.meta.resourceVersion === b.meta.resourceVersion) return true;
+  return withoutVersion(a) === withoutVersion(b);
+}
+
+function withoutVersion(object: WatchedObject): string {
+  return JSON.stringify(object, (key, value: unknown) => (key === 'resourceVersion' ? undefined : value));
 }

@@ -37,7 +37,7 @@ const shakeUndici: Plugin = {
   name: 'shake-undici',
   setup(builder) {
     builder.onLoad({ filter: /[\\/]node_modules[\\/]undici[\\/]index\.js$/ }, () => ({
-      contents: `Object.assign(require('./lib/dispatcher/dispatcher').prototype, require('./lib/api'));
+      contents: `require('./lib/dispatcher/dispatcher').prototype.request = require('./lib/api/api-request');
 exports.Agent = require('./lib/dispatcher/agent');`,
     }));
   },
@@ -60,6 +60,8 @@ function options(name: string, entry: string, production: boolean): BuildOptions
     target: 'node22',
     external: ['vscode', 'bufferutil', 'utf-8-validate', 'supports-color'],
     banner: { js: banner },
+    // Omits undici's second, experimental HTTP parser, like Node's own build.
+    define: { esbuildDetection: '"bundled"' },
     plugins: [shakeClient, shakeUndici],
     minify: production,
     sourcemap: production ? false : 'linked',

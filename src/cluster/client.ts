@@ -18,7 +18,6 @@ import { ServerClock } from './serverClock.ts';
 import { ApiError, fromResponse, fromFailure } from './serverErrors.ts';
 import { destroyWhenDead } from './silence.ts';
 import type { Env, Log, Target } from './types.ts';
-import { openWebSocket } from './webSocket.ts';
 
 const TIMEOUT = 25_000;
 /** How long (ms) a result of {@link Client.isReachable} is reused. */
@@ -157,6 +156,7 @@ export class Client implements Api {
     if (path.endsWith('/exec')) this.#assertWritable();
     const scope = this.#scope({ path, ...(signal ? { signal } : {}) });
     try {
+      const { openWebSocket } = await import('./webSocket.ts');
       let credential = await this.#credential(scope);
       for (let renewed = false; ; renewed = true) {
         const socket = await this.#dialer.dial(credential.tls, scope.signal);

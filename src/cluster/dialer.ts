@@ -1,5 +1,3 @@
-import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { connect as netConnect, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect as tlsConnect } from 'node:tls';
 import * as l10n from '@vscode/l10n';
@@ -117,11 +115,13 @@ export class Dialer {
     return socket;
   }
 
-  #viaConnect(proxy: URL, signal: AbortSignal): Promise<Socket> {
+  async #viaConnect(proxy: URL, signal: AbortSignal): Promise<Socket> {
     const target = `${this.#server.hostname}:${portOf(this.#server)}`;
     const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
+    // Importing `node:http` also loads Node's WebSocket client, which would delay the worker's start.
+    const http = await (proxy.protocol === 'https:' ? import('node:https') : import('node:http'));
     return new Promise((resolve, reject) => {
-      const request = (proxy.protocol === 'https:' ? httpsRequest : httpRequest)({
+      const request = http.request({
         host: hostOf(proxy),
         port: portOf(proxy),
         method: 'CONNECT',

@@ -100,6 +100,8 @@ export class LogMerge implements Disposable {
       source.size += line.raw.length;
     }
     source.awaitedUntil = this.#clock.now() + LATE;
+    // A source with a full buffer isn't quiet: it continues as soon as its lines are delivered.
+    for (const other of this.#sources) if (other.size >= ROOM) other.awaitedUntil = source.awaitedUntil;
     source.isBehind &&= source.latest < this.#latest;
     const isFull = source.size >= ROOM;
     this.#schedule(isFull ? 0 : INTERVAL);

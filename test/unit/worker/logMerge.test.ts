@@ -127,3 +127,13 @@ test('delivers each line once and keeps the order of each log', async () => {
     { numRuns: 30 },
   );
 });
+
+test('waits for a log whose buffer filled up before another log responded', async () => {
+  const { merged, texts, pass } = merge();
+  const [a, b] = [merged.add(), merged.add()];
+  void write(a, [1, 'x'.repeat(300_000)])?.then(() => write(a, [2, 'a2']));
+  await pass(500);
+  void write(b, [3, 'b3']);
+  await pass(1_000);
+  assert.deepEqual(texts().slice(1), ['a2', 'b3']);
+});

@@ -76,6 +76,8 @@ class LogFollower {
   #lines: LogLines;
   /** Whether the log of `#run` was read completely. */
   #complete = false;
+  /** True while only the latest lines are needed. After the first response or a restart, every line is new. */
+  #wantsTail = true;
   #notice = '';
   #denials = 0;
   #wasAllowed: boolean;
@@ -131,8 +133,7 @@ class LogFollower {
     const run = containerRun(pod, this.#container);
     if (previous) {
       if (run.lastExit === undefined) throw neverRestarted();
-      if (this.#lines.latest === undefined) await this.#stream({ previous, ...this.#beginning }, 'ignore');
-      else await this.#resume({ previous });
+      await this.#resume({ previous });
       return true;
     }
     if (run.hasLog && !(run.number === this.#run && this.#complete)) await this.#read(run);
@@ -144,50 +145,48 @@ class LogFollower {
   get #beginning(): Query {
     const { fromStart, tail = TAIL, range } = this.#options;
     if (fromStart || range?.since === 0) return {};
-    return range?.since === undefined ? { tailLines: tail } : { sinceTime: seconds(range.since) };
+    if (range?.since !== undefined) return { sinceTime: seconds(range.since) };
+    return this.#wantsTail ? { tailLines: tail } : {};
   }
 
   async #read(run: ContainerRun): Promise<void> {
-    const before = this.#run;
-    this.#run = run.number;
-    this.#complete = false;
-    const follow = this.#options.range?.until === undefined;
-    if (before === run.number) {
-      await this.#resume({ follow });
-    } else {
-      if (before !== undefined) await this.#readPrevious({ ...this.#beginning, tailLines: TAIL }, 'report');
-      else if (run.hasPrevious && this.#options.range) await this.#readPrevious(this.#beginning, 'ignore');
-      if (run.hasPrevious && run.lastExit !== undefined)
-        await this.#report(l10n.t('{0} was restarted: {1}.', this.#name, run.lastExit));
-      this.#lines = new LogLines(this.#name, TAIL);
-      await this.#stream({ follow, ...(before === undefined ? this.#beginning : {}) }, 'ignore');
-    }
+    if (run.number !== this.#run) await this.#switchTo(run);
+    await this.#resume({ follow: this.#options.range?.until === undefined });
     this.#complete = !run.running;
   }
 
+  /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
+  async #switchTo(run: ContainerRun): Promise<void> {
+    const before = this.#run;
+    const hasUnread =
+      before === undefined ? this.#options.range !== undefined : !this.#complete || run.number !== before + 1;
+    if (hasUnread && run.hasPrevious) await this.#readPrevious();
+    else if (hasUnread && before !== undefined) await this.#reportGap();
+    if (run.hasPrevious && run.lastExit !== undefined)
+      await this.#report(l10n.t('{0} was restarted: {1}.', this.#name, run.lastExit));
+    this.#run = run.number;
+    this.#complete = false;
+    this.#wantsTail = before === undefined;
+    this.#lines = new LogLines(this.#name, TAIL);
+  }
+
   /**
-   * Continues after a broken connection by reading the latest lines again. If they don't overlap with the lines that were already
-   * received, reads all lines since the last known time.
+   * Reads the lines that haven't been received yet. After a broken connection, reads the latest lines again. If they don't overlap with
+   * the lines that were already received, reads all lines since the last known time.
    */
   async #resume(query: Query): Promise<void> {
     const { latest } = this.#lines;
-    if (latest === undefined && this.#options.range?.since !== undefined) {
+    if (latest === undefined) {
       await this.#stream({ ...query, ...this.#beginning }, 'ignore');
       return;
     }
-    if (
-      await this.#stream(
-        { ...query, ...this.#beginning, tailLines: TAIL },
-        latest === undefined ? 'report' : 'stop',
-      )
-    )
-      return;
-    await this.#stream({ ...query, sinceTime: seconds(latest ?? 0) }, 'report');
+    if (await this.#stream({ ...query, ...this.#beginning, tailLines: TAIL }, 'stop')) return;
+    await this.#stream({ ...query, sinceTime: seconds(latest) }, 'report');
   }
 
-  async #readPrevious(query: Query, gap: Gap): Promise<void> {
+  async #readPrevious(): Promise<void> {
     try {
-      await this.#stream({ previous: true, ...query }, gap);
+      await this.#resume({ previous: true });
     } catch (error) {
       // The kubelet has already deleted that log.
       if (!(error instanceof UserError) || error.code !== 'invalid') throw error;
@@ -204,6 +203,7 @@ class LogFollower {
     });
     this.#wasAllowed = true;
     this.#denials = 0;
+    this.#wantsTail = false;
     this.#lines.reconnected();
     const splitter = new LineSplitter(LONGEST_LINE);
     const { until = Infinity } = this.#options.range ?? {};
@@ -212,7 +212,7 @@ class LogFollower {
       const [first] = lines;
       if (isFirst && first !== undefined && gap !== 'ignore' && !this.#lines.isRepeated(first)) {
         if (gap === 'stop') return false;
-        await this.#report(l10n.t('Some lines of {0} may be missing here.', this.#name));
+        await this.#reportGap();
       }
       isFirst &&= first === undefined;
       const added = this.#lines.take(lines);
@@ -224,6 +224,10 @@ class LogFollower {
       if ((added[0]?.at ?? 0) > until + 60_000) break;
     }
     return true;
+  }
+
+  #reportGap(): Promise<void> {
+    return this.#report(l10n.t('Some lines of {0} may be missing here.', this.#name));
   }
 
   async #report(notice: string): Promise<void> {

@@ -289,3 +289,58 @@ test('keeps the time range after a broken connection or a restart', async () => 
     }
   }
 });
+
+const RESTARTED = '[web-0 was restarted: exit code 1.]';
+
+test("doesn't show lines from before the tail after a restart", async () => {
+  const log = new FakeLog();
+  for (let i = 0; i < 10; i++) log.write(`line ${i}`, i);
+  await using followed = await follow(log, { tail: 2, range: {} });
+  await until('the tail is shown', () => followed.lines().length === 2);
+  log.restart();
+  log.write('new', 20);
+  await until('the new log is shown', () => followed.lines().includes('new'));
+  assert.equal(followed.received.text, `line 8\nline 9\n${RESTARTED}\nnew\n`);
+});
+
+test('shows the last lines before a restart, even if the first request for them fails', async () => {
+  const log = new FakeLog();
+  log.write('first', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  let failures = 1;
+  followed.server.handle = (request, response, url) => {
+    if (url.searchParams.has('previous') && failures-- > 0) answerStatus(response, 502, 'BadGateway');
+    else log.handle(request, response, url);
+  };
+  log.disconnect();
+  log.write('panic', 2);
+  log.restart();
+  log.write('new', 3);
+  await until('the new log is shown', () => followed.lines().includes('new'));
+  assert.ok(followed.received.text.endsWith(`panic\n${RESTARTED}\nnew\n`), followed.received.text);
+});
+
+test('shows all lines that were added to an empty log during an outage', async () => {
+  const log = new FakeLog();
+  await using followed = await follow(log, { tail: 2 });
+  await until('the log is followed', () => log.isFollowed);
+  await sleep(50);
+  log.disconnect();
+  for (const text of ['a', 'b', 'c']) log.write(text, 1);
+  await until('the last line is shown', () => followed.lines().includes('c'));
+  assert.deepEqual(followed.lines(), log.texts);
+  assert.doesNotMatch(followed.received.text, /may be missing/);
+});
+
+test('shows each line once if a restarted container has already crashed again', async () => {
+  const log = new FakeLog();
+  log.write('first crash', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  log.restart();
+  log.write('second crash', 2);
+  log.state = { waiting: { reason: 'CrashLoopBackOff' } };
+  await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
+  assert.deepEqual(followed.lines(), log.texts);
+});

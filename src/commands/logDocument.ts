@@ -8,8 +8,6 @@ const UPDATE = { interval: 250, timeout: 2_000 };
 
 /** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
 const MOVED = 20;
-/** A pending scroll to the end can still take effect this long (ms) after the user has scrolled up. */
-const LATE = 500;
 
 /** The number of consecutive lines that identify a position. */
 const ANCHOR = 3;
@@ -18,8 +16,6 @@ interface View {
   /** The first visible line. */
   readonly top: number;
   readonly isFollowing: boolean;
-  /** When `isFollowing` last changed. */
-  readonly since: number;
 }
 
 /** Shows the latest lines of a log in a read-only document. Editors can follow the end of the log. */
@@ -40,8 +36,8 @@ export class LogDocument {
   #processedAt = -Infinity;
   /** The value of `#dropped` for the text that the editors show, and when that value last changed. */
   #shown = { dropped: 0, at: -Infinity };
-  /** When an editor was last asked to scroll to the end. */
-  #revealedAt = -Infinity;
+  /** The editors that were asked to scroll, with one entry for each request that may not have taken effect yet. */
+  readonly #scrolling: vscode.TextEditor[] = [];
 
   /** `update` makes VS Code ask for the text again. */
   constructor(update: () => void) {
@@ -92,6 +88,8 @@ export class LogDocument {
     this.#lines = lines;
     this.#dropped = 0;
     this.#isPartial = isPartial;
+    // VS Code ignores the update if it is still opening the document. `processed` then repeats it.
+    this.#given.isCurrent = false;
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#update();
@@ -108,8 +106,10 @@ export class LogDocument {
     this.#schedule();
     for (const editor of editors) {
       const anchor = this.#anchors.get(editor.viewColumn);
+      const view = this.#views.get(editor.viewColumn) ?? { top: topOf(editor), isFollowing: true };
+      this.#views.set(editor.viewColumn, { ...view, top: anchor ?? view.top });
       if (anchor !== undefined) reveal(editor, anchor, vscode.TextEditorRevealType.AtTop);
-      else if (this.#views.get(editor.viewColumn)?.isFollowing ?? true) this.#revealEnd(editor);
+      else if (view.isFollowing) this.#revealEnd(editor);
     }
     this.#anchors.clear();
   }
@@ -119,32 +119,29 @@ export class LogDocument {
    * All other scrolling comes from layout changes, for example when a panel opens.
    */
   scrolled(editor: vscode.TextEditor): void {
-    const top = editor.visibleRanges[0]?.start.line ?? 0;
+    const top = topOf(editor);
     const bottom = editor.visibleRanges.at(-1)?.end.line ?? 0;
     const now = performance.now();
-    const before = this.#views.get(editor.viewColumn) ?? { top, isFollowing: true, since: 0 };
+    const before = this.#views.get(editor.viewColumn) ?? { top, isFollowing: true };
     const isAtEnd = bottom >= editor.document.lineCount - 2;
-    if (isAtEnd && this.#isLate(before, now)) {
-      this.#revealedAt = -Infinity;
+    // Undo a request to show the end that took effect after the user scrolled up.
+    if (!before.isFollowing && top > before.top && this.#scrolling.includes(editor)) {
       reveal(editor, before.top, vscode.TextEditorRevealType.AtTop);
       return;
     }
     const isScrolledUp = top < before.top && now - this.#shown.at > MOVED;
     const isFollowing = isAtEnd || (before.isFollowing && !isScrolledUp);
-    const since = isFollowing === before.isFollowing ? before.since : now;
-    this.#views.set(editor.viewColumn, { top, isFollowing, since });
+    this.#views.set(editor.viewColumn, { top, isFollowing });
     if (isFollowing && !isAtEnd) this.#revealEnd(editor);
     if (isFollowing) this.#schedule();
   }
 
-  /** Returns whether the user scrolled up just after a request to scroll to the end. That request may still take effect. */
-  #isLate({ isFollowing, since }: View, now: number): boolean {
-    return !isFollowing && now - since < LATE && since - this.#revealedAt < LATE;
-  }
-
   #revealEnd(editor: vscode.TextEditor): void {
-    this.#revealedAt = performance.now();
+    this.#scrolling.push(editor);
     reveal(editor, editor.document.lineCount - 1);
+    // `revealRange` returns no promise. The window handles requests in order, so it has scrolled when it responds to the next one.
+    const done = (): void => void this.#scrolling.shift();
+    vscode.commands.executeCommand('noop').then(done, done);
   }
 
   #schedule(): void {
@@ -161,6 +158,10 @@ export class LogDocument {
       this.#given.isProcessed ? Math.max(0, UPDATE.interval - idle) : UPDATE.timeout,
     );
   }
+}
+
+function topOf(editor: vscode.TextEditor): number {
+  return editor.visibleRanges[0]?.start.line ?? 0;
 }
 
 function reveal(editor: vscode.TextEditor, line: number, type?: vscode.TextEditorRevealType): void {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Range, TextEditor } from 'vscode';
-import '../../support/fakeVscode.ts';
+import { commands } from '../../support/fakeVscode.ts';
 
 const { LogDocument } = await import('../../../src/commands/logDocument.ts');
 
@@ -34,6 +34,7 @@ function open() {
   });
   return {
     log,
+    editor,
     shown,
     firstLine: () => lines()[shown.top],
     scrollTo: async (line: number): Promise<void> => {
@@ -82,4 +83,68 @@ test('keeps the scroll position when the text is replaced', async () => {
   assert.equal(firstLine(), 'line 529');
   log.add({ text: 'only this matches\n', starts: 'first', isNewView: true });
   assert.equal(shown.top, 0);
+});
+
+/** A followed log in a busy window, which handles requests only in `catchUp`. */
+async function openBusy(t: TestContext) {
+  const opened = open();
+  const { log, editor } = opened;
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  await sleep(0);
+  const queue: (() => void)[] = [];
+  const reveal = editor.revealRange.bind(editor);
+  editor.revealRange = (...args) =>
+    void queue.push(() => {
+      reveal(...args);
+      log.scrolled(editor);
+    });
+  t.mock.method(commands, 'executeCommand', () => new Promise<void>((resolve) => queue.push(resolve)));
+  const catchUp = async (): Promise<void> => {
+    for (; queue.length > 0; await sleep(0)) queue.shift()?.();
+  };
+  return { ...opened, catchUp };
+}
+
+test('stops following if the user scrolls up right after moving the editor', async () => {
+  const { log, editor, shown, scrollTo } = open();
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  Object.assign(editor, { viewColumn: 2 });
+  log.processed([editor]);
+  await scrollTo(0);
+  assert.equal(shown.top, 0);
+});
+
+test('keeps the position if requests to show the end take effect after the user has scrolled up', async (t) => {
+  const { log, editor, shown, scrollTo, catchUp } = await openBusy(t);
+  log.processed([editor]);
+  log.processed([editor]);
+  await scrollTo(0);
+  await sleep(600);
+  await catchUp();
+  assert.equal(shown.top, 0);
+  log.processed([editor]);
+  await catchUp();
+  assert.equal(shown.top, 0);
+});
+
+test('follows again if the user returns to the end immediately', async () => {
+  const { log, firstLine, scrollTo } = open();
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  await scrollTo(0);
+  await scrollTo(80);
+  log.add({ text: numbered(100, 110) });
+  await sleep(400);
+  assert.equal(firstLine(), 'line 90');
+});
+
+test('shows lines that arrive while the document is being opened', async () => {
+  // VS Code ignores changes until the document is open.
+  let update = (): unknown => undefined;
+  const log = new LogDocument(() => update());
+  let text = log.give();
+  log.add({ text: 'first\n', starts: 'first', isNewView: true });
+  update = () => (text = log.give());
+  log.processed([]);
+  await sleep(400);
+  assert.equal(text, 'first\n');
 });

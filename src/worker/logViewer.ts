@@ -35,6 +35,8 @@ interface Deps {
 interface Shown {
   readonly view: LogView;
   readonly filter: LineFilter | undefined;
+  /** The offset of the log's end when it was paused. */
+  readonly pausedAt?: number;
   /** The offset after the last line that the editor has received. */
   sent?: number;
   /** True if lines were skipped because too many arrived at once. */
@@ -71,7 +73,8 @@ export class LogViewer implements Disposable {
   async show(view: LogView): Promise<void> {
     const filter = compileFilter(view.filter, this.#deps.clock);
     this.#shown?.filter?.dispose();
-    this.#shown = { view, filter };
+    const pausedAt = this.#shown?.pausedAt ?? this.#deps.file.end;
+    this.#shown = { view, filter, ...(view.paused ? { pausedAt } : {}) };
     await this.flush();
   }
 
@@ -139,7 +142,7 @@ export class LogViewer implements Disposable {
   /** Returns the latest matching lines after an offset. */
   async #find(shown: Shown, begin: number, limit: typeof SHOWN): Promise<LogPart> {
     const { file } = this.#deps;
-    const { end } = file;
+    const end = shown.pausedAt ?? file.end;
     shown.sent = end;
     let lines: readonly string[] = [];
     for await (const records of file.backwards(begin, end)) {

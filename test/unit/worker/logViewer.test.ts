@@ -165,3 +165,14 @@ test("keeps a notice on one line, even if the server's message has several", asy
   await log.viewer.show(view);
   assert.equal(log.text(), '[admission webhook denied the request: ␛[31mtoo large]\n');
 });
+
+test('shows no new lines if the view changes while the log is paused', async () => {
+  using log = await viewer(false);
+  await log.write('before');
+  await log.viewer.show({ ...view, paused: true });
+  await log.write('after');
+  await log.viewer.show({ ...view, paused: true, filter: 'e' });
+  assert.equal(log.text(), '[Filter: e]\nbefore\n');
+  await log.viewer.show(view);
+  assert.equal(log.text(), 'before\nafter\n');
+});

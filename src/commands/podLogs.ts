@@ -86,9 +86,16 @@ export class PodLogs {
   async show({ uri }: PodLog, changes: Partial<LogView>): Promise<void> {
     const log = this.#logs.get(uri.toString());
     if (!log) return;
-    const view = { ...log.view, ...changes };
-    await this.#worker.request(requests.viewLog, { id: uri.toString(), view });
+    const before = log.view;
+    const view = { ...before, ...changes };
+    // The next command may run before the worker responds.
     log.view = view;
+    try {
+      await this.#worker.request(requests.viewLog, { id: uri.toString(), view });
+    } catch (error) {
+      if (log.view === view) log.view = before;
+      throw error;
+    }
     this.#setPaused();
   }
 

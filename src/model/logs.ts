@@ -68,19 +68,21 @@ export interface LogPart {
 
 /** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. Returns undefined if they are invalid. */
 export function parseRange(text: string, now: number): LogRange | undefined {
-  const times = text.split(/ - |–/).map((part) => parseTime(part.trim(), now));
-  const [since, until] = times;
-  if (since === undefined || times.length > 2 || since > now) return undefined;
-  if (times.length === 1) return { since };
-  return until === undefined || until <= since ? undefined : { since, until };
+  const [start = '', end, ...more] = text.split(/ - |–/).map((part) => part.trim());
+  const since = [parseTime(start, now), parseTime(start, now, -1)].find((at) => at <= now);
+  if (since === undefined || more.length > 0) return undefined;
+  if (end === undefined) return { since };
+  // A range can include midnight, unless it starts today.
+  const days = parseTime('0:00', now) > since ? [0, 1] : [0];
+  const until = days.map((offset) => parseTime(end, since, offset)).find((at) => at > since);
+  return until === undefined ? undefined : { since, until };
 }
 
-/** Parses a time. If the date is omitted, assumes that the time is within the last 24 hours. */
-function parseTime(text: string, now: number): number | undefined {
-  const [, date, time = ''] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d:\d\d(?::\d\d)?)$/.exec(text) ?? [];
-  const today = new Date(now);
-  const day = new Date(now - today.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
-  const at = Date.parse(`${date ?? day}T${time}`);
-  if (Number.isNaN(at)) return undefined;
-  return date === undefined && at > now ? at - 24 * 60 * 60_000 : at;
+/** Parses a time, or returns NaN. If the date is omitted, uses the date that is `days` after `base`. */
+function parseTime(text: string, base: number, days = 0): number {
+  const [, date, hour, rest = ''] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?)(:\d\d(?::\d\d)?)$/.exec(text) ?? [];
+  if (hour === undefined) return NaN;
+  const local = new Date(base);
+  const day = new Date(Date.UTC(local.getFullYear(), local.getMonth(), local.getDate() + days));
+  return Date.parse(`${date ?? day.toISOString().slice(0, 10)}T${hour.padStart(2, '0')}${rest}`);
 }

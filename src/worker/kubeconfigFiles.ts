@@ -70,7 +70,7 @@ export class KubeconfigFiles {
 }
 
 /**
- * Returns whether a kubeconfig resolves to the same context, namespace, server and user as `known`.
+ * Returns whether a kubeconfig resolves to the same context, namespace, server, user and login as `known`.
  * If `context` is undefined, uses the kubeconfig's current context.
  */
 export function leadsTo(known: Target, kubeconfig: Kubeconfig, context: string | undefined): boolean {
@@ -80,7 +80,13 @@ export function leadsTo(known: Target, kubeconfig: Kubeconfig, context: string |
 
 function identity(target: Target): unknown {
   const { name, namespace } = target.context;
-  return [name, namespace, targetId(target), target.user.password];
+  return [
+    name,
+    namespace,
+    targetId(target),
+    target.user.password,
+    target.user.authProvider?.config['id-token'],
+  ];
 }
 
 /** Returns whether both targets have the same server and user. If not, the context needs a new session. */

@@ -208,6 +208,24 @@ test('offers a changed kubeconfig, and uses it only after Refresh', async () => 
   assert.deepEqual(await serverOf(), [B, B]);
 });
 
+test('offers Refresh after a login has renewed the token of an auth provider', async () => {
+  const settings = await write('a', A);
+  const [file = ''] = settings.kubeconfig;
+  const logIn = (token: string): Promise<void> => {
+    const user = { 'auth-provider': { name: 'oidc', config: { 'id-token': token } } };
+    return writeFile(file, kubeconfig(A).replace('{"token":"t"}', JSON.stringify(user)));
+  };
+  await logIn('old');
+  await sessions.configure(settings);
+  await sessions.setVisible(true);
+  (await sessions.own()).hasAnswered = true;
+  await logIn('renewed');
+  for (let i = 0; i < 100 && !sessions.state.isOutdated; i++) await sleep(50);
+  assert.equal(sessions.state.isOutdated, true);
+  await sessions.refresh();
+  assert.equal(sessions.current?.target.user.authProvider?.config['id-token'], 'renewed');
+});
+
 test("lists new contexts without Refresh if the window's own context is unchanged", async () => {
   const settings = await write('a', A);
   const [file = ''] = settings.kubeconfig;

@@ -76,6 +76,8 @@ class RemoteShell implements Shell {
   #status: V1Status | undefined;
   /** The number of output chunks that the listener hasn't processed yet. */
   #pending = 0;
+  /** When the listener last finished a chunk that had paused the socket. */
+  #processedAt = -Infinity;
   #interrupted: Interrupted | undefined;
 
   constructor(socket: WebSocket, listener: ShellListener) {
@@ -125,13 +127,16 @@ class RemoteShell implements Shell {
     this.#pending++;
     this.#socket.pause();
     void taken.finally(() => {
+      this.#processedAt = performance.now();
       if (--this.#pending === 0) this.#socket.resume();
     });
   }
 
   /** Skips output that was written before Ctrl-C, as a local terminal does. A slow listener can be megabytes behind. */
   #interrupt(): void {
-    if (this.#pending === 0 || this.#interrupted) return;
+    // Between two chunks, nothing is pending even if there is a backlog.
+    const isBehind = this.#pending > 0 || performance.now() - this.#processedAt < ARRIVED.silence;
+    if (!isBehind || this.#interrupted) return;
     const timer = setTimeout(() => this.#showRest(), ARRIVED.silence);
     this.#interrupted = { since: performance.now(), timer, text: '' };
     this.#socket.resume();

@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SetRef } from '../../src/model/rows.ts';
 import { requests } from '../../src/protocol/protocol.ts';
+import { SleepyWorker } from '../chaos/sleepyWorker.ts';
 import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
 import { loggingPods, openLog } from '../support/logs.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
@@ -22,7 +23,11 @@ async function openSet(replicas: number, quota?: number) {
   if (quota !== undefined)
     await cluster.must(['-n', namespace.name, 'create', 'quota', 'few', `--hard=pods=${quota}`]);
   const pods = await loggingPods(cluster, namespace.name, folder, replicas);
-  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
+  const worker = new TestWorker(
+    { kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] },
+    {},
+    (script) => new SleepyWorker(script),
+  );
   const received = { text: '', characters: 0, messages: 0 };
   worker.client.onStreamData(({ text }) => {
     received.text = (received.text + text).slice(-100_000);
@@ -39,6 +44,8 @@ async function openSet(replicas: number, quota?: number) {
     received,
     namespace: namespace.name,
     ...pods,
+    /** Returns the size (MB) of the worker's heap after a garbage collection. */
+    heap: async (): Promise<number> => (await (worker.thread as SleepyWorker).held()).heap / 1e6,
     saved: async (path = join(folder, 'saved.log')): Promise<string> => {
       await worker.client.request(requests.saveLog, { id: 'log', path });
       return readFile(path, 'utf8');
@@ -90,14 +97,13 @@ test('loses no lines when 50 pods write a total of 10,000 lines per second', asy
   );
   for (let i = 0; i < 50; i++) await log.write(i, 'begins');
   await eventually('all pods are followed', async () => (await log.saved()).split(' begins\n').length === 51);
-  const memory: number[] = [];
+  const heap = await log.heap();
   const started = performance.now();
   const rounds = 60;
   for (let round = 0; round < rounds; round++) {
     const lines = Array.from({ length: 50 }, (_, i) => `line ${round * 50 + i} ${'.'.repeat(80)}`);
     await Promise.all(Array.from({ length: 50 }, (_, i) => log.write(i, ...lines)));
     await sleep(Math.max(0, started + (round + 1) * 250 - performance.now()));
-    memory.push(process.memoryUsage.rss() / 1e6);
   }
   const seconds = (performance.now() - started) / 1_000;
   const all = rounds * 50 * 50;
@@ -118,9 +124,10 @@ test('loses no lines when 50 pods write a total of 10,000 lines per second', asy
     [...next.values()],
     Array.from({ length: 50 }, () => rounds * 50),
   );
-  const grown = Math.max(...memory.slice(rounds / 2)) - Math.max(...memory.slice(0, rounds / 2));
+  const grown = (await log.heap()) - heap;
   t.diagnostic(
     `${Math.round(all / seconds)} lines/s; ${log.received.messages} messages with ${(log.received.characters / 1e6).toFixed(0)} MB; memory grew by ${grown.toFixed(0)} MB`,
   );
-  assert.ok(grown < 100, `${grown} MB`);
+  // Keeping the lines in memory would take at least 18 MB.
+  assert.ok(grown < 12, `${grown} MB`);
 });

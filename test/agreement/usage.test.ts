@@ -43,7 +43,10 @@ test('shows neither usage nor errors if metrics-server is missing', async () => 
     const all = await rows();
     return all.filter((row) => row.kind === 'nodePod' && row.state === 'ready').length === 4 && all;
   });
-  assert.ok(found.every((row) => !('usage' in row)));
+  await eventually('metrics were requested', () =>
+    worker.log.some((line) => line.startsWith('debug Metrics: ')),
+  );
+  assert.ok([...found, ...(await rows())].every((row) => !('usage' in row)));
   assert.deepEqual(
     worker.log.filter((line) => /^(error|warn)/.test(line)),
     [],

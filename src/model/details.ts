@@ -4,7 +4,7 @@ import type { NodeRow, Row } from './rows.ts';
 import type { Usage } from './usage.ts';
 import { trimPod, trimWarning } from './trim.ts';
 
-/** Items of one kind. `problem` is set if they can't be shown. */
+/** Items of one kind. `problem` is set if some or all of them can't be shown. */
 export interface Part<T> {
   readonly items: readonly T[];
   readonly problem?: string;
@@ -35,16 +35,29 @@ export interface EventDetails {
   readonly count: number;
   /** When the event last occurred (ms since 1970). */
   readonly last: number;
+  /** The object's name, if the event is about an earlier object with that name. */
+  readonly predecessor?: string;
+}
+
+interface ConditionDetails {
+  readonly type: string;
+  readonly status: string;
+  readonly message: string;
+  /** When the status last changed (ms since 1970). */
+  readonly since?: number;
 }
 
 export interface Details {
   /** The object's row, or null if the object no longer exists. */
   readonly row: Row | null;
-  /** The claims of a pod, or the pods of a set. */
+  /** The claims of a pod, or the pods of a set or node. */
   readonly children: readonly Row[];
   readonly containers: readonly ContainerDetails[];
   readonly volumes: readonly VolumeDetails[];
   readonly node?: NodeRow;
+  /** When a node was created (ms since 1970). */
+  readonly created?: number;
+  readonly conditions?: readonly ConditionDetails[];
   readonly events: Part<EventDetails>;
   readonly dnsNames: Part<string>;
   /** Ages are relative to this time (ms since 1970). */
@@ -93,12 +106,45 @@ export function volumeDetails(raw: unknown): readonly VolumeDetails[] {
   });
 }
 
-export function eventDetails(raws: readonly unknown[]): readonly EventDetails[] {
+interface RawNode {
+  readonly metadata?: { readonly creationTimestamp?: string };
+  readonly status?: {
+    readonly conditions?: readonly {
+      readonly type: string;
+      readonly status: string;
+      readonly reason?: string;
+      readonly message?: string;
+      readonly lastTransitionTime?: string | null;
+    }[];
+  };
+}
+
+/** Returns a node's creation time and conditions. `Ready` comes first. Others, such as `DiskPressure`, are included only if true. */
+export function nodeDetails(raw: unknown): Pick<Details, 'created' | 'conditions'> {
+  const node = raw as RawNode;
+  const all = node.status?.conditions ?? [];
+  const conditions = [
+    ...all.filter(({ type }) => type === 'Ready'),
+    ...all.filter(({ type, status }) => type !== 'Ready' && status === 'True'),
+  ].map(({ type, status, reason = '', message = reason, lastTransitionTime }) => ({
+    type,
+    status,
+    message,
+    ...(lastTransitionTime ? { since: Date.parse(lastTransitionTime) } : {}),
+  }));
+  const created = node.metadata?.creationTimestamp;
+  return { conditions, ...(created ? { created: Date.parse(created) } : {}) };
+}
+
+/** Merges identical events, newest first. `uid` distinguishes the current object from its predecessors. */
+export function eventDetails(raws: readonly unknown[], uid = ''): readonly EventDetails[] {
   const merged = new Map<string, EventDetails>();
   for (const raw of raws) {
     const { type = 'Normal' } = raw as { readonly type?: string };
-    const { reason, message, count, last } = trimWarning(raw);
-    const key = [type, reason, message].join('\0');
+    const { reason, message, count, last, involved } = trimWarning(raw);
+    // The kubelet uses the name of its node as the UID.
+    const isCurrent = [uid, involved.name, ''].includes(involved.uid);
+    const key = [type, reason, message, isCurrent].join('\0');
     const known = merged.get(key);
     merged.set(key, {
       type,
@@ -106,6 +152,7 @@ export function eventDetails(raws: readonly unknown[]): readonly EventDetails[] 
       message,
       count: count + (known?.count ?? 0),
       last: Math.max(last, known?.last ?? 0),
+      ...(isCurrent ? {} : { predecessor: involved.name }),
     });
   }
   return [...merged.values()].sort((a, b) => b.last - a.last);

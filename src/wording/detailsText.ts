@@ -12,14 +12,22 @@ type Line = readonly string[];
 
 /** Writes the details of a pod, set or node as plain text. The most important details come first. */
 export function detailsText(details: Details): string {
-  const { row, children, containers, volumes, node, events, dnsNames, now } = details;
+  const { row, children, containers, volumes, node, events, dnsNames, conditions = [], now } = details;
   if (!row) return `${l10n.t('The object no longer exists.')}\n`;
   const ago = (time: number): string => l10n.t('{0} ago', formatDuration(Math.max(0, now - time)));
   const claims = children.filter(({ kind }) => kind === 'claim' || kind === 'problem');
-  const others = row.kind === 'statefulset' || row.kind === 'daemonset' ? children : [];
+  const others = ['statefulset', 'daemonset', 'node'].includes(row.kind) ? children : [];
   const sections: readonly (readonly [title: string, lines: readonly Line[]])[] = [
     [titleOf(row), []],
-    [l10n.t('Status'), statusLines(row, ago)],
+    [l10n.t('Status'), statusLines(row, details, ago)],
+    [
+      l10n.t('Conditions'),
+      conditions.map(({ type, status, since, message }) => [
+        `${type}=${status}`,
+        since === undefined ? '' : ago(since),
+        message,
+      ]),
+    ],
     [row.kind === 'daemonset' ? l10n.t('Nodes') : l10n.t('Pods'), others.map(rowLine)],
     [
       l10n.t('Containers'),
@@ -35,11 +43,13 @@ export function detailsText(details: Details): string {
     [l10n.t('Node'), node ? [rowLine(node), ...node.taints.map((taint) => ['', taint])] : []],
     [
       l10n.t('Events'),
-      partLines(events, ({ type, reason, message, count, last }) => [
+      partLines(events, ({ type, reason, message, count, last, predecessor }) => [
         ago(last),
         type,
         reason,
-        count > 1 ? `${message} (×${count})` : message,
+        [predecessor && `[${l10n.t('previous {0}', predecessor)}]`, message, count > 1 && `(×${count})`]
+          .filter(Boolean)
+          .join(' '),
       ]),
     ],
     [l10n.t('DNS names'), partLines(dnsNames, (name) => [name])],
@@ -69,10 +79,11 @@ function titleOf(row: Row): string {
   }
 }
 
-function statusLines(row: Row, ago: (time: number) => string): readonly Line[] {
+function statusLines(row: Row, details: Details, ago: (time: number) => string): readonly Line[] {
   const { description, tooltip } = present(row);
   const causes = 'reasons' in row ? row.reasons.map(reasonText) : tooltip.slice(1);
-  const created = 'reasons' in row && row.pod ? [l10n.t('Created {0}', ago(row.pod.created))] : [];
+  const time = 'reasons' in row ? row.pod?.created : details.created;
+  const created = time === undefined ? [] : [l10n.t('Created {0}', ago(time))];
   const usage = 'reasons' in row ? usageLines(row.usage) : [];
   return [...new Set([description, ...causes, ...usage, ...created])].filter(Boolean).map((text) => [text]);
 }
@@ -100,7 +111,7 @@ function rowLine(row: Row): Line {
 }
 
 function partLines<T>({ items, problem }: Part<T>, lineOf: (item: T) => Line): readonly Line[] {
-  return problem === undefined ? items.map(lineOf) : [[problem]];
+  return [...items.map(lineOf), ...(problem === undefined ? [] : [[problem]])];
 }
 
 /** Aligns all columns except the last one. */

@@ -1,12 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
+import { next } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
-import type { Clock } from '../base/timers.ts';
+import { delay, type Clock } from '../base/timers.ts';
 import type { Api } from '../cluster/api.ts';
-import { listFirst, type RawObject } from '../cluster/list.ts';
+import { listFirst, type Page, type RawObject } from '../cluster/list.ts';
 import { getObject } from '../cluster/verbs.ts';
 import {
   containerDetails,
+  nodeDetails,
   dnsNames,
   eventDetails,
   volumeDetails,
@@ -24,7 +26,7 @@ import type { Answers } from './answers.ts';
 import { setResources } from './findSet.ts';
 import type { RowService } from './rowService.ts';
 import type { Session } from './session.ts';
-import type { Sessions } from './sessions.ts';
+import { CLUSTER_SCOPE, type Sessions } from './sessions.ts';
 
 interface Deps {
   readonly sessions: Sessions;
@@ -36,6 +38,8 @@ interface Deps {
 const LEASE = 20_000;
 /** The maximum number of events or Services that are read. */
 const MOST = 500;
+/** How long (ms) to wait for metrics. If they arrive later, the next update shows them. */
+const METRICS_WAIT = 300;
 
 /** Answers requests for the details of a pod, set or node. Reads no Secrets. */
 export function serveDetails(answers: Answers, deps: Deps): void {
@@ -44,7 +48,8 @@ export function serveDetails(answers: Answers, deps: Deps): void {
     const { sources, usage } = deps.rows(session);
     const row = findRow(wanted.key, sources);
     if (!row) return { ...nothing, now: sources.now };
-    const [details] = await Promise.all([readDetails(session.client, row, sources, signal), usage.refresh()]);
+    const metrics = Promise.race([usage.refresh(), delay(deps.clock, METRICS_WAIT)]);
+    const [details] = await Promise.all([readDetails(session.client, row, sources, signal), metrics]);
     const containers = usage.ofContainers('reasons' in row ? (row.pod?.ref.uid ?? '') : '');
     return {
       ...details,
@@ -83,18 +88,34 @@ const nothing = {
 async function open({ sessions, clock }: Deps, wanted: RowRef, signal: AbortSignal): Promise<Session> {
   const { target, namespace, isRefresh } = wanted;
   const session = isRefresh ? sessions.get(target) : await sessions.of(target);
-  if (!session) {
-    throw new UserError({
-      code: 'conflict',
-      message: l10n.t('Context {0} is disconnected.', target.context),
-    });
+  if (!session) throw disconnected(target.context);
+  const pin = sessions.pin(session, namespace ?? CLUSTER_SCOPE);
+  try {
+    while (!hasLoaded(session, namespace)) await next(session.onDidChange, signal);
+  } finally {
+    clock.after(LEASE, () => pin.dispose());
   }
-  const pin = sessions.pin(session, namespace);
-  clock.after(LEASE, () => pin.dispose());
-  const names = [...setResources, 'pods'] as const;
-  if (namespace !== undefined && !names.some((name) => session.denied(name, namespace)))
-    await sessions.listed(session, namespace, signal);
   return session;
+}
+
+/**
+ * Returns whether the store has the objects for a row. Only nodes have no namespace.
+ * @throws UserError if the objects can't be listed
+ */
+function hasLoaded(session: Session, namespace: string | undefined): boolean {
+  if (session.state.watch.is === 'idle') throw disconnected(session.store.context);
+  const needed =
+    namespace === undefined
+      ? (['nodes'] as const)
+      : ([...setResources, 'pods'] as const).filter((name) => !session.denied(name, namespace));
+  const missing = needed.filter((name) => session.unlisted(name, namespace));
+  const failure = missing.map((name) => session.failure(name, namespace)).find(Boolean);
+  if (failure) throw new UserError(failure);
+  return missing.length === 0 && (namespace !== undefined || !session.isLoading(['pods']));
+}
+
+function disconnected(context: string): UserError {
+  return new UserError({ code: 'conflict', message: l10n.t('Context {0} is disconnected.', context) });
 }
 
 function findRow(key: string, sources: RowSources): Row | undefined {
@@ -106,6 +127,7 @@ interface ObjectPath {
   readonly path: string;
   readonly kind: string;
   readonly name: string;
+  readonly uid: string;
   /** Events about nodes are in the namespace `default`. */
   readonly namespace: string;
 }
@@ -114,21 +136,22 @@ function objectOf(row: Row | undefined): ObjectPath | undefined {
   switch (row?.kind) {
     case 'statefulset':
     case 'daemonset': {
-      const { kind, namespace, name } = row.set;
-      return { kind, namespace, name, path: pathOf('apis/apps/v1', `${row.kind}s`, name, namespace) };
+      const { kind, namespace, name, uid } = row.set;
+      return { kind, namespace, name, uid, path: pathOf('apis/apps/v1', `${row.kind}s`, name, namespace) };
     }
     case 'slot':
     case 'place':
     case 'nodePod': {
       if (!row.pod) return undefined;
-      const { namespace, name } = row.pod.ref;
-      return { kind: 'Pod', namespace, name, path: pathOf('api/v1', 'pods', name, namespace) };
+      const { namespace, name, uid } = row.pod.ref;
+      return { kind: 'Pod', namespace, name, uid, path: pathOf('api/v1', 'pods', name, namespace) };
     }
     case 'node':
       return {
         kind: 'Node',
         namespace: 'default',
         name: row.name,
+        uid: row.uid,
         path: pathOf('api/v1', 'nodes', row.name),
       };
     default:
@@ -153,11 +176,7 @@ async function readDetails(
   const list = async (plural: string, fieldSelector?: string): Promise<Part<RawObject>> => {
     const path = `/api/v1/namespaces/${encodeURIComponent(about?.namespace ?? '')}/${plural}`;
     const trim = (raw: unknown): RawObject => raw as RawObject;
-    return part(
-      listFirst({ client, path, query: { fieldSelector }, trim, signal }, MOST).then(
-        ({ objects }) => objects,
-      ),
-    );
+    return part(plural, listFirst({ client, path, query: { fieldSelector }, trim, signal }, MOST));
   };
   const [raw, events, services] = await Promise.all([
     object && getObject(client, object.path, signal),
@@ -167,17 +186,23 @@ async function readDetails(
     object && object.kind !== 'Node' ? list('services') : { items: [] },
   ]);
   const node = nodeOf(row, sources);
-  const hasPods = raw && row.kind !== 'node';
   return {
     row,
     children: childRows(row.key, sources),
-    containers: hasPods ? containerDetails(raw) : [],
-    volumes: hasPods ? volumeDetails(raw) : [],
+    ...objectDetails(row, raw),
     ...(node ? { node } : {}),
-    events: { ...events, items: eventDetails(events.items) },
+    events: { ...events, items: eventDetails(events.items, about?.uid) },
     dnsNames: { ...services, items: raw ? dnsNames(raw, services.items) : [] },
     now: sources.now,
   };
+}
+
+function objectDetails(
+  row: Row,
+  raw: RawObject | undefined,
+): Pick<Details, 'containers' | 'volumes' | 'created' | 'conditions'> {
+  if (raw && row.kind !== 'node') return { containers: containerDetails(raw), volumes: volumeDetails(raw) };
+  return { containers: [], volumes: [], ...(raw && nodeDetails(raw)) };
 }
 
 function nodeOf(row: Row, sources: RowSources): NodeRow | undefined {
@@ -187,10 +212,15 @@ function nodeOf(row: Row, sources: RowSources): NodeRow | undefined {
   return node?.kind === 'node' ? node : undefined;
 }
 
-/** Returns the items, or an error if they can't be read (for example, because the user lacks permission). */
-async function part<T>(items: Promise<readonly T[]>): Promise<Part<T>> {
+/** Returns the items. Sets `problem` if there are too many, or if the user lacks permission. */
+async function part<T>(plural: string, page: Promise<Page<T>>): Promise<Part<T>> {
   try {
-    return { items: await items };
+    const { objects: items, complete } = await page;
+    if (complete) return { items };
+    return {
+      items,
+      problem: l10n.t('Only the first {0} {1} were read. Use kubectl to see all of them.', MOST, plural),
+    };
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'forbidden') throw error;
     return { items: [], problem: error.message };

@@ -1,5 +1,5 @@
 import { toDisposable, type Disposable } from '../base/disposable.ts';
-import { Emitter, type Event } from '../base/emitter.ts';
+import { Emitter, next } from '../base/emitter.ts';
 import { toErrorData, type ErrorData } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import { Client } from '../cluster/client.ts';
@@ -22,6 +22,8 @@ interface Deps {
 const LINGER = 60_000;
 /** The interval (ms) between checks for a changed kubeconfig. */
 const RECHECK = 2_000;
+/** Pin this instead of a namespace to keep watching nodes. */
+export const CLUSTER_SCOPE = '';
 
 /**
  * The sessions of all contexts in use: the window's session, and those of port forwards. A session runs while a view is visible or a
@@ -347,14 +349,16 @@ export class Sessions implements Disposable {
     if (this.#isWatched(context)) session.start();
   }
 
-  /** Returns whether a port forward or stream uses a namespace of the context. */
+  /** Returns whether a port forward, stream or document needs the watches of the context. */
   #isWatched(context: string): boolean {
     return [...(this.#pins.get(context)?.keys() ?? [])].some((namespace) => namespace !== undefined);
   }
 
   #confine(session: Session): void {
     const pins = this.#pins.get(session.store.context);
-    const pinned = [...(pins?.keys() ?? [])].filter((namespace) => namespace !== undefined);
+    const pinned = [...(pins?.keys() ?? [])]
+      .filter((key) => key !== undefined)
+      .filter((key) => key !== CLUSTER_SCOPE);
     const chosen = session === this.#current ? this.settings.namespaces : pinned;
     session.setNamespaces(chosen, pinned);
   }
@@ -378,21 +382,4 @@ export class Sessions implements Disposable {
     this.#changed.dispose();
     this.#replaced.dispose();
   }
-}
-
-/** Resolves when the event fires. Rejects when the signal aborts. */
-function next(event: Event<void>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      subscription.dispose();
-      reject(signal.reason as Error);
-    };
-    const subscription = event(() => {
-      subscription.dispose();
-      signal.removeEventListener('abort', abort);
-      resolve();
-    });
-    if (signal.aborted) abort();
-    else signal.addEventListener('abort', abort, { once: true });
-  });
 }

@@ -9,16 +9,12 @@ import type { ForwardState } from '../model/rows.ts';
 import { Carriers } from './carriers.ts';
 import { Connections, type ForwardLimits } from './connections.ts';
 import { countingClock, type CountingClock } from './counting.ts';
-import { isLoopback, listen, listenNear, LOOPBACK, type Listener } from './listener.ts';
+import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.ts';
 import { Occupancy, placeLabel } from './place.ts';
 import type { ForwardCounts, ForwardIdentity, Occupant, PlaceWatch, Reach } from './types.ts';
 
-export interface ForwardOptions {
+export interface ForwardOptions extends WantedPort {
   readonly identity: ForwardIdentity;
-  /** The local port, or 0 for any free port. */
-  readonly localPort: number;
-  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
-  readonly isExact?: boolean;
   /** The address to listen on. Defaults to loopback. */
   readonly address?: string;
   /** The watch on the target pod. The forward disposes of the watch. */
@@ -102,9 +98,9 @@ export class Forward implements Disposable {
   async start(): Promise<void> {
     if (this.#state.is !== 'starting' || this.#listener) throw new Error('The forward was already started');
     try {
-      const listener = await (this.#options.isExact ? listen : listenNear)(
+      const listener = await listenNear(
         this.address,
-        this.#options.localPort,
+        this.#options,
         (socket) => this.#accept(socket),
         (error) => this.#close(l10n.t('Error on the local port: {0}', error.message)),
       );

@@ -26,7 +26,7 @@ export function isLoopback(address: string): boolean {
  * Loopback means 127.0.0.1 and, if available, ::1.
  * @throws UserError (`port-taken`, `invalid`)
  */
-export async function listen(address: string, port: number, ...[accept, onFailure]: Rest): Promise<Listener> {
+async function listen(address: string, port: number, ...[accept, onFailure]: Rest): Promise<Listener> {
   const both = address === '' || address === 'localhost' || address === LOOPBACK;
   for (let attempt = 0; ; attempt++) {
     const first = await bind(both ? LOOPBACK : address, port, accept);
@@ -55,13 +55,24 @@ export async function listen(address: string, port: number, ...[accept, onFailur
   }
 }
 
+export interface WantedPort {
+  /** The local port, or 0 for any free port. */
+  readonly localPort: number;
+  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
+  readonly isExact?: boolean;
+  /** Ports to skip in the search for a free port. */
+  readonly reserved?: readonly number[];
+}
+
 /**
- * Like {@link listen}, but takes the next free port if `port` is unavailable. Privileged ports are moved up by 8000 (80 → 8080).
+ * Like {@link listen}, but takes the next free port if necessary and allowed. Privileged ports are moved up by 8000 (80 → 8080).
  */
-export async function listenNear(address: string, port: number, ...rest: Rest): Promise<Listener> {
+export async function listenNear(address: string, wanted: WantedPort, ...rest: Rest): Promise<Listener> {
+  const { localPort: port, isExact, reserved = [] } = wanted;
+  if (isExact) return listen(address, port, ...rest);
   const from = port < 1024 ? port + 8000 : port + 1;
   const next = Array.from({ length: Math.min(200, 65_536 - from) }, (_, i) => from + i);
-  for (const candidate of [port, ...next]) {
+  for (const candidate of [port, ...next.filter((other) => !reserved.includes(other))]) {
     try {
       return await listen(address, candidate, ...rest);
     } catch (error) {

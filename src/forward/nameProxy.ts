@@ -12,7 +12,7 @@ import { Connections, describe, type ForwardLimits } from './connections.ts';
 import { countingClock, type CountingClock } from './counting.ts';
 import { FirstBytes } from './firstBytes.ts';
 import { readHttpRequest } from './httpRequest.ts';
-import { listen, listenNear, LOOPBACK, type Listener } from './listener.ts';
+import { listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.ts';
 import { Occupancy } from './place.ts';
 import { endWith, InvalidClient, type ProxyRequest } from './proxyRequest.ts';
 import { readSocksRequest } from './socksRequest.ts';
@@ -21,11 +21,7 @@ import type { ForwardCounts, Reach } from './types.ts';
 const HANDSHAKE = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;
 
-interface Options {
-  /** The local port, or 0 for any free port. */
-  readonly localPort: number;
-  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
-  readonly isExact?: boolean;
+interface Options extends WantedPort {
   /** The password that clients must send, or undefined if none is required. */
   readonly password: string | undefined;
   /** @throws UserError for a name that can't be reached */
@@ -86,9 +82,9 @@ export class NameProxy implements Disposable {
 
   /** Opens the local port. @throws UserError (`port-taken`) */
   async start(): Promise<void> {
-    const listener = await (this.#options.isExact ? listen : listenNear)(
+    const listener = await listenNear(
       LOOPBACK,
-      this.#options.localPort,
+      this.#options,
       (socket) => void this.#accept(socket),
       (error) => this.close(l10n.t('Error on the local port: {0}', error.message)),
     );

@@ -6,7 +6,7 @@ import type { Log } from '../cluster/types.ts';
 import type { ForwardRow } from '../model/rows.ts';
 import type { ForwardLimits } from './connections.ts';
 import { Forward } from './forward.ts';
-import { LOOPBACK } from './listener.ts';
+import { LOOPBACK, type WantedPort } from './listener.ts';
 import { identityKey } from './place.ts';
 import type { EveryPlace, ForwardCounts, ForwardIdentity, ForwardPlace, PlaceWatch, Reach } from './types.ts';
 
@@ -44,16 +44,23 @@ export class Forwards implements Disposable {
 
   /**
    * Starts a forward unless it already exists, and returns its ID.
-   * If the local port is in use, takes the next free port. With `isExact`, fails instead.
+   * If the local port is in use, takes the next free port that isn't `reserved`. With `isExact`, fails instead.
    * @throws UserError
    */
-  start(identity: ForwardIdentity, localPort: number, isExact = false): Promise<string> {
+  start(
+    identity: ForwardIdentity,
+    localPort: number,
+    isExact = false,
+    reserved: readonly number[] = [],
+  ): Promise<string> {
     const existing = this.#find(identity, localPort);
     if (existing !== undefined) return Promise.resolve(existing);
     const key = forwardId(identity, localPort);
     const running = this.#starting.get(key);
     if (running) return running;
-    const start = this.#start(identity, localPort, isExact).finally(() => this.#starting.delete(key));
+    const start = this.#start(identity, { localPort, isExact, reserved }).finally(() =>
+      this.#starting.delete(key),
+    );
     this.#starting.set(key, start);
     return start;
   }
@@ -106,13 +113,12 @@ export class Forwards implements Disposable {
     return undefined;
   }
 
-  async #start(identity: ForwardIdentity, localPort: number, isExact: boolean): Promise<string> {
+  async #start(identity: ForwardIdentity, wanted: WantedPort): Promise<string> {
     if (this.#disposed) throw cancelled();
     const address = this.#host.address() || LOOPBACK;
     const forward = new Forward({
       identity,
-      localPort,
-      isExact,
+      ...wanted,
       address,
       place: this.#host.watchPlace(identity),
       reach: this.#host.reach(identity),

@@ -132,9 +132,22 @@ export class WorkerClient implements Disposable {
    */
   async startForward(forward: StartForward): Promise<ForwardRow | ForwardSetRow> {
     const row = await this.request(requests.startForward, forward);
-    const { identity } = forward;
-    this.#forwards.set(row.id, { identity, localPort: row.localPort });
+    this.#remember(forward, row);
     return row;
+  }
+
+  #remember({ identity }: StartForward, row: ForwardRow | ForwardSetRow): void {
+    const members = row.kind === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
+    this.#forwards.set(row.id, { identity, localPort: row.localPort, ...members });
+  }
+
+  /** Keeps track of a set's ports as pods are added and removed. */
+  #rememberMembers(changes: readonly RowChange[]): void {
+    for (const { row } of changes) {
+      if (row?.kind !== 'forwardSet') continue;
+      const known = this.#forwards.get(row.id);
+      if (known) this.#remember(known, row);
+    }
   }
 
   /** Starts a proxy for names in the cluster. If the worker is restarted, the proxy keeps its port and password. */
@@ -196,7 +209,10 @@ export class WorkerClient implements Disposable {
     const on = <P>(type: Notification<P>, hear: (params: P) => void): void => {
       connection.onNotification(type.method, hear);
     };
-    on(notifications.rowsChanged, (e) => this.#rowsChanged.fire(e));
+    on(notifications.rowsChanged, (e) => {
+      if (e.view === 'forwards') this.#rememberMembers(e.changes);
+      this.#rowsChanged.fire(e);
+    });
     on(notifications.connection, (e) => this.#connectionChanged.fire(e));
     on(notifications.deleteProgress, (e) => this.#deleteProgress.fire(e));
     on(notifications.followed, (e) => this.#followed.fire(e));
@@ -275,12 +291,15 @@ export class WorkerClient implements Disposable {
     const all = [...forwards];
     for (const [id, forward] of all) this.#forwards.set(id, forward);
     const lost: Restored['lost'][number][] = [];
+    const reserved = all.flatMap(([, { identity, localPort, memberPorts = {} }]) =>
+      identity.place.kind === 'set' ? Object.values(memberPorts) : [localPort],
+    );
     const restore = async (some: typeof all, isExact: boolean): Promise<typeof all> => {
       const taken: typeof all = [];
       const start = async ([id, forward]: (typeof all)[number]): Promise<void> => {
         if (this.#thread !== thread) return;
         try {
-          await this.#startAgain(id, { ...forward, isExact });
+          await this.#startAgain(id, { ...forward, isExact, reserved });
         } catch (error) {
           if (isExact && error instanceof UserError && error.code === 'port-taken') taken.push([id, forward]);
           // If the worker has ended, the next one tries again.
@@ -315,7 +334,7 @@ export class WorkerClient implements Disposable {
     const row = await this.request(requests.startForward, { ...forward, restores: id });
     // The user stopped the forward while the worker was restarting.
     if (!this.#forwards.delete(id)) await this.request(requests.stopForward, { id: row.id });
-    else this.#forwards.set(row.id, { identity: forward.identity, localPort: row.localPort });
+    else this.#remember(forward, row);
   }
 
   dispose(): void {

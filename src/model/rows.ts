@@ -345,6 +345,8 @@ export interface ForwardSetRow extends RowBase {
   readonly remotePort: number | string;
   /** The requested port for the first pod. */
   readonly localPort: number;
+  /** The actual local ports, by ordinal or node. */
+  readonly memberPorts: Readonly<Record<string, number>>;
   readonly forwards: readonly ForwardRow[];
 }
 

@@ -17,7 +17,6 @@ import type {
   VolumeTemplate,
   WatchState,
 } from '../cluster/types.ts';
-import type { EveryPlace, ForwardIdentity, ForwardPlace } from '../forward/types.ts';
 import type { Details } from '../model/details.ts';
 import type { MapContent, MapQuery, MapUpdate } from '../model/map.ts';
 import type { KeyedKind, KindRef, KnownKeys, KnownLabel, Landing, Listing } from '../model/known.ts';
@@ -39,7 +38,9 @@ import type {
   StatefulSetRow,
   TargetRef,
 } from '../model/rows.ts';
+import type { StartForward } from './forwards.ts';
 
+export type { StartForward };
 export type {
   ApplyOutcome,
   Comparison,
@@ -147,16 +148,6 @@ export interface NamedSet {
 export interface FollowedSet {
   readonly set: NamedSet;
   readonly row?: StatefulSetRow | DaemonSetRow;
-}
-
-export interface StartForward {
-  readonly identity: ForwardIdentity<ForwardPlace | EveryPlace>;
-  /** The local port, or 0 for any free port. If the requested port is in use, the next free port is used. */
-  readonly localPort: number;
-  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
-  readonly isExact?: boolean;
-  /** The ID of a forward to restore. The request fails if the context now refers to a different server or user. */
-  readonly restores?: string;
 }
 
 export interface ConnectionString {

@@ -71,7 +71,7 @@ function ended({ context }: ForwardIdentity): Occupant {
 /** Starts a forward and returns its ID. If the request doesn't specify a server and user, uses those of the context. */
 export async function startForward(
   { sessions, forwards, sets }: { sessions: Sessions; forwards: Forwards; sets: SetForwards },
-  { identity, localPort, restores, isExact = false }: StartForward,
+  { identity, localPort, restores, isExact = false, memberPorts = {}, reserved = [] }: StartForward,
 ): Promise<string> {
   const session = await sessions.of(identity);
   const bound = { ...identity, ...targetRef(session.store) };
@@ -80,8 +80,12 @@ export async function startForward(
   try {
     const { place } = bound;
     await assertMayForward(session, bound.namespace, restores !== undefined);
-    if (place.kind !== 'set') return await forwards.start({ ...bound, place }, localPort, isExact);
-    return await sets.start(session, { ...bound, place }, localPort, isExact);
+    if (place.kind !== 'set') return await forwards.start({ ...bound, place }, localPort, isExact, reserved);
+    return await sets.start(
+      session,
+      { identity: { ...bound, place }, localPort, memberPorts, reserved },
+      isExact,
+    );
   } finally {
     pin.dispose();
   }

@@ -3,12 +3,12 @@ import type { Disposable } from '../base/disposable.ts';
 import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import type { Log } from '../cluster/types.ts';
-import { placeLabel } from '../forward/place.ts';
 import { forwardId, type Forwards } from '../forward/registry.ts';
 import type { EveryPlace, ForwardIdentity, ForwardPlace } from '../forward/types.ts';
 import { compareNames, parseOrdinal } from '../model/names.ts';
 import { place as placeOn } from '../model/placement.ts';
 import type { ForwardSetRow } from '../model/rows.ts';
+import type { StartForward } from '../protocol/protocol.ts';
 import type { Session } from './session.ts';
 import type { Sessions } from './sessions.ts';
 
@@ -35,19 +35,15 @@ export class SetForwards implements Disposable {
   }
 
   /** Starts a set's forwards if they don't exist yet, and returns the ID that they share. @throws UserError */
-  async start(
-    session: Session,
-    identity: ForwardIdentity<EveryPlace>,
-    localPort: number,
-    isExact: boolean,
-  ): Promise<string> {
+  async start(session: Session, wanted: Wanted, isExact: boolean): Promise<string> {
+    const { identity, localPort } = wanted;
     const id = forwardId(identity, localPort);
     const known = this.#sets.get(id);
     if (known && !known.isClosed) return id;
     this.stop(id);
     const count = placesOf(session, identity)?.all.length ?? 0;
     if (count > MAX_PODS) throw tooMany(identity.place.set, count);
-    const set = new SetForward(id, { identity, localPort }, this.#deps, session);
+    const set = new SetForward(id, wanted, this.#deps, session);
     this.#sets.set(id, set);
     try {
       await set.start(isExact);
@@ -77,9 +73,8 @@ export class SetForwards implements Disposable {
   }
 }
 
-interface Wanted {
+interface Wanted extends Pick<StartForward, 'localPort' | 'memberPorts' | 'reserved'> {
   readonly identity: ForwardIdentity<EveryPlace>;
-  readonly localPort: number;
 }
 
 class SetForward implements Disposable {
@@ -88,20 +83,29 @@ class SetForward implements Disposable {
   readonly #deps: Deps;
   /** The IDs of the forwards, by ordinal or node. */
   readonly #members = new Map<string, string>();
+  /** The ports to restore, by ordinal or node. */
+  readonly #saved: ReadonlyMap<string, number>;
   readonly #pin: Disposable;
   #timer: Disposable | undefined;
+  #isRestoring = true;
   #isStopped = false;
 
   constructor(id: string, wanted: Wanted, deps: Deps, session: Session) {
     this.#id = id;
     this.#wanted = wanted;
     this.#deps = deps;
+    this.#saved = new Map(Object.entries(wanted.memberPorts ?? {}));
     this.#pin = deps.sessions.pin(session, wanted.identity.namespace);
   }
 
   get row(): ForwardSetRow {
     const { identity, localPort } = this.#wanted;
     const forwards = this.#deps.forwards.list().filter(({ memberOf }) => memberOf === this.#id);
+    const ports = new Map(this.#isRestoring ? this.#saved : []);
+    for (const member of forwards) {
+      const place = this.#deps.forwards.get(member.id)?.identity.place;
+      if (place) ports.set(memberKey(place), member.localPort);
+    }
     return {
       kind: 'forwardSet',
       key: `forward:${this.#id}`,
@@ -112,6 +116,7 @@ class SetForward implements Disposable {
       place: identity.place.set,
       remotePort: identity.remotePort,
       localPort,
+      memberPorts: Object.fromEntries(ports),
       forwards,
     };
   }
@@ -124,7 +129,11 @@ class SetForward implements Disposable {
   }
 
   async start(isExact: boolean): Promise<void> {
-    await this.#align(isExact);
+    // Don't wait until the set is listed, because other forwards could take these ports in the meantime.
+    for (const key of this.#saved.keys())
+      await this.#add(memberAt(this.#wanted.identity.place, key), isExact);
+    this.#isRestoring = false;
+    await this.#align(isExact && this.#saved.size === 0);
     this.#followLater(INTERVAL);
   }
 
@@ -149,24 +158,31 @@ class SetForward implements Disposable {
     const session = sessions.get(identity);
     const found = session && placesOf(session, identity);
     if (!found) return;
-    const places = new Map(found.all.slice(0, MAX_PODS).map((place) => [placeLabel(place), place]));
-    for (const [label, id] of found.isComplete ? this.#members : []) {
-      if (places.has(label)) continue;
-      this.#members.delete(label);
+    const places = new Map(found.all.slice(0, MAX_PODS).map((place) => [memberKey(place), place]));
+    for (const [key, id] of found.isComplete ? this.#members : []) {
+      if (places.has(key)) continue;
+      this.#members.delete(key);
       forwards.stop(id);
     }
-    for (const [label, place] of places) {
-      if (this.#members.has(label)) continue;
-      const id = await forwards.start({ ...identity, place, memberOf: this.#id }, this.#nextPort(), isExact);
-      if (this.#isStopped) return forwards.stop(id);
-      this.#members.set(label, id);
-    }
+    for (const place of places.values()) await this.#add(place, isExact);
+  }
+
+  async #add(place: ForwardPlace, isExact: boolean): Promise<void> {
+    const { forwards } = this.#deps;
+    const { identity, reserved } = this.#wanted;
+    const key = memberKey(place);
+    if (this.#isStopped || this.#members.has(key)) return;
+    const port = this.#saved.get(key) ?? this.#nextPort();
+    const id = await forwards.start({ ...identity, place, memberOf: this.#id }, port, isExact, reserved);
+    if (this.#isStopped) forwards.stop(id);
+    else this.#members.set(key, id);
   }
 
   #nextPort(): number {
     const { forwards } = this.#deps;
     const used = [...this.#members.values()].map((id) => forwards.get(id)?.localPort ?? 0);
-    const next = used.length === 0 ? this.#wanted.localPort : Math.max(...used) + 1;
+    let next = used.length === 0 ? this.#wanted.localPort : Math.max(...used) + 1;
+    while (this.#wanted.reserved?.includes(next)) next++;
     return next < 65_536 ? next : 0;
   }
 
@@ -176,6 +192,18 @@ class SetForward implements Disposable {
     for (const id of this.#members.values()) this.#deps.forwards.stop(id);
     this.#pin.dispose();
   }
+}
+
+/** Returns the ordinal or node. Unlike a label, it doesn't depend on the display language. */
+function memberKey(place: ForwardPlace): string {
+  return place.kind === 'slot' ? String(place.ordinal) : place.kind === 'node' ? place.node : place.name;
+}
+
+/** Reverses {@link memberKey}. Forwards find their set by name, so they don't need its UID. */
+function memberAt({ setKind, set }: EveryPlace, key: string): ForwardPlace {
+  return setKind === 'StatefulSet'
+    ? { kind: 'slot', setUid: '', set, ordinal: Number(key) }
+    : { kind: 'node', setUid: '', set, node: key };
 }
 
 interface Places {

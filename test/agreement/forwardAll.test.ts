@@ -40,13 +40,14 @@ describe('Port Forward All', { concurrency: false }, () => {
     kind: 'StatefulSet' | 'DaemonSet',
     name: string,
     localPort = 0,
+    remotePort = 8080,
   ): Promise<ForwardSetRow> {
     const named = { kind, namespace: space.name, name };
     const { set } = await worker.client.request(requests.places, named);
     const { context, targetId = '', namespace } = set;
     const place = { kind: 'set', setKind: kind, set: name } as const;
     const forward: StartForward = {
-      identity: { context, targetId, namespace, place, remotePort: 8080 },
+      identity: { context, targetId, namespace, place, remotePort },
       localPort,
     };
     const row = await worker.client.startForward(forward);
@@ -60,7 +61,7 @@ describe('Port Forward All', { concurrency: false }, () => {
   const answering = (row: ForwardSetRow | undefined): Promise<readonly (string | undefined)[]> =>
     Promise.all((row?.forwards ?? []).map(({ localPort }) => ask(localPort, 'ping')));
 
-  test('forwards consecutive ports, adds and removes them when the StatefulSet is scaled, and stops all forwards together', async () => {
+  test('adds and removes ports when the StatefulSet is scaled, and stops all forwards together', async () => {
     const occupied = createServer().listen(0, '127.0.0.1');
     await once(occupied, 'listening');
     const { port } = occupied.address() as AddressInfo;
@@ -94,6 +95,58 @@ describe('Port Forward All', { concurrency: false }, () => {
     const { listeners, forwardSets } = await worker.client.request(requests.counts);
     assert.deepEqual({ listeners, forwardSets }, { listeners: 0, forwardSets: 0 });
     occupied.close();
+  });
+
+  test('forwards consecutive ports, and restores each port to the same pod', async (t) => {
+    // Below the ephemeral ports, which other tests could take.
+    const base = 21_017;
+    for (const pod of ['staging-0', 'staging-1', 'staging-2', 'prod-0', 'prod-1']) {
+      const server = createServer((socket) =>
+        socket.on('error', () => undefined).on('data', () => socket.end(pod)),
+      );
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      t.after(() => server.close());
+      const { port: targetPort } = server.address() as AddressInfo;
+      await cluster.mapPort({ namespace: space.name, pod, port: 9090, targetPort });
+    }
+    const stopAll = async (): Promise<void> => {
+      for (const id of [...worker.client.forwards.keys()]) await worker.client.stopForward(id);
+    };
+    t.after(stopAll);
+    const reaches = (...pods: readonly string[]): Promise<boolean> =>
+      eventually(pods.join(), async () => {
+        const answers = await Promise.all(pods.map((_, i) => ask(base + i, 'who')));
+        return answers.join() === pods.join();
+      });
+    for (const name of ['staging', 'prod']) {
+      await cluster.must(['-n', space.name, 'create', '-f', '-'], {
+        input: JSON.stringify(statefulSet(name, 2)),
+      });
+      await eventually(name, async () =>
+        (await worker.client.request(requests.sets)).some((set) => set.name === name),
+      );
+      await start('StatefulSet', name, base, 9090);
+    }
+    await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1');
+    const saved = [...worker.client.forwards];
+    await cluster.must(['-n', space.name, 'scale', 'sts/staging', '--replicas=3']);
+    await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1', 'staging-2');
+    await eventually('the new port is remembered', () =>
+      [...worker.client.forwards.values()].some(({ memberPorts }) => memberPorts?.['2'] === base + 4),
+    );
+
+    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    worker.thread?.terminate();
+    await restored;
+    await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1', 'staging-2');
+
+    // Neither a pod whose port is in use nor a new pod may take the port of another pod.
+    await stopAll();
+    const other = createServer((socket) => socket.on('data', () => socket.end('other')));
+    await once(other.listen(base, '127.0.0.1'), 'listening');
+    t.after(() => other.close());
+    await worker.client.restoreForwards(new Map(saved.reverse()));
+    await reaches('other', 'staging-1', 'prod-0', 'prod-1', 'staging-0', 'staging-2');
   });
 
   test('forwards ports to the pod on each node of a DaemonSet', async () => {

@@ -47,6 +47,7 @@ export interface ClusterOptions {
 }
 
 export interface PortMapping {
+  readonly pod?: string;
   readonly namespace: string;
   readonly port: number;
   /** The port of a TCP server on 127.0.0.1. */
@@ -203,12 +204,17 @@ export class Cluster {
   }
 
   /**
-   * Maps a port on every simulated pod in a namespace to a local server. Forwarding any other port fails, as it would with a real kubelet.
+   * Maps a port on one or all simulated pods in a namespace to a local server. Forwarding any other port fails, as it would with a real kubelet.
    */
-  async mapPort({ namespace, port, targetPort }: PortMapping): Promise<void> {
+  async mapPort({ namespace, pod, port, targetPort }: PortMapping): Promise<void> {
     const forwards = [{ ports: [port], target: { address: '127.0.0.1', port: targetPort } }];
-    const spec = { selector: { matchNamespaces: [namespace] }, forwards };
-    await this.apply(kwokObject('ClusterPortForward', { name: `${namespace}-${port}` }, spec));
+    const spec = {
+      selector: { matchNamespaces: [namespace], ...(pod ? { matchNames: [pod] } : {}) },
+      forwards,
+    };
+    await this.apply(
+      kwokObject('ClusterPortForward', { name: [namespace, pod, port].filter(Boolean).join('-') }, spec),
+    );
   }
 
   /** Serves a file as the log of one simulated pod, or of all pods in a namespace. The file must be in the CRI log format. */

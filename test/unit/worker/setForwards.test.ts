@@ -23,7 +23,7 @@ test('starts the forwards of a set again after they have ended', async () => {
   const sets = new SetForwards(deps as never);
   const place = { kind: 'set', setKind: 'StatefulSet', set: 'web' } as const;
   const identity = { context: 'c', namespace: 'shop', place, remotePort: 80 };
-  const start = () => sets.start(session as never, identity, 8080, false);
+  const start = () => sets.start(session as never, { identity, localPort: 8080 }, false);
   const id = await start();
   // The context pointed to another server for a while.
   for (const forward of forwards.values()) forward.isClosed = true;

@@ -25,13 +25,16 @@ export const openNamesTerminal: MakeVerb = (deps) => ({
     const row = rowsOf(clicked, selected).find((one) => one.kind === 'names') ?? (await chooseProxy(deps));
     const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
     const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
+    const namespaces = row.namespaces.map(visible).join(', ');
+    const context = visible(row.context);
     const terminal = vscode.window.createTerminal({
-      name: row.namespaces.map(visible).join(', '),
+      name: `${namespaces} (${context})`,
       iconPath: new vscode.ThemeIcon('globe'),
       env: environment(at, new URL(row.server).hostname),
       message: vscode.l10n.t(
-        'In this terminal, programs that support proxies can reach Services and pods in {0} by name. The proxy rejects all other hosts.',
-        row.namespaces.map(visible).join(', '),
+        'In this terminal, programs that support proxies can reach Services and pods in {0} (context {1}) by name. The proxy rejects all other hosts.',
+        namespaces,
+        context,
       ),
       // A restored terminal would have an outdated password.
       isTransient: true,
@@ -55,14 +58,19 @@ function environment(at: string, apiServer: string): Record<string, string> {
   return { ...variables, ...Object.fromEntries(lowercase) };
 }
 
+/** Returns a proxy of the window's context. */
 async function chooseProxy(deps: VerbDeps): Promise<NamesRow> {
-  const rows = deps.worker.running ? await deps.worker.request(requests.forwards) : [];
-  const open = rows.filter((row) => row.kind === 'names' && row.state.is !== 'closed') as NamesRow[];
+  const { context } = await deps.worker.request(requests.where);
+  const rows = await deps.worker.request(requests.forwards);
+  const open = rows
+    .filter((row) => row.kind === 'names')
+    .filter((row) => row.context === context && row.state.is !== 'closed');
   const [only, ...others] = open;
   if (!only) return start(deps, []);
   if (others.length === 0) return only;
   const items = open.map((row) => ({ label: present(row).label, row }));
-  return (await pick(items, { placeHolder: vscode.l10n.t('Select the namespaces to connect to') })).row;
+  const placeHolder = vscode.l10n.t('Select the namespaces to connect to in context {0}', visible(context));
+  return (await pick(items, { placeHolder })).row;
 }
 
 async function start({ worker, choices, views }: VerbDeps, rows: readonly Row[]): Promise<NamesRow> {

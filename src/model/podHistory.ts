@@ -3,9 +3,19 @@ import type { Pod } from './objects.ts';
 import { readySince } from './podState.ts';
 import type { PlaceState } from './rows.ts';
 
+interface PodVersion {
+  readonly uid: string;
+  readonly resourceVersion: string;
+  /** When the Ready condition last changed. */
+  readonly transition: number | undefined;
+}
+
 interface Track {
-  /** The UID of the current pod, or undefined while there is no pod. */
-  uid: string | undefined;
+  /** The current pod, or undefined while there is no pod. */
+  pod: PodVersion | undefined;
+  /** When the watch last reported the pod, or stopped. */
+  seen: number;
+  isPaused: boolean;
   phases: readonly Phase[];
 }
 
@@ -24,6 +34,9 @@ const LONGEST_START = 10 * 60_000;
  */
 const ROUNDING = 2_000;
 
+/** A change that is noticed more than this many ms late happened while the watch was interrupted. */
+const LATE = 10_000;
+
 /** Identifies pods by name, so that the history continues when a pod or its StatefulSet is re-created. */
 export function podKey(namespace: string, name: string): string {
   return `${namespace}/${name}`;
@@ -39,21 +52,30 @@ export class PodHistory {
   /** Records a change to a pod. `before` is the previous state, which is used if the pod has no record yet. */
   changed(key: string, { pod, state }: PodPhase, now: number, before?: PodPhase): readonly Phase[] {
     const track = this.#tracks.get(key) ?? this.#start(key, before);
-    const isKnown = track.uid === pod.meta.uid;
-    track.uid = pod.meta.uid;
-    const phases = isKnown
-      ? [{ state, since: sinceOf(pod, state, now), ...placeOf(pod) }]
-      : pastOf(pod, state);
-    for (const phase of phases) append(track, phase);
+    if (track.pod?.uid === pod.meta.uid) appendChange(track, { pod, state }, now);
+    else appendPod(track, { pod, state });
+    if (track.isPaused || track.pod?.resourceVersion !== pod.meta.resourceVersion) track.seen = now;
+    track.pod = versionOf(pod);
+    track.isPaused = false;
     return track.phases;
   }
 
   /** Records that an ordinal has no pod. */
   vacant(key: string, state: PlaceState, now: number, before?: PodPhase): readonly Phase[] {
     const track = this.#tracks.get(key) ?? this.#start(key, before);
-    track.uid = undefined;
+    if (track.isPaused) appendGap(track, now);
+    track.pod = undefined;
+    track.isPaused = false;
     append(track, { state, since: now });
     return track.phases;
+  }
+
+  /** Records that a pod is no longer watched. */
+  pause(key: string, now: number): void {
+    const track = this.#tracks.get(key);
+    if (!track) return;
+    track.seen = now;
+    track.isPaused = true;
   }
 
   has(key: string): boolean {
@@ -65,7 +87,12 @@ export class PodHistory {
   }
 
   #start(key: string, before: PodPhase | undefined): Track {
-    const track = { uid: before?.pod.meta.uid, phases: before ? pastOf(before.pod, before.state) : [] };
+    const track = {
+      pod: before && versionOf(before.pod),
+      seen: -Infinity,
+      isPaused: false,
+      phases: before ? pastOf(before.pod, before.state) : [],
+    };
     this.#tracks.set(key, track);
     if (this.#tracks.size > MAX_TRACKS) {
       const [oldest] = this.#tracks.keys();
@@ -80,6 +107,43 @@ export interface PodPhase {
   readonly state: PlaceState;
 }
 
+function versionOf({ meta: { uid, resourceVersion }, conditions }: Pod): PodVersion {
+  return { uid, resourceVersion, transition: conditions.find(({ type }) => type === 'Ready')?.since };
+}
+
+/** Adds the current phase of a known pod. */
+function appendChange(track: Track, { pod, state }: PodPhase, now: number): void {
+  const previous = track.phases.at(-1)?.state;
+  const { transition = now } = versionOf(pod);
+  const hasFlipped = transition !== (track.pod?.transition ?? transition);
+  const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE;
+  const since = sinceOf(pod, state, isLate ? transition : now);
+  const isMissed = track.isPaused
+    ? hasFlipped || state !== previous
+    : hasFlipped && previous === 'ready' && state === 'ready';
+  if (isMissed) appendGap(track, since);
+  append(track, { state, since, ...placeOf(pod) });
+}
+
+/** Adds the phases of a new pod. */
+function appendPod(track: Track, { pod, state }: PodPhase): void {
+  const { created } = pod.meta;
+  const last = track.phases.at(-1);
+  // The end of the previous pod was noticed late or not at all.
+  if (last && (track.pod || last.since - created > LATE)) appendGap(track, created);
+  for (const phase of pastOf(pod, state)) append(track, phase);
+}
+
+/** Marks the time from the last observation to `until` as unknown. Removes later phases, which were noticed too late. */
+function appendGap(track: Track, until: number): void {
+  const earlier = track.phases.filter(({ since }) => since < until);
+  const start = earlier.at(-1)?.since ?? until;
+  // If the pod was seen after `until`, the watch was already behind.
+  const from = track.seen - until > LATE ? start : Math.max(start, track.seen);
+  track.phases = earlier.filter(({ since }) => since < from);
+  if (from < until) append(track, { state: 'unknown', since: from });
+}
+
 /** Derives the phases of a pod from its timestamps. */
 function pastOf(pod: Pod, state: PlaceState): readonly Phase[] {
   const { created } = pod.meta;
@@ -89,7 +153,8 @@ function pastOf(pod: Pod, state: PlaceState): readonly Phase[] {
   const since = Math.max(created, sinceOf(pod, state, ready?.since ?? created));
   const first = since - created > LONGEST_START ? 'unknown' : 'starting';
   return [
-    { state: first, since: created, ...place },
+    // The pod may have waited for a node during this phase.
+    { state: first, since: created, revision: pod.revision },
     { state, since, ...place },
   ];
 }

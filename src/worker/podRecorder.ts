@@ -21,8 +21,9 @@ export class PodRecorder implements Disposable {
     this.#subscription = store.onDidChange((touched) => this.#record(touched));
   }
 
-  #record({ pods, before, gone }: Touched): void {
+  #record({ pods, before, gone, unwatched }: Touched): void {
     const now = this.#clock.date();
+    for (const { meta } of unwatched) this.history.pause(podKey(meta.namespace, meta.name), now);
     for (const pod of gone) {
       const key = podKey(pod.meta.namespace, pod.meta.name);
       const slot = this.#slotOf(pod);

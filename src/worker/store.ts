@@ -79,7 +79,7 @@ export class Store implements StoreView, Disposable {
       for (const set of this.#sets.values()) this.#touch(set, touched);
     }
     // Objects of a stopped watch may still exist, so don't report them as deleted.
-    if (forgotten) touched.gone.length = 0;
+    if (forgotten) touched.unwatched = touched.gone.splice(0);
     if (touched.namespaces.size > 0 || touched.nodes.size > 0) this.#changed.fire(touched);
   }
 

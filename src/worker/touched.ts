@@ -15,6 +15,8 @@ export interface Touched {
   readonly before: ReadonlyMap<string, Pod>;
   /** The deleted pods. Pods that disappear because their watch has stopped don't count. */
   readonly gone: readonly Pod[];
+  /** The pods whose watch has stopped. */
+  readonly unwatched: readonly Pod[];
 }
 
 /** Collects what a change affects. */
@@ -25,6 +27,7 @@ export class Touching implements Touched {
   readonly pods: Pod[] = [];
   readonly before = new Map<string, Pod>();
   readonly gone: Pod[] = [];
+  unwatched: readonly Pod[] = [];
 }
 
 /** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */

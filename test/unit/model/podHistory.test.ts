@@ -26,6 +26,14 @@ describe('the history of a pod', () => {
     assert.deepEqual(text(phases), ['unknown -90000', 'ready -30']);
   });
 
+  test('shows no node for an unobserved start, which includes the wait for a node', () => {
+    const phases = new PodHistory().changed('k', phaseOf(pod('web-0', web)), NOW);
+    assert.deepEqual(
+      phases.map(({ node }) => node),
+      [undefined, 'n1'],
+    );
+  });
+
   test('continues when a pod is re-created', () => {
     const history = new PodHistory();
     const old = pod('web-0', web, { created: 300, readyFor: 280 });
@@ -44,7 +52,7 @@ describe('the history of a pod', () => {
       'pending 6',
       'starting 8',
     ]);
-    assert.deepEqual([phases.at(0)?.node, phases.at(-1)?.node], ['n1', 'n2']);
+    assert.deepEqual([phases.at(1)?.node, phases.at(-1)?.node], ['n1', 'n2']);
   });
 
   test("ignores changes that don't affect the state", () => {

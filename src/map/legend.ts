@@ -31,9 +31,11 @@ export class Legend {
       for (const [i, button] of buttons.entries()) setText(button, entries[i]?.text ?? '');
       return;
     }
-    if (!entries.some(({ state }) => state === this.selected)) this.selected = undefined;
     this.#element.replaceChildren(...entries.map((entry) => this.#button(entry)));
     this.paint();
+    if (this.selected === undefined || entries.some(({ state }) => state === this.selected)) return;
+    this.selected = undefined;
+    this.#onSelect();
   }
 
   /** Draws the symbols again after the theme has changed. */

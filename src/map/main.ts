@@ -112,9 +112,8 @@ function update(change: MapChange): void {
   if (isPlaced) surface.redraw(isOfPods ? undefined : change.tiles.map(({ name }) => name));
   else surface.resize();
   if (!isTable()) return;
-  if (isPlaced)
-    for (const { name } of [...change.tiles, ...change.timelines]) table.update(name, view.row(name));
-  else fillTable();
+  const items = [...change.tiles, ...change.timelines];
+  if (!isPlaced || !items.every(({ name }) => table.update(name, view.row(name)))) fillTable();
 }
 
 document.title = start.title;
@@ -136,7 +135,7 @@ window.addEventListener('message', ({ data }: MessageEvent<MapMessage>) => {
   if (data.change) update(data.change);
 });
 new MutationObserver(() => legend.paint()).observe(document.body, { attributes: true });
-// Redraw every second, because the time axis moves.
-if (isOfPods) setInterval(() => surface.redraw(), 1000);
+// Redraw every second, because the time axis moves and durations grow.
+if (isOfPods) setInterval(() => (isTable() ? fillTable() : surface.redraw()), 1000);
 showMode();
 vscode.postMessage({ is: 'open', groupBy: isOfPods ? undefined : saved.chosen });

@@ -12,7 +12,7 @@ export class Table {
   readonly #onOpen: (name: string) => void;
   readonly #elements = new Map<string, HTMLTableRowElement>();
   #head = '';
-  #rows: readonly TableRow[] = [];
+  #rows = new Map<string, TableRow>();
   #frame = 0;
 
   constructor(table: HTMLTableElement, onOpen: (name: string) => void) {
@@ -25,23 +25,26 @@ export class Table {
     const head = JSON.stringify([caption, columns]);
     if (head !== this.#head) this.#start(caption, columns);
     this.#head = head;
-    this.#rows = rows;
-    const names = new Set(rows.map(({ name }) => name));
+    this.#rows = new Map(rows.map((row) => [row.name, row]));
     for (const [name, element] of this.#elements) {
-      if (names.has(name)) continue;
+      if (this.#rows.has(name)) continue;
       element.remove();
       this.#elements.delete(name);
     }
     this.#place();
   }
 
-  /** Updates the text of a row. Keeps the row even if it no longer matches the selected state. */
-  update(name: string, changed: TableRow | undefined): void {
+  /** Updates the text of a row. Returns false if the row must be added or removed, which requires {@link show}. */
+  update(name: string, changed: TableRow | undefined): boolean {
+    if (!changed) return !this.#rows.has(name);
+    if (!this.#rows.has(name)) return false;
+    this.#rows.set(name, changed);
     const element = this.#elements.get(name);
-    for (const [i, text] of (changed?.cells ?? []).entries()) {
+    for (const [i, text] of changed.cells.entries()) {
       const cell = element?.cells[i];
       if (i > 0 && cell && cell.textContent !== text) cell.textContent = text;
     }
+    return true;
   }
 
   #start(caption: string, columns: readonly string[]): void {
@@ -59,7 +62,7 @@ export class Table {
     cancelAnimationFrame(this.#frame);
     let added = 0;
     let previous: HTMLTableRowElement | undefined;
-    for (const row of this.#rows) {
+    for (const row of this.#rows.values()) {
       let element = this.#elements.get(row.name);
       if (element) this.update(row.name, row);
       else {

@@ -11,6 +11,8 @@ const skip = noWindow() ?? false;
 const ZONE = 'topology.kubernetes.io/zone';
 const facts = { timelines: [], isGone: false, now: Date.now() };
 
+const grouped = { ...facts, labels: [ZONE, 'pool'], groupBy: ZONE };
+
 const nodes = (count: number): readonly Tile[] =>
   Array.from({ length: count }, (_, i) => ({ name: `node-${i}`, state: 'ready', group: `zone-${i % 3}` }));
 
@@ -35,4 +37,88 @@ test('the table of a map keeps the focus while nodes are added and removed', { s
   });
   assert.equal(await page.locator(':focus').textContent(), 'node-499');
   assert.equal(await page.getByRole('columnheader').count(), 5);
+});
+
+const changeOf = (name: string, state: Tile['state']): MapChange => ({
+  ...facts,
+  tiles: nodes(500)
+    .filter((tile) => tile.name === name)
+    .map((tile) => ({ ...tile, state })),
+  removed: [],
+});
+
+test(
+  'the table follows the selected state, and shows all nodes when this state disappears',
+  { skip },
+  async () => {
+    await using browser = await openMapPage({ title: 'Map' });
+    const { page } = browser;
+    const shows = (...names: readonly string[]): Promise<void> =>
+      eventually(
+        async () => assert.deepEqual(await page.locator('tbody button').allTextContents(), names),
+        5_000,
+      );
+    await browser.send({ content: { ...grouped, tiles: nodes(3) } });
+    await browser.send({ change: changeOf('node-0', 'failing') });
+    await page.getByRole('button', { name: 'Show as Table' }).click();
+    await page.getByRole('button', { name: 'Failing 1' }).click();
+    await shows('node-0');
+    await browser.send({ change: changeOf('node-1', 'failing') });
+    await shows('node-0', 'node-1');
+    await browser.send({ change: changeOf('node-0', 'ready') });
+    await shows('node-1');
+    await browser.send({ change: changeOf('node-1', 'ready') });
+    await shows('node-0', 'node-1', 'node-2');
+  },
+);
+
+test('the table keeps changes that arrive while it adds rows', { skip }, async () => {
+  await using browser = await openMapPage({ title: 'Map' });
+  const { page } = browser;
+  await page.getByRole('button', { name: 'Show as Table' }).click();
+  await browser.send({ content: { ...grouped, tiles: nodes(500) }, change: changeOf('node-0', 'failing') });
+  await page.locator('tbody tr').nth(499).waitFor({ state: 'attached' });
+  assert.match((await page.locator('tbody tr').first().textContent()) ?? '', /^node-0.*Failing/);
+});
+
+test('the durations in the table of a StatefulSet advance', { skip }, async () => {
+  await using browser = await openMapPage({ title: 'Map', set: { kind: 'StatefulSet', name: 'db' } });
+  const { page } = browser;
+  await page.getByRole('button', { name: 'Show as Table' }).click();
+  const timelines = [{ name: 'db-0', phases: [{ state: 'ready', since: facts.now }] }] as const;
+  await browser.send({ content: { ...grouped, tiles: [], timelines } });
+  await page.getByRole('cell', { name: /Ready for [2-9]s/ }).waitFor({ timeout: 10_000 });
+});
+
+test('hovering over a node shows the cause of its problem', { skip }, async () => {
+  await using browser = await openMapPage({ title: 'Map' });
+  const { page } = browser;
+  const reason = { code: 'event', reason: 'KubeletNotReady', message: 'PLEG is not healthy' } as const;
+  await browser.send({ content: { ...grouped, tiles: [{ name: 'node-0', state: 'nodeNotReady', reason }] } });
+  await page.getByRole('button', { name: 'Node not ready 1' }).waitFor();
+  // The focus ring reveals the tile's position on the canvas.
+  await page.locator('#canvas').press('ArrowRight');
+  const box = await page.locator('#ring').boundingBox();
+  assert.ok(box);
+  const tooltip = page.locator('#tooltip');
+  const hover = (): Promise<void> => page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
+  await hover();
+  await page.mouse.move(0, 0);
+  await tooltip.waitFor({ state: 'hidden' });
+  await hover();
+  await tooltip.waitFor();
+  assert.match(await tooltip.innerText(), /node-0.*PLEG is not healthy/s);
+});
+
+test('changing Group by requests and shows the new groups', { skip }, async () => {
+  await using browser = await openMapPage({ title: 'Map' });
+  const { page } = browser;
+  await browser.send({ content: { ...grouped, tiles: nodes(2) } });
+  await page.getByRole('button', { name: 'Show as Table' }).click();
+  await page.getByRole('combobox', { name: 'Group by' }).selectOption('pool');
+  assert.deepEqual(await page.evaluate('requests.at(-1)'), { is: 'open', groupBy: 'pool' });
+  const tiles = nodes(2).map((tile, i) => ({ ...tile, group: i === 0 ? 'spot' : 'gpu' }));
+  await browser.send({ content: { ...grouped, tiles, groupBy: 'pool' } });
+  await page.getByRole('columnheader', { name: 'pool' }).waitFor();
+  assert.deepEqual(await page.locator('tbody td:nth-child(2)').allTextContents(), ['gpu', 'spot']);
 });

@@ -11,6 +11,8 @@ interface Items {
   readonly timelines: readonly Timeline[];
 }
 
+type Facts = Pick<MapChange, 'now' | 'revision' | 'isGone'>;
+
 const NONE: Items = { tiles: [], timelines: [] };
 
 /** Returns a set, or its successor with the same name. */
@@ -37,6 +39,7 @@ export class MapView {
   #isDirty = false;
   /** The UID of the set in the last result. '' if there was none. */
   #uid = '';
+  #sent: Facts | undefined;
 
   constructor(query: MapQuery, sources: () => RowSources, history: PodHistory) {
     this.#query = query;
@@ -67,7 +70,8 @@ export class MapView {
     this.#shown.clear();
     this.#changed(items);
     this.#settle();
-    return { ...this.#facts(sources), ...items, labels: this.#labels, groupBy: this.#groupBy };
+    this.#sent = this.#facts(sources);
+    return { ...this.#sent, ...items, labels: this.#labels, groupBy: this.#groupBy };
   }
 
   /** Returns the changes since the last result, or undefined if there are none. */
@@ -83,8 +87,11 @@ export class MapView {
     );
     const changed = this.#changed(items);
     this.#settle();
-    if (changed.tiles.length + changed.timelines.length + removed.length === 0) return undefined;
-    return { ...this.#facts(sources), ...changed, removed };
+    const facts = this.#facts(sources);
+    const isSame = facts.isGone === this.#sent?.isGone && facts.revision === this.#sent.revision;
+    this.#sent = facts;
+    if (isSame && changed.tiles.length + changed.timelines.length + removed.length === 0) return undefined;
+    return { ...facts, ...changed, removed };
   }
 
   /** When the map becomes outdated, even if the cluster doesn't change (ms since 1970). */
@@ -98,7 +105,7 @@ export class MapView {
     return this.#query.set && currentSet(this.#query.set, this.#sources().view);
   }
 
-  #facts(sources: RowSources): Pick<MapChange, 'now' | 'revision' | 'isGone'> {
+  #facts(sources: RowSources): Facts {
     const wanted = this.#query.set;
     const set = this.#set;
     const { now, unlisted } = sources;
@@ -110,6 +117,7 @@ export class MapView {
   #setItems(sources: RowSources): Items {
     const set = this.#set;
     this.#uid = set?.meta.uid ?? '';
+    this.#until.delete('');
     if (!set) return NONE;
     return this.#timed('', sources, (timed) =>
       set.kind === 'StatefulSet'

@@ -270,6 +270,28 @@ describe('the map of a StatefulSet', () => {
     );
   });
 
+  test('reports a new revision and a deletion, even if no pod changes', () => {
+    const empty = { ...db, replicas: 0 };
+    const cluster = new Cluster({ statefulsets: [empty] });
+    const map = cluster.map(empty);
+    map.content();
+    cluster.put('statefulsets', { ...empty, status: { ...empty.status, updateRevision: 'r2' } });
+    assert.equal(map.change()?.revision, 'r2');
+    cluster.remove('statefulsets', empty);
+    assert.equal(map.change()?.isGone, true);
+  });
+
+  test('expects no further change after the set was deleted', () => {
+    const slow = { ...db, replicas: 1, minReadySeconds: 60 };
+    const cluster = new Cluster({ statefulsets: [slow], pods: [pod('db-0', slow)] });
+    const map = cluster.map(slow);
+    map.content();
+    assert.ok(map.until < Infinity);
+    cluster.remove('statefulsets', slow);
+    map.change();
+    assert.equal(map.until, Infinity);
+  });
+
   test('ignores a set with the same name in another context', () => {
     const cluster = new Cluster({ nodes: [node('n1')], statefulsets: [db] });
     const other = { ...setRef(db, cluster.store), context: 'other', uid: 'other' };

@@ -35,15 +35,17 @@ interface System extends Protocol {
   readonly images: RegExp;
 }
 
-// The variable names come from the images' startup scripts (docker-library and bitnami). The formats come from the MongoDB, libpq and Redis
-// documentation.
+// The variable names come from the images' startup scripts (docker-library, mongodb and bitnami). The formats come from the MongoDB,
+// libpq and Redis documentation.
 const systems: readonly System[] = [
   {
-    images: /^mongo(db)?$/,
+    images: /^(mongo(db)?|mongodb-(community|enterprise)-server|percona-server-mongodb)$/,
     port: 27017,
     variables: [
       'MONGO_INITDB_ROOT_USERNAME',
       'MONGO_INITDB_ROOT_PASSWORD',
+      'MONGODB_INITDB_ROOT_USERNAME',
+      'MONGODB_INITDB_ROOT_PASSWORD',
       'MONGODB_ROOT_USER',
       'MONGODB_ROOT_PASSWORD',
       'MONGODB_REPLICA_SET_NAME',
@@ -51,7 +53,8 @@ const systems: readonly System[] = [
     // Without directConnection, a replica set redirects clients to names that only resolve in the cluster.
     write: (address, env) => `mongodb://${mongoLogin(env)}${address}/?directConnection=true`,
     writeSet({ hosts, command, proxy }, env) {
-      const replicaSet = /--replSet[= ]"?([\w.-]+)/.exec(command)?.[1] ?? env.get('MONGODB_REPLICA_SET_NAME');
+      const replicaSet =
+        /--replSet[= ]["']?([\w.-]+)/.exec(command)?.[1] ?? env.get('MONGODB_REPLICA_SET_NAME');
       const options = new URLSearchParams({
         ...(replicaSet === undefined ? {} : { replicaSet }),
         proxyHost: proxy.host,
@@ -130,8 +133,13 @@ function first(env: ReadonlyMap<string, string>, ...names: readonly string[]): s
 }
 
 function mongoLogin(env: ReadonlyMap<string, string>): string {
-  const password = first(env, 'MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_ROOT_PASSWORD');
-  const user = first(env, 'MONGO_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER');
+  const password = first(
+    env,
+    'MONGODB_INITDB_ROOT_PASSWORD',
+    'MONGO_INITDB_ROOT_PASSWORD',
+    'MONGODB_ROOT_PASSWORD',
+  );
+  const user = first(env, 'MONGODB_INITDB_ROOT_USERNAME', 'MONGO_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER');
   return login(user ?? (password === undefined ? undefined : 'root'), password);
 }
 

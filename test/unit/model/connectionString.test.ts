@@ -57,3 +57,27 @@ test('supports custom ports, but no metrics ports or unknown images', () => {
   assert.equal(written('mongo', 27018), 'mongodb://localhost:7007/?directConnection=true');
   assert.equal(written('', 1), undefined);
 });
+
+test('recognizes the images of MongoDB and Percona', () => {
+  for (const [image, prefix] of [
+    ['mongodb/mongodb-community-server:8.0-ubi9', 'MONGODB'],
+    ['mongodb/mongodb-enterprise-server', 'MONGODB'],
+    ['percona/percona-server-mongodb:7.0', 'MONGO'],
+  ] as const) {
+    const env = { [`${prefix}_INITDB_ROOT_USERNAME`]: 'u', [`${prefix}_INITDB_ROOT_PASSWORD`]: 'p' };
+    assert.equal(written(image, 27017, env), 'mongodb://u:p@localhost:7007/?directConnection=true');
+    for (const name of Object.keys(env))
+      assert.ok(protocolOf({ image, ports: [] }, 0)?.variables.includes(name));
+  }
+  assert.equal(written('percona/percona-server-mongodb-operator', 8080), undefined);
+});
+
+test('reads the name of a replica set with or without quotes', () => {
+  const proxy = { host: 'localhost', port: '1080', username: 'u', password: 'p' };
+  const protocol = protocolOf({ image: 'mongo', ports: [] }, 27017);
+  for (const command of ['--replSet=rs0', '--replSet "rs0"', "--replSet 'rs0'"])
+    assert.match(
+      protocol?.writeSet?.({ hosts: ['db-0'], command, proxy }, new Map()) ?? '',
+      /replicaSet=rs0&/,
+    );
+});

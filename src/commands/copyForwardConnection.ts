@@ -67,11 +67,8 @@ export const copyForwardConnection: MakeVerb = ({ worker, settings }) => ({
 });
 
 /** Returns the StatefulSet to connect to. If there are several in the namespaces, the user selects one. */
-async function chooseSet(worker: WorkerClient, { context, namespaces }: NamesRow): Promise<SetRef> {
-  const all = await worker.request(requests.sets);
-  const sets = all.filter(
-    (set) => set.kind === 'StatefulSet' && set.context === context && namespaces.includes(set.namespace),
-  );
+async function chooseSet(worker: WorkerClient, { id, namespaces }: NamesRow): Promise<SetRef> {
+  const sets = await worker.request(nameRequests.sets, { id });
   const [only, ...others] = sets;
   if (!only) {
     throw new UserError({

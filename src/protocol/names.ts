@@ -31,6 +31,8 @@ const request = <P, R>(method: string): Request<P, R> => ({ method });
 export const nameRequests = {
   start: request<ConnectByName, StartedByName>('names/start'),
   credentials: request<{ id: string }, ProxyCredentials>('names/credentials'),
+  /** Lists the StatefulSets that a proxy reaches, regardless of the window's context and namespaces. */
+  sets: request<{ id: string }, readonly SetRef[]>('names/sets'),
   /**
    * Returns a connection string for a client that connects to all pods of a StatefulSet through the proxy at `address` (host and
    * port). The string contains passwords, so show it only to the user who requested it.

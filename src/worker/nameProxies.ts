@@ -4,17 +4,19 @@ import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
+import { listAll, type RawObject } from '../cluster/list.ts';
 import type { Log } from '../cluster/types.ts';
 import { ClusterNames } from '../forward/clusterNames.ts';
 import { LOOPBACK } from '../forward/listener.ts';
 import { NameProxy } from '../forward/nameProxy.ts';
 import type { ForwardCounts } from '../forward/types.ts';
 import { targetRef } from '../model/refs.ts';
-import type { NamesRow } from '../model/rows.ts';
+import type { NamesRow, SetRef } from '../model/rows.ts';
 import { nameRequests, type ConnectByName, type StartedByName } from '../protocol/names.ts';
 import type { Answers } from './answers.ts';
 import { setConnectionString } from './connectionStrings.ts';
 import { assertMayForward, reachOf } from './forwardsHost.ts';
+import { pathOf } from './resources.ts';
 import { targetChanged } from './sameTarget.ts';
 import type { Sessions } from './sessions.ts';
 
@@ -38,10 +40,28 @@ export function serveNames(answers: Answers, deps: Deps): NameProxies {
   const names = new NameProxies(deps);
   answers.on(nameRequests.start, (wanted) => names.start(wanted));
   answers.on(nameRequests.credentials, ({ id }) => names.credentials(id));
+  answers.on(nameRequests.sets, ({ id }, signal) =>
+    statefulSets(deps.sessions, names.parameters(id), signal),
+  );
   answers.on(nameRequests.connectionString, (wanted, signal) =>
     setConnectionString(deps.sessions, { ...wanted, proxy: names.credentials(wanted.id) }, signal),
   );
   return names;
+}
+
+async function statefulSets(
+  sessions: Sessions,
+  proxy: ConnectByName,
+  signal: AbortSignal,
+): Promise<readonly SetRef[]> {
+  const { client } = await sessions.of(proxy);
+  const trim = (raw: unknown): SetRef => {
+    const { namespace = '', name = '', uid = '' } = (raw as RawObject).metadata ?? {};
+    return { kind: 'StatefulSet', ...targetRef(proxy), namespace, name, uid };
+  };
+  const paths = proxy.namespaces.map((namespace) => pathOf('statefulsets', namespace));
+  const lists = await Promise.all(paths.map((path) => listAll({ client, path, trim, signal })));
+  return lists.flatMap(({ objects }) => objects);
 }
 
 /**
@@ -128,8 +148,13 @@ export class NameProxies implements Disposable {
 
   /** @throws UserError if the proxy was stopped */
   credentials(id: string): { readonly username: string; readonly password: string } {
+    return { username: USERNAME, password: this.parameters(id).password };
+  }
+
+  /** @throws UserError if the proxy was stopped */
+  parameters(id: string): Running['again'] {
     const running = this.#running.get(id);
-    if (running) return { username: USERNAME, password: running.again.password };
+    if (running) return running.again;
     throw new UserError({ code: 'not-found', message: l10n.t('This connection has ended.') });
   }
 

@@ -22,7 +22,7 @@ const HANDSHAKE = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;
 
 interface Options extends WantedPort {
-  /** The password that clients must send, or undefined if none is required. */
+  /** The password that clients must send, or undefined if none is required. Read for each new connection. */
   readonly password: string | undefined;
   /** @throws UserError for a name that can't be reached */
   resolve(host: string, port: number): Promise<NamedPlace>;

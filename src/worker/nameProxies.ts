@@ -103,7 +103,9 @@ export class NameProxies implements Disposable {
         new NameProxy({
           localPort: wanted.localPort ?? PORT,
           isExact: wanted.localPort !== undefined,
-          password: sessions.settings.requirePassword === false ? undefined : password,
+          get password() {
+            return sessions.settings.requirePassword === false ? undefined : password;
+          },
           async resolve(host, port) {
             await names.listed();
             return names.resolve(host, port);

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { afterEach, beforeEach, test } from 'node:test';
 import { SocksClient } from 'socks';
 import { UserError } from '../../../src/base/errors.ts';
@@ -225,4 +228,16 @@ test('resets connections when their pod is replaced or the proxy is closed', asy
   proxy?.close('Another server');
   await until(() => clients.every(({ error }) => error === 'ECONNRESET'), 'both end');
   assert.deepEqual(proxy?.state, { is: 'closed', why: 'Another server' });
+});
+
+test('listens only on loopback addresses', async () => {
+  const { localPort } = await start();
+  const others = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .filter(({ internal, family }) => !internal && family === 'IPv4')
+    .map(({ address }) => address);
+  // On Linux, this address reaches a listener on all interfaces, even without a network.
+  if (process.platform === 'linux') others.push('127.0.0.2');
+  for (const address of others)
+    await assert.rejects(once(connect(localPort, address), 'connect'), { code: 'ECONNREFUSED' }, address);
 });

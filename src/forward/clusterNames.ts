@@ -79,14 +79,14 @@ export class ClusterNames implements Disposable {
     for (const meaning of meaningsOf(name, namespace)) {
       const endpoints = this.#namespaces.get(meaning.namespace);
       const service = endpoints?.service(meaning.service);
-      if (!endpoints || !service || service.isExternal) continue;
+      if (!endpoints || !service) continue;
       const { host } = meaning;
       if (host !== undefined && !endpoints.hasHost(service.name, host)) {
         // Try the next meaning. If Service `shop` has no pod `web`, `web.shop` can still mean Service `web` in namespace `shop`.
         unknown ??= unknownPod(host, service);
         continue;
       }
-      if (!service.hasSelector && endpoints.endpoints(service.name).length === 0) throw withoutPods(service);
+      assertLeadsToPods(service, endpoints);
       const remotePort = service.isHeadless || host !== undefined ? port : portOf(service, port);
       const find = () =>
         endpoints
@@ -127,9 +127,17 @@ function unknownPod(host: string, service: Service): UserError {
   });
 }
 
-/** Returns the error for a Service that has no selector. Such a Service usually points outside the cluster. */
-function withoutPods(service: Service): UserError {
-  return new UserError({
+/** Rejects aliases, and Services that have neither a selector nor pods. They usually point outside the cluster. */
+function assertLeadsToPods(service: Service, endpoints: ServiceEndpoints): void {
+  if (service.isExternal) {
+    throw new UserError({
+      code: 'forbidden',
+      message: l10n.t("Service {0} has type ExternalName, which isn't supported", service.name),
+      remedy: l10n.t('Connect to its externalName instead.'),
+    });
+  }
+  if (service.hasSelector || endpoints.endpoints(service.name).length > 0) return;
+  throw new UserError({
     code: 'not-found',
     message: l10n.t('Service {0} has no pods', service.name),
     remedy: l10n.t('Connect to its endpoints directly.'),

@@ -6,19 +6,23 @@ export interface ClusterName {
   readonly host?: string;
 }
 
-const SERVICES = '.svc.cluster.local';
+/** Normalizes the value of the setting `kubesets.clusterDomain`. */
+export function clusterDomain(setting = ''): string {
+  return setting.trim().toLowerCase().split('.').filter(Boolean).join('.') || 'cluster.local';
+}
 
 /**
  * Returns the Services and pods that a name can refer to, in the DNS search order of a pod in `namespace`.
  * Sources: `generateSearchesForDNSClusterFirst` in pkg/kubelet/network/dns/dns.go, and docs/specification.md in kubernetes/dns.
  */
-export function meaningsOf(name: string, namespace: string): readonly ClusterName[] {
+export function meaningsOf(name: string, namespace: string, domain: string): readonly ClusterName[] {
+  const services = `.svc.${domain}`;
   const text = name.toLowerCase();
   const absolute = text.endsWith('.') ? [text.slice(0, -1)] : [text];
-  const domains = text.endsWith('.') ? [] : [`.${namespace}${SERVICES}`, SERVICES, '.cluster.local'];
-  return [...absolute, ...domains.map((domain) => `${text}${domain}`)].flatMap((full) => {
-    if (!full.endsWith(SERVICES)) return [];
-    const labels = full.slice(0, -SERVICES.length).split('.');
+  const domains = text.endsWith('.') ? [] : [`.${namespace}${services}`, services, `.${domain}`];
+  return [...absolute, ...domains.map((suffix) => `${text}${suffix}`)].flatMap((full) => {
+    if (!full.endsWith(services)) return [];
+    const labels = full.slice(0, -services.length).split('.');
     const [inNamespace = '', service = '', host] = labels.reverse();
     if (labels.length < 2 || labels.length > 3 || labels.includes('')) return [];
     return [{ namespace: inNamespace, service, ...(host === undefined ? {} : { host }) }];

@@ -23,6 +23,8 @@ interface Options {
   readonly namespaces: readonly string[];
   /** The namespace to use for names that don't contain one. */
   readonly namespace: string;
+  /** The cluster's DNS domain, such as `cluster.local`. */
+  readonly domain: string;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -67,7 +69,7 @@ export class ClusterNames implements Disposable {
    * @throws UserError `forbidden` if the name is unknown, `not-found` for an unknown pod, `no-such-place` for an unknown port
    */
   resolve(name: string, port: number): NamedPlace {
-    const { namespace } = this.#options;
+    const { namespace, domain } = this.#options;
     if (isIP(name) !== 0) {
       throw new UserError({
         code: 'forbidden',
@@ -76,7 +78,7 @@ export class ClusterNames implements Disposable {
       });
     }
     let unknown: UserError | undefined;
-    for (const meaning of meaningsOf(name, namespace)) {
+    for (const meaning of meaningsOf(name, namespace, domain)) {
       const endpoints = this.#namespaces.get(meaning.namespace);
       const service = endpoints?.service(meaning.service);
       if (!endpoints || !service) continue;
@@ -95,12 +97,7 @@ export class ClusterNames implements Disposable {
       const place = new EndpointPlace(host ?? service.name, find, endpoints);
       return { namespace: meaning.namespace, place, remotePort };
     }
-    if (unknown) throw unknown;
-    throw new UserError({
-      code: 'forbidden',
-      message: l10n.t('Unknown name {0}', name),
-      remedy: l10n.t('Only Services and pods in {0} can be reached.', this.#options.namespaces.join(', ')),
-    });
+    throw unknown ?? unknownName(name, this.#options);
   }
 
   dispose(): void {
@@ -117,6 +114,21 @@ function portOf(service: Service, port: number): string {
     code: 'no-such-place',
     message: l10n.t('Service {0} has no TCP port {1}', service.name, port),
     remedy: l10n.t('Available ports: {0}.', service.ports.map((one) => one.port).join(', ')),
+  });
+}
+
+function unknownName(name: string, { namespaces, domain }: Options): UserError {
+  const [, used = domain] = name.toLowerCase().replace(/\.$/, '').split('.svc.');
+  return new UserError({
+    code: 'forbidden',
+    message: l10n.t('Unknown name {0}', name),
+    remedy:
+      used === domain
+        ? l10n.t('Only Services and pods in {0} can be reached.', namespaces.join(', '))
+        : l10n.t(
+            "If the cluster's domain isn't {0}, set kubesets.clusterDomain. Then stop Connect by Name and run it again.",
+            domain,
+          ),
   });
 }
 

@@ -10,6 +10,7 @@ export interface ClusterSettings {
   readonly forwardAddress: string;
   readonly readSecrets: boolean;
   readonly requirePassword: boolean;
+  readonly clusterDomain: string;
 }
 
 /** Remote windows of these types get their machine settings from the repository's `devcontainer.json`. */
@@ -34,6 +35,7 @@ export class Settings implements Disposable {
       forwardAddress: ofMachine('portForward.address', '127.0.0.1'),
       readSecrets: ofUser('readSecrets', true),
       requirePassword: ofUser('connectByName.requirePassword', true),
+      clusterDomain: ofUser('clusterDomain', 'cluster.local'),
     };
   }
 

@@ -6,6 +6,8 @@ export interface ConnectByName extends TargetRef {
   readonly namespaces: readonly string[];
   /** The namespace for names that don't include one. */
   readonly namespace: string;
+  /** The cluster's DNS domain. Defaults to the setting. */
+  readonly domain?: string;
   /** The local port. Defaults to 1080, or the next free port. */
   readonly localPort?: number;
   /** The proxy's password. Defaults to a random one. */

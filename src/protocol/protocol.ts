@@ -73,6 +73,8 @@ export interface WorkerSettings {
   readonly forwardAddress: string;
   /** If false, clients of *Connect by Name* need no password. */
   readonly requirePassword?: boolean;
+  /** The cluster's DNS domain, for *Connect by Name*. */
+  readonly clusterDomain?: string;
   /** Patterns to match against the context, cluster and server. On a match, the user must type a name to confirm destructive operations. */
   readonly protectedContexts?: readonly string[];
   /** Patterns to match against the context, cluster and server. On a match, all changes are rejected. */

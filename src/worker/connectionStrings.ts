@@ -78,7 +78,7 @@ export async function connectionString(
  */
 export async function setConnectionString(
   sessions: Sessions,
-  { set, address, proxy }: { set: SetRef; address: string; proxy: ProxyCredentials },
+  { set, address, domain, proxy }: { set: SetRef; address: string; domain: string; proxy: ProxyCredentials },
   signal: AbortSignal,
 ): Promise<ConnectionString> {
   const { client } = await sessions.of(set);
@@ -93,7 +93,7 @@ export async function setConnectionString(
     if (!protocol?.writeSet) continue;
     await assertNames(client, set, { serviceName, replicas }, signal);
     const hosts = Array.from({ length: replicas }, (_, i) => {
-      const host = [podName(name, (ordinals?.start ?? 0) + i), serviceName, namespace, 'svc.cluster.local'];
+      const host = [podName(name, (ordinals?.start ?? 0) + i), serviceName, namespace, 'svc', domain];
       return `${host.join('.')}:${port ?? protocol.port}`;
     });
     const colon = address.lastIndexOf(':');

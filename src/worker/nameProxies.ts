@@ -6,6 +6,7 @@ import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import { listAll, type RawObject } from '../cluster/list.ts';
 import type { Log } from '../cluster/types.ts';
+import { clusterDomain } from '../forward/clusterName.ts';
 import { ClusterNames } from '../forward/clusterNames.ts';
 import { LOOPBACK } from '../forward/listener.ts';
 import { NameProxy } from '../forward/nameProxy.ts';
@@ -28,7 +29,7 @@ interface Deps {
 
 interface Running extends Disposable {
   readonly proxy: NameProxy;
-  readonly again: StartedByName['again'] & { readonly password: string };
+  readonly again: StartedByName['again'] & { readonly password: string; readonly domain: string };
 }
 
 /** The default SOCKS port. */
@@ -43,9 +44,14 @@ export function serveNames(answers: Answers, deps: Deps): NameProxies {
   answers.on(nameRequests.sets, ({ id }, signal) =>
     statefulSets(deps.sessions, names.parameters(id), signal),
   );
-  answers.on(nameRequests.connectionString, (wanted, signal) =>
-    setConnectionString(deps.sessions, { ...wanted, proxy: names.credentials(wanted.id) }, signal),
-  );
+  answers.on(nameRequests.connectionString, (wanted, signal) => {
+    const { domain } = names.parameters(wanted.id);
+    return setConnectionString(
+      deps.sessions,
+      { ...wanted, domain, proxy: names.credentials(wanted.id) },
+      signal,
+    );
+  });
   return names;
 }
 
@@ -89,12 +95,15 @@ export class NameProxies implements Disposable {
     const existing = this.#open(id);
     if (existing) return existing;
 
+    const domain = wanted.domain ?? clusterDomain(sessions.settings.clusterDomain);
     const own = new DisposableStore();
     try {
       own.add(sessions.pin(session));
       for (const namespace of namespaces)
         await assertMayForward(session, namespace, wanted.restores !== undefined);
-      const names = own.add(new ClusterNames({ namespaces, namespace: wanted.namespace, clock, log }));
+      const names = own.add(
+        new ClusterNames({ namespaces, namespace: wanted.namespace, domain, clock, log }),
+      );
       let { client } = session;
       names.watch(client);
       if (wanted.restores === undefined) await names.listed();
@@ -137,7 +146,7 @@ export class NameProxies implements Disposable {
       for (const [old, { proxy: closed }] of this.#running)
         if (closed.state.is === 'closed' && closed.localPort === proxy.localPort) this.stop(old);
       const { localPort } = proxy;
-      const again = { ...target, namespaces, namespace: wanted.namespace, localPort, password };
+      const again = { ...target, namespaces, namespace: wanted.namespace, domain, localPort, password };
       this.#running.set(id, { proxy, again, dispose: () => own.dispose() });
       proxy.onDidChange(() => this.#changed.fire({ id }));
       this.#changed.fire({ id });

@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { SocksClient } from 'socks';
 import type { NamesRow } from '../../src/model/rows.ts';
 import { nameRequests, type ProxyCredentials } from '../../src/protocol/names.ts';
-import { requests } from '../../src/protocol/protocol.ts';
+import { requests, type WorkerSettings } from '../../src/protocol/protocol.ts';
 import { sharedCluster, testNamespace, type Cluster, type TestNamespace } from '../cluster/cluster.ts';
 import { echoServer } from '../support/echo.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
@@ -91,6 +91,11 @@ describe('Connect by Name', { concurrency: false }, () => {
     return socket;
   }
 
+  function configure(settings: Partial<WorkerSettings>): Promise<void> {
+    worker.settings = { ...worker.settings, ...settings };
+    return worker.client.configure();
+  }
+
   /** Sends text, and resolves with the first data that arrives. */
   const ask = (socket: Socket, text: string): Promise<string> =>
     new Promise((resolve, reject) => {
@@ -148,7 +153,8 @@ describe('Connect by Name', { concurrency: false }, () => {
       ['web', 8080, /ConnectionRefused/, /^Service web has no TCP port 8080/],
       ['cache-1.cache', 8080, /HostUnreachable/, /^Service cache has no pod cache-1$/],
       ['database', 5432, /HostUnreachable/, /^Service database has no pods/],
-      ['outside', 80, /NotAllowed/, /^Unknown name outside/],
+      ['outside', 80, /NotAllowed/, /^Service outside has type ExternalName/],
+      ['web.shop.svc.corp.example', 80, /NotAllowed/, /kubesets\.clusterDomain/],
       ['kubernetes.default.svc', 443, /NotAllowed/, /^Unknown name kubernetes\.default\.svc/],
       ['example.com', 80, /NotAllowed/, /^Unknown name example\.com/],
       ['127.0.0.1', echo.port, /NotAllowed/, /^Rejected address 127\.0\.0\.1/],
@@ -200,6 +206,53 @@ describe('Connect by Name', { concurrency: false }, () => {
       const wanted = { id, set, address: `localhost:${localPort}` };
       await assert.rejects(worker.client.request(nameRequests.connectionString, wanted), { message });
     }
+  });
+
+  test('lists its own StatefulSets while the window shows another namespace', async (t) => {
+    const { id } = await start();
+    await configure({ namespaces: ['default'] });
+    t.after(() => configure({ namespaces: [space.name] }));
+    const sets = await worker.client.request(nameRequests.sets, { id });
+    assert.ok(sets.some(({ name, namespace }) => name === 'cache' && namespace === space.name));
+  });
+
+  test('requires the password as soon as the setting is turned on again', async () => {
+    await worker.client.stopForward((await start()).id);
+    await configure({ requirePassword: false });
+    const row = await start();
+    const wrong = { username: 'u', password: 'wrong' };
+    (await connected(row, wrong, 'web', 80)).destroy();
+    await configure({ requirePassword: true });
+    await assert.rejects(connected(row, wrong, 'web', 80), /Authentication failed/);
+  });
+
+  test('uses the cluster domain that was set when it started, even after the worker restarts', async () => {
+    await create(
+      workload('StatefulSet', 'db', 1, { image: 'registry.example/mongo:8' }, { serviceName: 'empty' }),
+    );
+    await worker.client.stopForward((await start()).id);
+    await configure({ clusterDomain: 'Corp.example.' });
+    const row = await start();
+    await configure({ clusterDomain: 'cluster.local' });
+    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    worker.thread?.terminate();
+    await restored;
+    const { id } = row;
+    const credentials = await worker.client.request(nameRequests.credentials, { id });
+    (await connected(row, credentials, `web.${space.name}.svc.corp.example`, 80)).destroy();
+    await assert.rejects(
+      connected(row, credentials, `web.${space.name}.svc.cluster.local`, 80),
+      /NotAllowed/,
+    );
+    const set = (await worker.client.request(nameRequests.sets, { id })).find(({ name }) => name === 'db');
+    assert.ok(set);
+    const { text } = await worker.client.request(nameRequests.connectionString, {
+      id,
+      set,
+      address: 'localhost:1',
+    });
+    assert.ok(text.includes(`db-0.empty.${space.name}.svc.corp.example:27017`), text);
+    await worker.client.stopForward(id);
   });
 
   test('keeps its port and password when the worker restarts', async () => {

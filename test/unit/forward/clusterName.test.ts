@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { meaningsOf } from '../../../src/forward/clusterName.ts';
 
 const meanings = (name: string): readonly string[] =>
-  meaningsOf(name, 'here').map(({ namespace, service, host }) =>
+  meaningsOf(name, 'here', 'cluster.local').map(({ namespace, service, host }) =>
     [host, service, namespace].filter(Boolean).join(' '),
   );
 

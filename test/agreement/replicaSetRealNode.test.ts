@@ -104,6 +104,11 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     await writer.progress();
 
     const previous = await primary();
+    // With a secondary as its only seed, the driver must discover the primary and reach it by name.
+    const secondary = hosts.find((host) => host !== previous) ?? '';
+    await using seeded = new MongoClient(text.replace(hosts.join(), secondary));
+    assert.equal((await seeded.db('admin').command({ hello: 1 }))['me'], previous);
+
     const [pod = ''] = previous.split('.');
     await cluster.must(['-n', namespace, 'delete', 'pod', pod]);
     await writer.progress();

@@ -45,7 +45,7 @@ function isEqual(a: unknown, b: unknown): boolean {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
   let keys = 0;
   for (const key in a) {
-    if (!isEqual(a[key as keyof object], b[key as keyof object])) return false;
+    if (!(key in b) || !isEqual(a[key as keyof object], b[key as keyof object])) return false;
     keys++;
   }
   return !Array.isArray(b) && keys === Object.keys(b).length;

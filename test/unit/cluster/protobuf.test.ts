@@ -16,3 +16,21 @@ for (const [problem, hex] of Object.entries(malformed)) {
     assert.throws(() => decodeStatus(response), { code: 'server' });
   });
 }
+
+/** Encodes a field of fewer than 128 bytes. */
+const field = (number: number, content: string): string =>
+  String.fromCharCode((number << 3) | 2, content.length) + content;
+
+test('shares repeated values, but not those that differ in one byte', () => {
+  const names = ['abc', 'abc', 'xbc', 'xyc', 'xyz', 'xy', 'abc'];
+  const list = names.map((name) => field(2, field(1, field(1, name)))).join('');
+  const { items } = decodeList(Buffer.from(`k8s\0${field(2, list)}`), {
+    1: ['owner', { 1: ['name', 'string'] }],
+  });
+  const owners = Array.from(items as Iterable<{ owner: object }>, ({ owner }) => owner);
+  assert.deepEqual(
+    owners,
+    names.map((name) => ({ name })),
+  );
+  assert.equal(owners[0], owners[1]);
+});

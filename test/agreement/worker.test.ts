@@ -232,7 +232,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
       });
       await delay(300);
       assert.equal((await ready())?.pod?.ref.uid, after.pod.ref.uid);
-      assert.ok(after.recreatedIn === undefined || after.recreatedIn > 0);
+      assert.ok(after.recreatedIn !== undefined && after.recreatedIn > 0);
     } finally {
       worker.dispose();
     }

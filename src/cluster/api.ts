@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 import type { Message } from './protobuf.ts';
+import type { ResponseBuffer } from './response.ts';
 import type { ServerClock } from './serverClock.ts';
 
 export type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
@@ -16,6 +17,8 @@ export interface ApiRequest {
   readonly accept?: string;
   /** If set, the list is requested as protobuf, and only these fields of each item are decoded. The server may still return JSON. */
   readonly protobuf?: Message;
+  /** Receives the response. The items of a protobuf list must be read before the buffer is used again. */
+  readonly buffer?: ResponseBuffer;
   readonly signal?: AbortSignal;
   /** How long (ms) to wait for the headers, and then for each chunk of the body. Default: 25 s. */
   readonly timeout?: number;

@@ -202,7 +202,8 @@ export class Client implements Api {
       const answer = await this.#send(request, scope, request.timeout ?? TIMEOUT);
       // A long list may take longer than the timeout. From now on, the timeout applies to each chunk.
       scope.clearTimeout();
-      return { status: answer.statusCode, body: await readBody(answer), warnings: warningsOf(answer) };
+      const body = await readBody(answer, request.buffer);
+      return { status: answer.statusCode, body, warnings: warningsOf(answer) };
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
       throw changes(request) ? changeError(failure) : failure;

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Api, ApiRequest } from './api.ts';
+import { ResponseBuffer } from './response.ts';
 
 export interface RawObject {
   readonly apiVersion?: string;
@@ -48,8 +49,12 @@ export async function* listPages<T>(
   { client, trim, ...request }: ListOptions<T>,
   most = Infinity,
 ): AsyncGenerator<Page<T>> {
+  // One buffer receives the next page while the other is decoded.
+  let [buffer, other] = [new ResponseBuffer(), new ResponseBuffer()];
   const read = (limit: number, token?: string): Promise<RawList> => {
-    const page = client.json<RawList>({ ...request, query: { ...request.query, limit, continue: token } });
+    [buffer, other] = [other, buffer];
+    const query = { ...request.query, limit, continue: token };
+    const page = client.json<RawList>({ ...request, query, buffer });
     // The caller gets the error when it needs the page.
     page.catch(() => undefined);
     return page;

@@ -1,8 +1,5 @@
 import { parseArgs } from 'node:util';
-import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { bundles, type BundleReport } from './lib/bundle.ts';
-import { root } from './lib/paths.ts';
 
 /** The maximum size of the code that VS Code loads at startup, in bytes. */
 const mainBudget = 200 * 1024;
@@ -26,8 +23,7 @@ for (const report of reports) print(report);
 const main = reports.find((report) => report.name === 'extension');
 if (values.production && main && main.atStart > mainBudget) {
   console.error(
-    `dist/extension.js loads ${kilobytes(main.atStart)} at startup. The limit is ${kilobytes(mainBudget)}.`,
+    `dist/extension.cjs loads ${kilobytes(main.atStart)} at startup. The limit is ${kilobytes(mainBudget)}.`,
   );
   process.exitCode = 1;
 }
-if (!values.watch) await stat(join(root, 'dist/extension.js'));

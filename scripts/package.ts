@@ -14,7 +14,7 @@ const allowed = [
   /^package\.nls(\.[\w-]+)?\.json$/,
   /^(README|CHANGELOG)\.md$/,
   /^LICENSE$/,
-  /^dist\/(extension|worker)(-[\w-]+)?\.js$/,
+  /^dist\/(extension|worker)(-[\w-]+)?\.c?js$/,
   /^dist\/map\.(js|css)$/,
   /^dist\/ThirdPartyNotices\.txt$/,
   // Translations. The English texts are part of the code.
@@ -27,7 +27,7 @@ const required = [
   'package.json',
   'README.md',
   'LICENSE',
-  'dist/extension.js',
+  'dist/extension.cjs',
   'dist/worker.js',
   'dist/map.js',
   'dist/map.css',

@@ -154,7 +154,7 @@ const builds = begin(() => {
 /** Returns whether a build exists. A build that exceeds the size budget still counts. */
 async function built({ output }: Stage): Promise<boolean> {
   await builds();
-  const there = existsSync(join(root, 'dist/extension.js'));
+  const there = existsSync(join(root, 'dist/extension.cjs'));
   if (!there) output.write('The build failed.\n');
   return there;
 }

@@ -62,7 +62,7 @@ function options(name: string, entry: string, production: boolean): BuildOptions
     banner: { js: banner },
     // Omits undici's second, experimental HTTP parser, like Node's own build.
     define: { esbuildDetection: '"bundled"' },
-    plugins: [shakeClient, shakeUndici],
+    plugins: [shakeClient, shakeUndici, ...(name === 'extension' ? [mergeStart(name)] : [])],
     minify: production,
     sourcemap: production ? false : 'linked',
     legalComments: 'none',
@@ -140,7 +140,6 @@ export async function bundles(mode: {
     }
     const { metafile = { inputs: {}, outputs: {} } } = await build(config);
     metas[name] = metafile;
-    if (name === 'extension') await mergeStart(name, metafile, config);
     reports.push(report(name, metafile));
   }
   await writeFile(join(dist, 'meta.json'), JSON.stringify(metas));

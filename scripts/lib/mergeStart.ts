@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { build, type BuildOptions, type Metafile } from 'esbuild';
+import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { root } from './paths.ts';
 
 /** Returns the output files that are read when `dist/<name>.js` is loaded: the file itself and its static imports. */
@@ -17,18 +17,47 @@ export function startFiles(name: string, meta: Metafile): ReadonlySet<string> {
 }
 
 /**
- * Merges the files that load at startup into one file, because VS Code takes longer to resolve an import than to run the code. The original
- * files become re-exports, because lazily loaded code still imports them.
+ * Merges the files that load at startup into `dist/<name>.cjs`, because VS Code takes longer to load ES modules than to run their code.
+ * The original files become re-exports, because lazily loaded code still imports them. esbuild can't split CommonJS itself.
  */
-export async function mergeStart(name: string, meta: Metafile, options: BuildOptions): Promise<void> {
-  const merged = `${name}-start.js`;
+export function mergeStart(name: string): Plugin {
+  return {
+    name: 'merge-start',
+    setup(builder) {
+      builder.onEnd(({ metafile }) => metafile && merge(name, metafile, builder.initialOptions));
+    },
+  };
+}
+
+const imports: Plugin = {
+  name: 'imports',
+  setup(builder) {
+    builder.onResolve({ filter: /^\.\// }, ({ kind, path }) =>
+      kind === 'dynamic-import' ? { path, external: true } : undefined,
+    );
+    // For each import, esbuild copies a module's own properties. `vscode` has hundreds, so they are inherited instead.
+    builder.onResolve({ filter: /^vscode$/, namespace: 'file' }, ({ path }) => ({
+      path,
+      namespace: 'inherited',
+    }));
+    builder.onLoad({ filter: /./, namespace: 'inherited' }, () => ({
+      contents: "module.exports = Object.create(require('vscode'));",
+    }));
+  },
+};
+
+async function merge(name: string, meta: Metafile, options: BuildOptions): Promise<void> {
+  const merged = `${name}.cjs`;
   const files = [...startFiles(name, meta)].map((file, i) => ({
     path: join(root, file),
-    exports: (meta.outputs[file]?.exports ?? []).map((own) => ({ own, unique: `$${i}_${own}` })),
+    exports: (meta.outputs[file]?.exports ?? []).map((own) => ({
+      own,
+      unique: i === 0 ? own : `$${i}_${own}`,
+    })),
   }));
-  const { minify, sourcemap, format, platform, target, external } = options;
+  const { minify, sourcemap, platform, target, external } = options;
   await build({
-    ...{ minify, sourcemap, format, platform, target, external },
+    ...{ minify, sourcemap, platform, target, external },
     stdin: {
       contents: files
         .map(({ path, exports }) => {
@@ -40,19 +69,16 @@ export async function mergeStart(name: string, meta: Metafile, options: BuildOpt
     },
     bundle: true,
     outfile: join(root, 'dist', merged),
-    plugins: [
-      {
-        name: 'keep-on-demand',
-        setup(builder) {
-          builder.onResolve({ filter: /^\.\// }, ({ kind, path }) =>
-            kind === 'dynamic-import' ? { path, external: true } : undefined,
-          );
-        },
-      },
-    ],
+    format: 'cjs',
+    banner: { js: "'use strict';const __url = require('node:url').pathToFileURL(__filename).href;" },
+    define: { 'import.meta.url': '__url' },
+    plugins: [imports],
   });
   for (const { path, exports } of files) {
-    const names = exports.map(({ own, unique }) => `${unique} as ${own}`);
-    await writeFile(path, `export { ${names.join(', ')} } from './${merged}';\n`);
+    const names = exports.map(({ own, unique }) => `${unique}: ${own}`);
+    await writeFile(
+      path,
+      `${options.banner?.['js']}\nexport const { ${names.join(', ')} } = require('./${merged}');\n`,
+    );
   }
 }

@@ -1,81 +1,75 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { bundles } from '../../scripts/lib/bundle.ts';
-import { root } from '../../scripts/lib/paths.ts';
-import { startThread } from '../../src/thread.ts';
-import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster } from '../cluster/cluster.ts';
-import { eventually, TestWorker } from '../support/worker.ts';
+import { statefulSet } from '../journeys/sets.ts';
+import { openWindow } from '../journeys/window.ts';
 import { median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
 const ROUNDS = 7;
 const SETS = 10;
+/** How long (ms) VS Code gets to finish its own startup. */
+const STARTUP = 6_000;
 
-/** Measures the time from opening the Sets view, which starts the worker, until the rows of the sets arrive. */
+/** Runs in the window, and resolves to the time from the next click until the first set appears. */
+const CLICK_TO_SET = `new Promise((resolve, reject) => {
+  setTimeout(() => reject(new Error('No set appeared: ' + document.querySelector('.sidebar').innerText)), 20000);
+  addEventListener('mousedown', ({ timeStamp }) => {
+    new MutationObserver(() => {
+      if (document.querySelector('.sidebar [role=treeitem][aria-label*="set-0"]')) resolve(performance.now() - timeStamp);
+    }).observe(document.body, { subtree: true, childList: true });
+  }, { capture: true, once: true });
+})`;
+
+/** Measures the first click on the Kube Sets icon in new windows. It activates the extension, starts the worker and connects. */
 export async function run(): Promise<BenchResult[]> {
   await bundles({ production: true, watch: false });
-  const script = pathToFileURL(join(root, 'dist/worker.js'));
-  const { kubectl } = await ensureBinaries(() => undefined);
   const cluster = await startCluster({ nodes: 4 });
-  const [ours, peers]: [number[], number[]] = [[], []];
+  const [clicks, activations, peers]: [number[], number[], number[]] = [[], [], []];
   try {
-    const metadata = (name: string): object => ({ name, namespace: 'default' });
-    await cluster.apply(
-      ...Array.from({ length: SETS }, (_, n) => ({
-        apiVersion: 'apps/v1',
-        kind: 'StatefulSet',
-        metadata: metadata(`set-${n}`),
-        spec: {
-          selector: { matchLabels: { app: `set-${n}` } },
-          template: {
-            metadata: { labels: { app: `set-${n}` } },
-            spec: { containers: [{ name: 'main', image: 'web:1' }] },
-          },
-        },
-      })),
-    );
+    await cluster.apply(...Array.from({ length: SETS }, (_, n) => statefulSet(`set-${n}`, 1)));
     for (let n = 0; n < ROUNDS; n++) {
-      ours.push(await time(() => openView(cluster.kubeconfig, script)));
-      const args = ['--kubeconfig', cluster.kubeconfig, 'get', 'statefulsets,daemonsets', '-A'];
-      peers.push(await time(() => once(spawn(kubectl, args, { stdio: 'ignore' }), 'exit')));
+      const { click, activation } = await openView(cluster.kubeconfig);
+      clicks.push(click);
+      activations.push(activation);
+      const start = performance.now();
+      await cluster.must(['get', 'statefulsets,daemonsets', '-A']);
+      peers.push(performance.now() - start);
     }
   } finally {
     await cluster.stop();
   }
-  const [mine, peer] = [median(ours), median(peers)];
+  const note = (times: number[]): string => `median of ${ROUNDS} windows (${times.map(round).join(', ')})`;
   return [
     {
-      name: 'opening the Sets view to rows',
+      name: 'click on the icon to sets',
       unit: 'ms',
-      ours: round(mine),
-      peer: round(peer),
+      ours: round(median(clicks)),
+      peer: round(median(peers)),
       peerName: 'kubectl get',
-      ratio: round(mine / peer),
-      note: `${SETS} StatefulSets; median of ${ROUNDS}; both connect and read everything again. Without VS Code's own time`,
+      ratio: round(median(clicks) / median(peers)),
+      note: `${SETS} StatefulSets; ${note(clicks)}`,
+    },
+    {
+      name: 'activation as reported by VS Code',
+      unit: 'ms',
+      ours: median(activations),
+      note: note(activations),
     },
   ];
 }
 
-async function time(run: () => Promise<unknown>): Promise<number> {
-  const start = performance.now();
-  await run();
-  return performance.now() - start;
-}
-
-async function openView(kubeconfig: string, script: URL): Promise<void> {
-  const worker = new TestWorker({ kubeconfig: [kubeconfig] }, {}, (_, ...rest) =>
-    startThread(script, ...rest),
-  );
+async function openView(kubeconfig: string): Promise<{ click: number; activation: number }> {
+  const window = await openWindow({ name: 'firstRows', env: { KUBECONFIG: kubeconfig } });
+  const { page } = window;
   try {
-    await worker.client.show('sets', true);
-    await eventually('all sets', async () => {
-      const [namespace] = await worker.children('sets');
-      return namespace && (await worker.children('sets', namespace.key)).length === SETS;
-    });
+    const icon = page.locator('.activitybar').getByRole('tab', { name: 'Kube Sets' });
+    await icon.waitFor();
+    await page.waitForTimeout(STARTUP);
+    const [click] = await Promise.all([page.evaluate<number>(CLICK_TO_SET), icon.click()]);
+    await window.palette('Developer: Show Running Extensions');
+    const row = page.locator('.runtime-extensions-editor .monaco-list-row', { hasText: 'Kube Sets' });
+    return { click, activation: Number(/\d+/.exec(await row.locator('.activation-time').innerText())?.[0]) };
   } finally {
-    worker.dispose();
+    await window.close();
   }
 }

@@ -12,17 +12,14 @@ import { ensureBinaries } from '../cluster/binaries.ts';
 import { joinCluster } from '../cluster/cluster.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
 import { NODES, PODS, startBigCluster } from './bigCluster.ts';
+import { startFakeApiServer } from './fakeApiServer.ts';
 import { median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
-const ROUNDS = 3;
+const ROUNDS = 5;
 
 interface Loaded {
-  /**
-   * The time to load the namespaces, in seconds. The next three fields are the times to load one namespace's sets, one set's pods, and all
-   * pods.
-   */
-  readonly namespaces: number;
+  /** The times to load one namespace's sets, one set's pods, and all pods, in seconds. */
   readonly sets: number;
   readonly pods: number;
   readonly all: number;
@@ -38,40 +35,46 @@ export async function run(): Promise<BenchResult[]> {
   const cluster =
     (running === undefined ? undefined : await joinCluster(running)) ?? (await startBigCluster());
   try {
-    const loads: Loaded[] = [];
-    const servers: number[] = [];
-    const args = ['get', 'pods', '-A', '-l', 'controller-revision-hash', '--kubeconfig', cluster.kubeconfig];
+    using fake = await startFakeApiServer(cluster);
+    const [real, replayed, transfers]: [Loaded[], Loaded[], number[]] = [[], [], []];
     for (let i = 0; i < ROUNDS; i++) {
       // Make a change, because large clusters change all the time. Without recent changes, the API server would read all pages except the
       // first from etcd.
       const change = ['annotate', 'pod', 'database-0-0', '-n', 'team-0', `round=${i}`, '--overwrite'];
       await cluster.must(change);
-      loads.push(await load(cluster.kubeconfig));
-      servers.push(await seconds(() => readOnly(cluster.kubeconfig)));
+      // The first load records the pages.
+      if (i === 0) await load(fake.kubeconfig);
+      replayed.push(await load(fake.kubeconfig));
+      real.push(await load(cluster.kubeconfig));
+      transfers.push(await seconds(() => readOnly(cluster.kubeconfig)));
     }
     // Run kubectl only once, because it can take minutes.
+    const args = ['get', 'pods', '-A', '-l', 'controller-revision-hash', '--kubeconfig', cluster.kubeconfig];
     const peer = await seconds(() => once(spawn(kubectl, args, { stdio: 'ignore' }), 'exit'));
-    const of = (key: keyof Loaded): number => round(median(loads.map((one) => one[key])));
-    const server = median(servers);
-    const note = `${NODES} nodes, ${PODS} pods; median of ${ROUNDS}; the API server runs on the same machine`;
     return [
-      { name: 'large cluster: namespaces', unit: 's', ours: of('namespaces'), note },
-      { name: 'large cluster: sets', unit: 's', ours: of('sets'), note },
-      { name: 'large cluster: first pods', unit: 's', ours: of('pods'), note },
-      {
-        name: 'large cluster: all pods',
-        unit: 's',
-        ours: of('all'),
-        peer: round(peer),
-        peerName: 'kubectl get pods',
-        ratio: round(of('all') / peer),
-        note: `${note}; it needs ${round(server)} s to send them`,
-      },
-      { name: 'large cluster: memory per pod', unit: 'B', ours: of('memory'), note },
+      ...results('fake server', replayed),
+      ...results('real server', real, peer),
+      result('real server: transfer of all pods without decoding', 's', transfers),
     ];
   } finally {
     await cluster.stop();
   }
+}
+
+function results(server: string, loads: readonly Loaded[], peer?: number): BenchResult[] {
+  const of = (key: keyof Loaded): number[] => loads.map((one) => one[key]);
+  const all = result(`${server}: all pods`, 's', of('all'));
+  return [
+    result(`${server}: sets`, 's', of('sets')),
+    result(`${server}: first pods`, 's', of('pods')),
+    peer ? { ...all, peer: round(peer), peerName: 'kubectl get pods', ratio: round(all.ours / peer) } : all,
+    result(`${server}: memory per pod`, 'B', of('memory')),
+  ];
+}
+
+function result(name: string, unit: BenchResult['unit'], values: number[]): BenchResult {
+  const note = `${NODES} nodes, ${PODS} pods; median of ${values.map(round).join(', ')}`;
+  return { name: `large cluster, ${name}`, unit, ours: round(median(values)), note };
 }
 
 async function seconds(run: () => Promise<unknown>): Promise<number> {
@@ -109,7 +112,6 @@ async function load(kubeconfig: string): Promise<Loaded> {
       async () => {
         const [namespace] = await worker.children('sets');
         if (!namespace) return false;
-        reached('namespaces');
         const [set] = await worker.children('sets', namespace.key);
         if (!set) return false;
         reached('sets');
@@ -121,7 +123,7 @@ async function load(kubeconfig: string): Promise<Loaded> {
     );
     reached('all');
     const { heap } = await thread.held();
-    return { namespaces: 0, sets: 0, pods: 0, all: 0, ...times, memory: heap / PODS };
+    return { sets: 0, pods: 0, all: 0, ...times, memory: heap / PODS };
   } finally {
     worker.dispose();
   }

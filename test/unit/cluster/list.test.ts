@@ -23,6 +23,10 @@ test('receives the next page before decoding the current one, without overwritin
     steps.push(`receive ${page}`);
     return { metadata: page < 3 ? { continue: String(page + 1) } : {}, items: [bytes] };
   };
-  await listAll({ client: { json } as Api, path: '/', trim: (bytes) => steps.push(`decode ${String(bytes)}`) });
+  await listAll({
+    client: { json } as Api,
+    path: '/',
+    trim: (bytes) => steps.push(`decode ${String(bytes)}`),
+  });
   assert.deepEqual(steps, ['receive 1', 'receive 2', 'decode 1', 'receive 3', 'decode 2', 'decode 3']);
 });

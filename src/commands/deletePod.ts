@@ -71,6 +71,13 @@ function consequence(target: PodTarget, all: readonly PodTarget[]): string {
           set.name,
         );
   }
+  if (target.reasons.some(({ code }) => code === 'nodeNotReady')) {
+    return vscode.l10n.t(
+      'DaemonSet {0} might not create a new pod until node {1} is ready again.',
+      set.name,
+      node,
+    );
+  }
   return several
     ? vscode.l10n.t('DaemonSet {0} will create new pods on the same nodes.', set.name)
     : vscode.l10n.t('DaemonSet {0} will create a new pod on node {1}.', set.name, node);

@@ -1,5 +1,5 @@
 import type { DaemonSet, Node, Pod } from './objects.ts';
-import { place } from './placement.ts';
+import { isOutage, place } from './placement.ts';
 import { explainPod, type PodSources } from './podReasons.ts';
 import type { StateFacts } from './podState.ts';
 import type { PlaceState, Reason } from './rows.ts';
@@ -14,7 +14,7 @@ export interface Place extends StateFacts {
 export interface Coverage {
   /** Sorted by state ({@link PLACE_ORDER}), then in the order of the given nodes. */
   readonly places: readonly Place[];
-  /** Number of nodes that should run a pod. Undefined if nodes can't be listed. */
+  /** Number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
   readonly eligible: number | undefined;
   readonly counts: Readonly<Record<PlaceState, number>>;
 }
@@ -48,8 +48,8 @@ export function coverage(set: DaemonSet, sources: CoverageSources, now: number):
   let eligible = 0;
   for (const node of sources.nodes ?? []) {
     const decision = place(set.placement, node);
-    if (decision.shouldRun) eligible += 1;
     const pod = byNode.get(node.meta.name);
+    if (decision.shouldRun || (pod && isOutage(decision.reasons))) eligible += 1;
     byNode.delete(node.meta.name);
     const found = pod
       ? onNode(set, pod, decision.reasons, sources, now)

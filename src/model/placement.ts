@@ -72,6 +72,21 @@ export function place(spec: PlacementSpec, node: Node): Placement {
   return { shouldRun: false, keep: fits && !evicted, reasons };
 }
 
+/** Kubernetes adds these taints to a node that fails, and removes them when it recovers. */
+const OUTAGE_TAINTS = [
+  'node.kubernetes.io/not-ready',
+  'node.kubernetes.io/unreachable',
+  'node.cloudprovider.kubernetes.io/shutdown',
+];
+
+/** Returns whether a node is excluded only because it isn't ready. */
+export function isOutage(exclusions: readonly Reason[]): boolean {
+  return (
+    exclusions.length > 0 &&
+    exclusions.every((reason) => reason.code === 'taint' && OUTAGE_TAINTS.includes(reason.key))
+  );
+}
+
 function untolerated(spec: PlacementSpec, node: Node): readonly Taint[] {
   const tolerations = allTolerations(spec);
   return node.taints.filter(

@@ -1,4 +1,5 @@
 import type { Claim, Node, Pod } from './objects.ts';
+import { isOutage } from './placement.ts';
 import { isNodeReady, podState, type StateFacts } from './podState.ts';
 import type { PlaceState, Reason } from './rows.ts';
 import { latestReason, type WarningsOf } from './warnings.ts';
@@ -25,6 +26,12 @@ export function explainPod(
 ): StateFacts {
   const facts = podState(pod, now, minReadySeconds);
   if (facts.state === 'ready' && exclusions.length === 0) return facts;
+  if (isOutage(exclusions)) {
+    // The controller doesn't count this pod as ready, whatever its status is.
+    return facts.state === 'failing' || facts.state === 'terminating'
+      ? { state: facts.state, reasons: causes(pod, facts, sources) }
+      : { state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
+  }
   const state = exclusions.length > 0 && facts.state !== 'terminating' ? 'misscheduled' : facts.state;
   return { state, reasons: [...exclusions, ...causes(pod, facts, sources)] };
 }

@@ -184,7 +184,7 @@ export interface DaemonSetRow extends MeasuredRow {
   readonly kind: 'daemonset';
   readonly set: SetRef;
   readonly ready: number;
-  /** The number of nodes that should run a pod. Undefined if nodes can't be listed. */
+  /** The number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
   readonly eligible?: number;
   /** The number of nodes that should run a pod, according to the controller. Always available. */
   readonly desired: number;

@@ -108,7 +108,9 @@ export function retainedClaims(
 }
 
 function isReady(set: SetObject): boolean {
-  return set.status.ready >= (set.kind === 'StatefulSet' ? set.replicas : set.status.desired);
+  if (set.kind === 'StatefulSet') return set.status.ready >= set.replicas;
+  // When a node fails, the controller moves its pod from `desired` to `misscheduled`.
+  return set.status.ready >= set.status.desired && set.status.misscheduled === 0;
 }
 
 export function setRows(sources: RowSources, namespace: string): readonly (StatefulSetRow | DaemonSetRow)[] {

@@ -57,6 +57,13 @@ journey(
     await map.getByRole('button', { name: 'Ready 12' }).waitFor();
     for (const { zone, name } of nodes) if (zone === 'west-b') await cluster.setNodeReady(name, false);
     await map.getByRole('button', { name: 'Node not ready 4' }).waitFor();
+    await window.until('agent', /^Node is not ready · 8\/12 ready/);
+    await window.until('worker-5', /^Node is not ready/);
+    await window.page
+      .locator('.activitybar')
+      .getByRole('tab', { name: 'Kube Sets' })
+      .locator('.badge-content', { hasText: /^[12]$/ })
+      .waitFor();
     for (const name of ['Dark Modern', 'Light Modern', 'Dark High Contrast']) {
       await window.theme(name);
       await window.screenshot(`zone-${name.toLowerCase().replaceAll(' ', '-')}`);

@@ -140,3 +140,10 @@ test('Stop Port Forward and Copy Address apply to all selected forwards', async 
     [{ id: 'a' }, { id: 'b' }],
   );
 });
+
+test("Delete Pod doesn't promise a new pod on a node that isn't ready", async () => {
+  const facts = { kind: 'place', node: 'n1', state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
+  fake.reset('Delete');
+  await deletePod(deps().deps).run({ row: { ...slot(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } } });
+  assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
+});

@@ -1,3 +1,4 @@
+import { isProblem } from '../model/podReasons.ts';
 import { WORST_FIRST, type PlaceState, type Row } from '../model/rows.ts';
 
 const HEALTHY: ReadonlySet<PlaceState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
@@ -7,6 +8,24 @@ export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[
   return nodes
     .filter(({ row }) => problemRank(row) !== undefined)
     .sort((a, b) => (problemRank(a.row) ?? 0) - (problemRank(b.row) ?? 0));
+}
+
+/**
+ * Returns whether a row is listed before its siblings while all rows are shown. Pods that start or terminate don't count, so that rows
+ * stay in place during a rollout. The pods of a StatefulSet keep their order. `children` is undefined if they aren't known.
+ */
+export function comesFirst(row: Row, children?: readonly Row[]): boolean {
+  switch (row.kind) {
+    case 'namespace':
+      return row.notReady > 0 && (children?.some((child) => comesFirst(child)) ?? true);
+    case 'statefulset':
+    case 'daemonset':
+      return row.unready?.isProblem ?? false;
+    case 'place':
+      return isProblem(row);
+    default:
+      return false;
+  }
 }
 
 /** Returns a lower number for a worse problem, and undefined for rows without a problem. */

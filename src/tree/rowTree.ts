@@ -6,12 +6,14 @@ import type { Row, SetRef } from '../model/rows.ts';
 import { requests, type ConnectionState, type RowChange, type ViewName } from '../protocol/protocol.ts';
 import { present } from '../wording/present.ts';
 import type { Action } from './actions.ts';
-import { onlyProblems, problemRank } from './problems.ts';
+import { comesFirst, onlyProblems, problemRank } from './problems.ts';
 
 /** VS Code identifies tree elements by reference, so a node stays the same when its row changes. */
 export interface RowNode {
   row: Row;
   readonly parent: RowNode | undefined;
+  /** Whether the row was listed first when its parent was last loaded. */
+  isFirst?: boolean;
 }
 
 export interface ActionNode {
@@ -85,12 +87,37 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       const nodes = rows.map((row) => this.#node(row, node));
       if (!node) this.#loaded(rows.length);
       if (!node && rows.length === 0) return [...this.#actions];
-      return this.#onlyProblems ? [...onlyProblems(nodes)] : nodes;
+      this.#update(...this.#unsortedParents([node]));
+      return this.#arrange(nodes);
     } catch (error) {
       if (!node) this.#loaded(0);
       this.#onFailure(error);
       return node ? [] : [...this.#actions];
     }
+  }
+
+  #arrange(nodes: RowNode[]): RowNode[] {
+    if (this.#onlyProblems) return [...onlyProblems(nodes)];
+    for (const node of nodes) node.isFirst = this.#comesFirst(node);
+    return nodes.sort((a, b) => Number(b.isFirst) - Number(a.isFirst));
+  }
+
+  #comesFirst({ row, parent }: RowNode): boolean {
+    if (row.kind === 'problem') return !parent;
+    const keys =
+      row.kind === 'namespace' && !this.#collapsed.has(row.key) ? this.#childKeys.get(row.key) : undefined;
+    return comesFirst(
+      row,
+      keys?.flatMap((key) => this.#nodes.get(key)?.row ?? []),
+    );
+  }
+
+  /** Returns the parents of the nodes that must move because a problem has appeared or disappeared. */
+  #unsortedParents(nodes: readonly (RowNode | undefined)[]): readonly (RowNode | undefined)[] {
+    if (this.#onlyProblems) return [];
+    return [...new Set(nodes)].flatMap((node) =>
+      node && node.isFirst !== this.#comesFirst(node) ? [node.parent] : [],
+    );
   }
 
   getTreeItem(node: TreeNode): vscode.TreeItem {
@@ -258,7 +285,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       }
       changed.push(this.#onlyProblems && isMoved && node.parent ? node.parent : node);
     }
-    this.#update(...changed);
+    this.#update(...changed, ...this.#unsortedParents(changed.flatMap((node) => [node, node.parent])));
     if (changed.some(({ parent }) => !parent)) this.#rootLoaded.fire();
   }
 

@@ -67,3 +67,47 @@ test('reports the current number of problems when the root is loaded', async () 
   await tree.getChildren();
   assert.deepEqual(counts, [2, 0]);
 });
+
+test('lists problems first, but keeps workloads in place while their pods start', async () => {
+  const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
+  const namespace = (key: string, notReady: number) => ({ kind: 'namespace', key, notReady });
+  const set = (key: string, isProblem = false) => ({ kind: 'daemonset', key, unready: { isProblem } });
+  const pods = (kind: string) =>
+    ['ready', 'failing'].map((state) => ({ kind, key: `${kind} ${state}`, state, reasons: [] }));
+  const rows: Record<string, readonly object[]> = {
+    '': [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', 1)],
+    b: [set('db'), set('web')],
+    db: pods('slot'),
+    web: pods('place'),
+  };
+  const worker = {
+    running: true,
+    request: (_: unknown, { key }: { key: string }) => Promise.resolve(rows[key]),
+    onRowsChanged: changed.event,
+    onDidDie: () => ({ dispose: () => undefined }),
+  };
+  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const updates: unknown[] = [];
+  tree.onDidChangeTreeData((nodes) => void updates.push(nodes));
+  const shown = async (key: string): Promise<string> =>
+    (await tree.getChildren(tree.find(key))).map((node) => 'row' in node && node.row.key).join();
+  const assertRootUpdated = async (): Promise<void> => {
+    await delay(500);
+    assert.ok(updates.splice(0).includes(undefined));
+  };
+
+  assert.equal(await shown(''), 'denied,b,a');
+  assert.equal(await shown('b'), 'db,web');
+  await assertRootUpdated();
+  assert.equal(await shown(''), 'denied,a,b');
+
+  rows['b'] = [set('db'), set('web', true)];
+  changed.fire({ view: 'sets', changes: [{ key: 'web', row: rows['b'][1] as Row, children: false }] });
+  await assertRootUpdated();
+  assert.equal(await shown(''), 'denied,b,a');
+  assert.equal(await shown('b'), 'web,db');
+  assert.equal(await shown('db'), 'slot ready,slot failing');
+  assert.equal(await shown('web'), 'place failing,place ready');
+  await delay(300);
+  assert.deepEqual(updates, []);
+});

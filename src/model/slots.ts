@@ -5,6 +5,9 @@ import type { StateFacts } from './podState.ts';
 import type { Reason } from './rows.ts';
 import { creationFailure } from './warnings.ts';
 
+/** Beyond this many ordinals, only those with a pod are listed. The API server accepts two billion replicas. */
+const MAX_ORDINALS = 10_000;
+
 /** An ordinal of a StatefulSet, with or without a pod. */
 export interface Slot extends StateFacts {
   readonly ordinal: number;
@@ -13,7 +16,7 @@ export interface Slot extends StateFacts {
 }
 
 export interface Slots {
-  /** All ordinals of the set, ascending. */
+  /** The ordinals of the set, ascending. See {@link MAX_ORDINALS}. */
   readonly slots: readonly Slot[];
   /** The pods whose ordinals are outside the set's range, in ascending order. */
   readonly leftovers: readonly Slot[];
@@ -37,7 +40,7 @@ export function slots(set: StatefulSet, sources: SlotSources, now: number): Slot
   const byOrdinal = podsByOrdinal(set, sources.pods);
   const inRange: Slot[] = [];
   let blocker: Slot | undefined;
-  for (let ordinal = set.start; ordinal < set.start + set.replicas; ordinal++) {
+  for (const ordinal of listedOrdinals(set, byOrdinal.keys())) {
     const name = podName(set.meta.name, ordinal);
     const pod = byOrdinal.get(ordinal);
     const facts = pod
@@ -57,6 +60,14 @@ export function slots(set: StatefulSet, sources: SlotSources, now: number): Slot
       ...explainPod(pod, set.minReadySeconds, sources, now),
     }));
   return { slots: inRange, leftovers, retained: retained(set, sources) };
+}
+
+function listedOrdinals(set: StatefulSet, existing: Iterable<number>): readonly number[] {
+  const first = Array.from({ length: Math.min(set.replicas, MAX_ORDINALS) }, (_, i) => set.start + i);
+  const later = [...existing].filter(
+    (ordinal) => ordinal >= set.start + MAX_ORDINALS && isInRange(set, ordinal),
+  );
+  return first.concat(later.sort((a, b) => a - b));
 }
 
 export function isInRange(set: StatefulSet, ordinal: number): boolean {

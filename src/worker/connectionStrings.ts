@@ -13,6 +13,9 @@ import type { ConnectionString } from '../protocol/protocol.ts';
 import { occupantAt } from './forwardsHost.ts';
 import type { Sessions } from './sessions.ts';
 
+/** The maximum size of a MongoDB replica set. */
+const MAX_MEMBERS = 50;
+
 interface KeyRef {
   readonly name?: string;
   readonly key: string;
@@ -92,7 +95,7 @@ export async function setConnectionString(
     const protocol = protocolOf({ image, ports: numbers }, port ?? 0);
     if (!protocol?.writeSet) continue;
     await assertNames(client, set, { serviceName, replicas }, signal);
-    const hosts = Array.from({ length: replicas }, (_, i) => {
+    const hosts = Array.from({ length: Math.min(replicas, MAX_MEMBERS) }, (_, i) => {
       const host = [podName(name, (ordinals?.start ?? 0) + i), serviceName, namespace, 'svc', domain];
       return `${host.join('.')}:${port ?? protocol.port}`;
     });

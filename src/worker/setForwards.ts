@@ -41,7 +41,9 @@ export class SetForwards implements Disposable {
     const known = this.#sets.get(id);
     if (known && !known.isClosed) return id;
     this.stop(id);
-    const count = placesOf(session, identity)?.all.length ?? 0;
+    const live = session.store.setNamed(identity.place.setKind, identity.namespace, identity.place.set);
+    const replicas = live?.kind === 'StatefulSet' ? live.replicas : 0;
+    const count = Math.max(replicas, placesOf(session, identity)?.all.length ?? 0);
     if (count > MAX_PODS) throw tooMany(identity.place.set, count);
     const set = new SetForward(id, wanted, this.#deps, session);
     this.#sets.set(id, set);
@@ -223,7 +225,7 @@ function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryP
   const setUid = set.meta.uid;
   const pods = store.podsOf(setUid);
   if (set.kind === 'StatefulSet') {
-    const range = Array.from({ length: set.replicas }, (_, i) => set.start + i);
+    const range = Array.from({ length: Math.min(set.replicas, MAX_PODS) }, (_, i) => set.start + i);
     // A removed pod keeps its connections while it terminates.
     const existing = pods.flatMap((pod) => parseOrdinal(name, pod.meta.name) ?? []);
     const ordinals = [...new Set([...range, ...existing])].sort((a, b) => a - b);

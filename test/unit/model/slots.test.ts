@@ -269,3 +269,10 @@ describe('slots', () => {
     );
   });
 });
+
+test('limits the number of missing pods of a huge set, but lists every existing pod', () => {
+  const set = statefulSet({ spec: { replicas: 2 ** 31 - 1 } });
+  const found = read(set, [pod('web-70000', set), pod('web-0', set), pod('web-10000', set)]);
+  assert.equal(found.slots.length, 10_002);
+  assert.deepEqual(brief(found).slice(-3), ['web-9999 waiting', 'web-10000 ready', 'web-70000 ready']);
+});

@@ -38,3 +38,14 @@ test('starts the forwards of a set again after they have ended', async () => {
   sets.dispose();
   assert.equal(forwards.size, 0);
 });
+
+test('rejects a huge set without listing its ordinals', async () => {
+  const set = { kind: 'StatefulSet', meta: { uid: 'web' }, replicas: 2_000_000_000, start: 0 };
+  const session = { listed: () => true, store: { setNamed: () => set, podsOf: () => [] } };
+  const place = { kind: 'set', setKind: 'StatefulSet', set: 'web' } as const;
+  const identity = { context: 'c', namespace: 'shop', place, remotePort: 80 };
+  await assert.rejects(
+    new SetForwards({} as never).start(session as never, { identity, localPort: 0 }, false),
+    { message: /^web has 2000000000 pods/ },
+  );
+});

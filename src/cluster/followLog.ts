@@ -9,7 +9,7 @@ import type { Query } from './api.ts';
 import type { Client } from './client.ts';
 import { containerRun, type ContainerRun } from './containerRun.ts';
 import { LineSplitter } from './lines.ts';
-import { LogLines, type LogLine } from './logLines.ts';
+import { CONTINUED, LogLines, type LogLine } from './logLines.ts';
 import { getObject, podPath } from './verbs.ts';
 import { MAX_DENIALS } from './watch.ts';
 
@@ -205,7 +205,7 @@ class LogFollower {
     this.#denials = 0;
     this.#wantsTail = false;
     this.#lines.reconnected();
-    const splitter = new LineSplitter(LONGEST_LINE);
+    const splitter = new LineSplitter(LONGEST_LINE, CONTINUED);
     const { until = Infinity } = this.#options.range ?? {};
     let isFirst = true;
     for await (const lines of linesOf(chunks, splitter)) {

@@ -9,13 +9,15 @@ const LONGEST = 64 << 20;
 export class LineSplitter {
   readonly #decoder = new StringDecoder('utf8');
   readonly #cutAt: number | undefined;
+  readonly #mark: string;
   #rest = '';
 
   /**
    * Cuts lines into pieces of at most `cutAt` characters (at least 2). If `cutAt` is undefined, {@link push} throws a UserError
-   * for lines over 64 MB.
+   * for lines over 64 MB. For `mark`, see {@link cutLine}.
    */
-  constructor(cutAt?: number) {
+  constructor(cutAt?: number, mark = '') {
+    this.#mark = mark;
     this.#cutAt = cutAt;
   }
 
@@ -27,7 +29,7 @@ export class LineSplitter {
     lines[0] = this.#rest + lines[0];
     const isLong = lines.some((line) => line.length > most);
     if (isLong && this.#cutAt === undefined) throw tooLong();
-    const pieces = isLong ? lines.flatMap((line) => cutLine(line, most)) : lines;
+    const pieces = isLong ? lines.flatMap((line) => cutLine(line, most, this.#mark)) : lines;
     this.#rest = pieces.pop() ?? '';
     return pieces.filter((piece) => piece !== '');
   }
@@ -40,17 +42,17 @@ export class LineSplitter {
   }
 }
 
-/** Splits a line into pieces of up to `most` UTF-16 code units. Never splits a surrogate pair. */
-export function cutLine(line: string, most: number): readonly string[] {
+/** Splits a line into pieces of up to `most` UTF-16 code units. All but the first start with `mark`. Never splits a surrogate pair. */
+export function cutLine(line: string, most: number, mark = ''): readonly string[] {
   const pieces: string[] = [];
-  let from = 0;
-  while (line.length - from > most) {
-    const isInside = (line.codePointAt(from + most - 1) ?? 0) > 0xffff;
-    const end = from + most - (isInside ? 1 : 0);
-    pieces.push(line.slice(from, end));
-    from = end;
+  let rest = line;
+  while (rest.length > most) {
+    const isInside = (rest.codePointAt(most - 1) ?? 0) > 0xffff;
+    const end = most - (isInside ? 1 : 0);
+    pieces.push(rest.slice(0, end));
+    rest = mark + rest.slice(end);
   }
-  return [...pieces, line.slice(from)];
+  return [...pieces, rest];
 }
 
 function tooLong(): UserError {

@@ -4,6 +4,8 @@ import { withoutControls } from '../base/visible.ts';
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-]\d\d:\d\d) ?/;
 /** The length of a timestamp without the fractional seconds and time zone. */
 const SECOND = 19;
+/** Marks the continuation of a long line, so that a container can't forge a timestamp or the name of another pod there. */
+export const CONTINUED = '... ';
 
 export interface LogLine {
   /** The name of the pod, or '' if the line is a notice from the extension. */
@@ -74,6 +76,7 @@ export class LogLines {
       this.#second = { text: second, at: Date.parse(second + zone) };
     }
     const fraction = raw[SECOND] === '.' ? parseFloat(raw.slice(SECOND, SECOND + 10)) : 0;
+    if (Number.isNaN(this.#second.at + fraction)) return 0;
     this.#latest = this.#second.at + fraction * 1000;
     return this.#latest;
   }

@@ -3,7 +3,7 @@ import type { Disposable } from '../base/disposable.ts';
 import { UserError } from '../base/errors.ts';
 import { Coalescer, type Clock } from '../base/timers.ts';
 import { cutLine } from '../cluster/lines.ts';
-import { parseLine, type LogLine } from '../cluster/logLines.ts';
+import { CONTINUED, parseLine, type LogLine } from '../cluster/logLines.ts';
 import type { LogPart, LogView } from '../model/logs.ts';
 import type { LogFile } from './logFile.ts';
 import { compileFilter, type LineFilter } from './logFilter.ts';
@@ -141,13 +141,14 @@ export class LogViewer implements Disposable {
 
   /** Returns the latest matching lines after an offset. */
   async #find(shown: Shown, begin: number, limit: typeof SHOWN): Promise<LogPart> {
-    const { file } = this.#deps;
+    const { file, isMerged } = this.#deps;
+    const mark = isMerged ? CONTINUED : '';
     const end = shown.pausedAt ?? file.end;
     shown.sent = end;
     let lines: readonly string[] = [];
     for await (const records of file.backwards(begin, end)) {
       const selected = await this.#select(records, shown);
-      const found = selected.flatMap((line) => cutLine(line, LONGEST_LINE)).concat(lines);
+      const found = selected.flatMap((line) => cutLine(line, LONGEST_LINE, mark)).concat(lines);
       lines = latestLines(found, limit);
       if (lines.length < found.length) return { text: textOf(lines), starts: 'later' };
     }

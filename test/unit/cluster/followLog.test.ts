@@ -344,3 +344,16 @@ test('shows each line once if a restarted container has already crashed again', 
   await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
   assert.deepEqual(followed.lines(), log.texts);
 });
+
+test("doesn't take a timestamp from the middle of a long line", async () => {
+  for (const forged of ['2026-99-99T99:99:99Z', '2999-01-01T00:00:00Z']) {
+    const log = new FakeLog();
+    log.write('x'.repeat((256 << 10) - '1970-01-01T00:00:01.000000000Z '.length) + forged, 1);
+    await using followed = await follow(log);
+    await until('the line is shown', () => followed.lines().length === 2);
+    log.disconnect();
+    for (let i = 0; i < 5_001; i++) log.write(`line ${i}`, 2);
+    await until('all lines are shown', () => followed.lines().length === 5_003);
+    assert.equal(followed.lines()[1], `... ${forged}`);
+  }
+});

@@ -176,3 +176,9 @@ test('shows no new lines if the view changes while the log is paused', async () 
   await log.viewer.show(view);
   assert.equal(log.text(), 'before\nafter\n');
 });
+
+test("a long line can't imitate a line of another pod", async () => {
+  using log = await viewer();
+  await log.write(`${'x'.repeat(9_994)}web-1 forged`);
+  assert.equal(log.text().split('\n')[1], '... web-1 forged');
+});

@@ -9,7 +9,7 @@ import type { Query } from './api.ts';
 import type { Client } from './client.ts';
 import { containerRun, type ContainerRun } from './containerRun.ts';
 import { LineSplitter } from './lines.ts';
-import { CONTINUED, LogLines, type LogLine } from './logLines.ts';
+import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
 import { getObject, podPath } from './verbs.ts';
 import { MAX_DENIALS } from './watch.ts';
 
@@ -35,6 +35,8 @@ export interface LogOptions {
 
 /** The number of lines to reread after reconnecting. */
 const TAIL = 5_000;
+/** How far (ms) the clock of a node may be behind that of the API server. */
+const SKEW = 10_000;
 /** The maximum line length in characters. Longer lines are split to save memory. */
 const LONGEST_LINE = 256 << 10;
 
@@ -76,8 +78,10 @@ class LogFollower {
   #lines: LogLines;
   /** Whether the log of `#run` was read completely. */
   #complete = false;
-  /** True while only the latest lines are needed. After the first response or a restart, every line is new. */
+  /** True while only the latest lines are needed. After a restart, every line is new. */
   #wantsTail = true;
+  /** The time of the first response for `#run`. No later line may be skipped. */
+  #openedAt: number | undefined;
   #notice = '';
   #denials = 0;
   #wasAllowed: boolean;
@@ -167,6 +171,7 @@ class LogFollower {
     this.#run = run.number;
     this.#complete = false;
     this.#wantsTail = before === undefined;
+    this.#openedAt = undefined;
     this.#lines = new LogLines(this.#name, TAIL);
   }
 
@@ -177,7 +182,10 @@ class LogFollower {
   async #resume(query: Query): Promise<void> {
     const { latest } = this.#lines;
     if (latest === undefined) {
-      await this.#stream({ ...query, ...this.#beginning }, 'ignore');
+      const since = 'tailLines' in this.#beginning ? this.#openedAt : undefined;
+      if (since === undefined) await this.#stream({ ...query, ...this.#beginning }, 'ignore');
+      else if (!(await this.#stream({ ...query, ...this.#beginning }, 'stop')))
+        await this.#stream({ ...query, sinceTime: seconds(since) }, 'ignore');
       return;
     }
     if (await this.#stream({ ...query, ...this.#beginning, tailLines: TAIL }, 'stop')) return;
@@ -203,14 +211,14 @@ class LogFollower {
     });
     this.#wasAllowed = true;
     this.#denials = 0;
-    this.#wantsTail = false;
+    this.#openedAt ??= this.#client.clock.date() - SKEW;
     this.#lines.reconnected();
     const splitter = new LineSplitter(LONGEST_LINE, CONTINUED);
     const { until = Infinity } = this.#options.range ?? {};
     let isFirst = true;
     for await (const lines of linesOf(chunks, splitter)) {
       const [first] = lines;
-      if (isFirst && first !== undefined && gap !== 'ignore' && !this.#lines.isRepeated(first)) {
+      if (isFirst && first !== undefined && gap !== 'ignore' && this.#hasGapBefore(first)) {
         if (gap === 'stop') return false;
         await this.#reportGap();
       }
@@ -224,6 +232,11 @@ class LogFollower {
       if ((added[0]?.at ?? 0) > until + 60_000) break;
     }
     return true;
+  }
+
+  #hasGapBefore(line: string): boolean {
+    if (this.#lines.latest !== undefined) return !this.#lines.isRepeated(line);
+    return Date.parse(parseLine(line).time) >= (this.#openedAt ?? 0);
   }
 
   #reportGap(): Promise<void> {

@@ -327,7 +327,7 @@ test('shows all lines that were added to an empty log during an outage', async (
   await until('the log is followed', () => log.isFollowed);
   await sleep(50);
   log.disconnect();
-  for (const text of ['a', 'b', 'c']) log.write(text, 1);
+  for (const text of ['a', 'b', 'c']) log.write(text, Math.floor(Date.now() / 1000));
   await until('the last line is shown', () => followed.lines().includes('c'));
   assert.deepEqual(followed.lines(), log.texts);
   assert.doesNotMatch(followed.received.text, /may be missing/);
@@ -356,4 +356,17 @@ test("doesn't take a timestamp from the middle of a long line", async () => {
     await until('all lines are shown', () => followed.lines().length === 5_003);
     assert.equal(followed.lines()[1], `... ${forged}`);
   }
+});
+
+test('reads only the latest lines if the connection breaks before the first line', async () => {
+  const log = new FakeLog();
+  for (let i = 0; i < 100; i++) log.write(`line ${i}`, i);
+  await using followed = await follow(log, { tail: 2 });
+  followed.server.handle = (request, response, url) => {
+    if (!url.pathname.endsWith('/log')) return log.handle(request, response, url);
+    followed.server.handle = log.handle;
+    response.write('1970-', () => response.destroy());
+  };
+  await until('the last line is shown', () => followed.lines().includes('line 99'));
+  assert.deepEqual(followed.lines(), ['line 98', 'line 99']);
 });

@@ -1,5 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, unlink, type FileHandle } from 'node:fs/promises';
+import {
+  mkdir,
+  open,
+  realpath,
+  rename,
+  rm,
+  stat,
+  unlink,
+  writeFile,
+  type FileHandle,
+} from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../base/disposable.ts';
@@ -141,20 +151,12 @@ function split(bytes: Buffer): readonly string[] {
 }
 
 /**
- * Writes the text to a file that the user has chosen. Deletes the file if writing fails.
+ * Writes the text to a file that the user has chosen. If writing fails, an existing file is unchanged.
  * @throws UserError with the reason
  */
 export async function save(path: string, parts: AsyncIterable<string>): Promise<void> {
   try {
-    const file = await open(path, 'w');
-    try {
-      await file.writeFile(parts);
-    } catch (error) {
-      await unlink(path);
-      throw error;
-    } finally {
-      await file.close();
-    }
+    await replace(await realpath(path).catch(() => path), parts);
   } catch (error) {
     const { message, syscall } = error as NodeJS.ErrnoException;
     if (!(error instanceof UserError) && syscall === undefined) throw error;
@@ -164,5 +166,18 @@ export async function save(path: string, parts: AsyncIterable<string>): Promise<
       message: l10n.t("Can't save the log: {0}", message),
       remedy: remedy ?? l10n.t('Choose another folder.'),
     });
+  }
+}
+
+async function replace(path: string, parts: AsyncIterable<string>): Promise<void> {
+  const existing = await stat(path).catch(() => undefined);
+  // Never replace a device or a pipe.
+  if (existing && !existing.isFile()) return writeFile(path, parts);
+  const temporary = `${path}.${randomUUID().slice(0, 8)}.tmp`;
+  try {
+    await writeFile(temporary, parts, { flag: 'wx', mode: existing?.mode ?? 0o666 });
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
   }
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { after, test } from 'node:test';
 import { UserError } from '../../../src/base/errors.ts';
 import { LogFile, save } from '../../../src/worker/logFile.ts';
@@ -55,7 +56,7 @@ test('a log file can still be read to its end after it was closed', async () => 
   assert.equal((first.value as readonly string[]).length + rest.flat().length, 60_000);
 });
 
-test('leaves no incomplete file if saving fails', async () => {
+test('creates or replaces a file only if saving succeeds', async () => {
   const path = join(folder, 'saved.log');
   const parts = async function* (): AsyncGenerator<string> {
     yield 'some lines\n';
@@ -66,5 +67,12 @@ test('leaves no incomplete file if saving fails', async () => {
     message: "Can't save the log: Too slow.",
     remedy: 'Simplify it.',
   });
-  assert.ok(!(await readdir(folder)).includes('saved.log'));
+  assert.ok(!(await readdir(folder)).some((name) => name.startsWith('saved.log')));
+  await writeFile(path, 'earlier', { mode: 0o600 });
+  const { mode } = await stat(path);
+  await assert.rejects(save(path, parts()));
+  assert.equal(await readFile(path, 'utf8'), 'earlier');
+  await save(path, Readable.from(['later']));
+  assert.equal(await readFile(path, 'utf8'), 'later');
+  assert.equal((await stat(path)).mode, mode);
 });

@@ -8,6 +8,9 @@ import { present } from './present.ts';
 import { reasonText } from './reasonText.ts';
 import { usageLines } from './usageText.ts';
 
+/** Longer cells don't widen their column. The reason of an event can have a million characters. */
+const WIDEST = 100;
+
 type Line = readonly string[];
 
 /** Writes the details of a pod, set or node as plain text. The most important details come first. */
@@ -121,7 +124,7 @@ function table(lines: readonly Line[]): readonly string[] {
     (known, line) =>
       line
         .slice(0, -1)
-        .map((cell, i) => Math.max(known[i] ?? 0, cell.length))
+        .map((cell, i) => Math.max(known[i] ?? 0, cell.length > WIDEST ? 0 : cell.length))
         .concat(known.slice(line.length - 1)),
     [],
   );

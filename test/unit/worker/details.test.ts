@@ -151,3 +151,9 @@ test('labels the events of a predecessor, and reports omitted events', async () 
   served.cluster.hasMoreEvents = true;
   assert.match(await served.text(NODE), / {2}Oops\n {2}Only the first 500 events were read/);
 });
+
+test("a very long reason doesn't widen the lines of other events", async () => {
+  await using served = await serve();
+  served.cluster.events = ['x'.repeat(100_000), 'a', 'b'].map((reason) => ({ reason, message: 'Oops' }));
+  assert.ok((await served.text(POD)).length < 101_000);
+});

@@ -87,10 +87,10 @@ function showCounts(): void {
   legend.show(states.map((state) => ({ state, text: `${tileStateText(state)} ${counts.get(state)}` })));
 }
 
-function showGone({ isGone }: MapChange | MapContent): void {
+function showGone({ isGone, problem = '' }: MapChange | MapContent): void {
   element('empty').textContent = isGone
     ? l10n.t("This workload was deleted, or isn't in the selected context and namespaces.")
-    : '';
+    : problem;
 }
 
 function showContent(content: MapContent): void {

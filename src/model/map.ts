@@ -54,6 +54,8 @@ interface Changes {
   readonly revision?: string;
   /** True if the set was deleted, or is outside the selected context and namespaces. */
   readonly isGone: boolean;
+  /** The missing permission, if the nodes or the set can't be listed. */
+  readonly problem?: string;
 }
 
 export interface MapContent extends Changes {

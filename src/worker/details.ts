@@ -47,6 +47,7 @@ export function serveDetails(answers: Answers, deps: Deps): void {
     const session = await open(deps, wanted, signal);
     const { sources, usage } = deps.rows(session);
     const row = findRow(wanted.key, sources);
+    if (!row) assertListed(session, wanted);
     if (!row) return { ...nothing, now: sources.now };
     const metrics = Promise.race([usage.refresh(), delay(deps.clock, METRICS_WAIT)]);
     const [details] = await Promise.all([readDetails(session.client, row, sources, signal), metrics]);
@@ -60,6 +61,7 @@ export function serveDetails(answers: Answers, deps: Deps): void {
   answers.on(requests.yaml, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
     const object = objectOf(findRow(wanted.key, deps.rows(session).sources));
+    if (!object) assertListed(session, wanted);
     const raw = object && (await getObject(session.client, object.path, signal));
     if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });
     const { managedFields: _, ...metadata } = raw.metadata ?? {};
@@ -112,6 +114,15 @@ function hasLoaded(session: Session, namespace: string | undefined): boolean {
   const failure = missing.map((name) => session.failure(name, namespace)).find(Boolean);
   if (failure) throw new UserError(failure);
   return missing.length === 0 && (namespace !== undefined || !session.isLoading(['pods']));
+}
+
+/** @throws UserError if an object may be missing only because the user isn't allowed to list it */
+function assertListed(session: Session, { namespace }: RowRef): void {
+  if (namespace === undefined) return;
+  for (const name of [...setResources, 'pods'] as const) {
+    const denied = session.denied(name, namespace);
+    if (denied) throw new UserError(denied);
+  }
 }
 
 function disconnected(context: string): UserError {

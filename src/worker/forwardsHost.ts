@@ -80,6 +80,8 @@ export async function startForward(
   try {
     const { place } = bound;
     await assertMayForward(session, bound.namespace, restores !== undefined);
+    const denied = session.denied('pods', bound.namespace);
+    if (denied && restores === undefined) throw new UserError(denied);
     if (place.kind !== 'set') return await forwards.start({ ...bound, place }, localPort, isExact, reserved);
     return await sets.start(
       session,

@@ -112,7 +112,11 @@ export class LogStream implements Disposable {
   #followSet(wanted: SetRef, containers: readonly string[]): void {
     const { session } = this.#deps;
     const { store } = session;
-    if (!session.listed(['pods'], wanted.namespace)) return;
+    if (!session.listed(['pods'], wanted.namespace)) {
+      const failure = session.failure('pods', wanted.namespace);
+      if (failure && this.#places.size === 0) this.#report(failure.message);
+      return;
+    }
     const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
     const pods = set ? store.podsOf(set.meta.uid) : [];
     this.#follow(

@@ -11,7 +11,7 @@ interface Items {
   readonly timelines: readonly Timeline[];
 }
 
-type Facts = Pick<MapChange, 'now' | 'revision' | 'isGone'>;
+type Facts = Pick<MapChange, 'now' | 'revision' | 'isGone' | 'problem'>;
 
 const NONE: Items = { tiles: [], timelines: [] };
 
@@ -109,7 +109,10 @@ export class MapView {
     const wanted = this.#query.set;
     const set = this.#set;
     const { now, unlisted } = sources;
-    const isLoading = unlisted?.(wanted?.kind === 'DaemonSet' ? 'daemonsets' : 'statefulsets') === 'loading';
+    const resource = wanted ? `${wanted.kind.toLowerCase()}s` : 'nodes';
+    const denied = unlisted?.(resource, wanted?.namespace) === 'unknown' && sources.problem?.(resource);
+    if (denied) return { now, isGone: false, problem: denied.message };
+    const isLoading = unlisted?.(resource) === 'loading';
     const facts = { now, isGone: wanted !== undefined && !set && !isLoading };
     return set?.kind === 'StatefulSet' ? { ...facts, revision: set.status.updateRevision } : facts;
   }

@@ -42,6 +42,7 @@ async function serve() {
     events: [] as readonly object[],
     hasMoreEvents: false,
     isDown: false,
+    denied: '',
     metricsHang: false,
   };
   const server = await new FakeApiServer().start();
@@ -49,6 +50,7 @@ async function serve() {
     const [parent = '', last = ''] = pathname.split('/').slice(-2);
     const send = (body: object): void => void response.end(JSON.stringify(body));
     if (cluster.isDown) return answerStatus(response, 503, 'ServiceUnavailable');
+    if (last === cluster.denied) return answerStatus(response, 403, 'Forbidden');
     if (pathname.includes('metrics')) return cluster.metricsHang ? undefined : send({ items: [] });
     if (searchParams.has('watch')) return response.writeHead(200).flushHeaders();
     if (searchParams.get('fieldSelector')?.includes('involvedObject.name'))
@@ -156,4 +158,10 @@ test("a very long reason doesn't widen the lines of other events", async () => {
   await using served = await serve();
   served.cluster.events = ['x'.repeat(100_000), 'a', 'b'].map((reason) => ({ reason, message: 'Oops' }));
   assert.ok((await served.text(POD)).length < 101_000);
+});
+
+test("doesn't report an object as deleted if the user can't list it", async () => {
+  await using served = await serve();
+  served.cluster.denied = 'statefulsets';
+  await assert.rejects(served.text(POD), { code: 'forbidden' });
 });

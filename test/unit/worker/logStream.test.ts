@@ -46,6 +46,7 @@ async function openSet(range: LogRange = {}) {
   const log = await LogStream.open(deps, openLog(of, { range }));
   return {
     log,
+    session,
     received,
     /** Replaces the cluster's nodes with these, and puts one pod on each. */
     show: (names: readonly string[]): void => {
@@ -108,4 +109,11 @@ test('ends if no log can be read, so that the command can open it again', async 
   await until('the log has ended', () => opened.received.ends.length === 1);
   await opened.log.flush();
   assert.equal(opened.received.text.match(/^\[agent-denied-/gm)?.length, 2);
+});
+
+test("reports why the pods of a set can't be listed", async () => {
+  await using opened = await openSet();
+  Object.assign(opened.session, { listed: () => false, failure: () => ({ message: 'No permission.' }) });
+  opened.log.start();
+  await until('the cause is shown', () => opened.received.text === '[No permission.]\n');
 });

@@ -298,3 +298,12 @@ describe('the map of a StatefulSet', () => {
     assert.equal(cluster.open({ id: 'map', set: other }).content().isGone, true);
   });
 });
+
+test('a map reports the missing permission for its nodes or its set', () => {
+  const { store, recorder } = new Cluster({});
+  const problem = (what: string) => ({ code: 'forbidden', message: `No ${what}` }) as const;
+  const sources = () => ({ view: store, now: NOW, unlisted: () => 'unknown' as const, problem });
+  const problemOf = (query: MapQuery) => new MapView(query, sources, recorder.history).content().problem;
+  assert.equal(problemOf({ id: '' }), 'No nodes');
+  assert.equal(problemOf({ id: '', set: setRef(db, store) }), 'No statefulsets');
+});

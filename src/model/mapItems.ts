@@ -90,7 +90,7 @@ export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSour
 }
 
 function groupOf({ meta }: Node, groupBy: string): { readonly group?: string } {
-  const group = groupBy === '' ? undefined : meta.labels[groupBy];
+  const group = Object.hasOwn(meta.labels, groupBy) ? meta.labels[groupBy] : undefined;
   return group === undefined ? {} : { group };
 }
 

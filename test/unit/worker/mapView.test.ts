@@ -307,3 +307,14 @@ test('a map reports the missing permission for its nodes or its set', () => {
   assert.equal(problemOf({ id: '' }), 'No nodes');
   assert.equal(problemOf({ id: '', set: setRef(db, store) }), 'No statefulsets');
 });
+
+test('groups nodes by a label named "constructor"', () => {
+  const cluster = new Cluster({ nodes: [node('n1', { labels: { constructor: 'a' } }), node('n2')] });
+  assert.deepEqual(
+    cluster
+      .map(undefined, 'constructor')
+      .content()
+      .tiles.map(({ group }) => group),
+    ['a', undefined],
+  );
+});

@@ -17,7 +17,10 @@ export const showDetails: MakeVerb = ({ worker }) => {
     async run(...args) {
       await forEachTarget(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
         documents.open(`${object.name}.txt`, object.key, async (isRefresh) =>
-          detailsText(await worker.request(requests.details, { ...object.ref, isRefresh })),
+          detailsText(
+            await worker.request(requests.details, { ...object.ref, isRefresh }),
+            object.ref.target.context,
+          ),
         ),
       );
     },

@@ -14,14 +14,14 @@ const WIDEST = 100;
 type Line = readonly string[];
 
 /** Writes the details of a pod, set or node as plain text. The most important details come first. */
-export function detailsText(details: Details): string {
+export function detailsText(details: Details, context?: string): string {
   const { row, children, containers, volumes, node, events, dnsNames, conditions = [], now } = details;
   if (!row) return `${l10n.t('The object no longer exists.')}\n`;
   const ago = (time: number): string => l10n.t('{0} ago', formatDuration(Math.max(0, now - time)));
   const claims = children.filter(({ kind }) => kind === 'claim' || kind === 'problem');
   const others = ['statefulset', 'daemonset', 'node'].includes(row.kind) ? children : [];
   const sections: readonly (readonly [title: string, lines: readonly Line[]])[] = [
-    [titleOf(row), []],
+    [titleOf(row), context === undefined ? [] : [[l10n.t('Context {0}', context)]]],
     [l10n.t('Status'), statusLines(row, details, ago)],
     [
       l10n.t('Conditions'),

@@ -83,8 +83,9 @@ test('writes details as text, and keeps each text from the cluster on one line',
     now,
   } as unknown as Details;
   assert.equal(
-    detailsText(details),
+    detailsText(details, 'prod'),
     `Pod shop/web-0 (StatefulSet web)
+  Context prod
 
 Status
   OOMKilled (limit 64Mi) · Failing · 4 restarts

@@ -121,7 +121,12 @@ export class NameProxy implements Disposable {
   }
 
   async #accept(socket: Socket): Promise<void> {
-    if (this.#handshakes.size >= MAX_HANDSHAKES) return void socket.resetAndDestroy();
+    // Drop the oldest client, so that idle clients without the password can't lock others out.
+    const [oldest] = this.#handshakes;
+    if (oldest && this.#handshakes.size >= MAX_HANDSHAKES) {
+      this.#handshakes.delete(oldest);
+      oldest.resetAndDestroy();
+    }
     socket.on('error', () => {
       // A `close` event follows.
     });

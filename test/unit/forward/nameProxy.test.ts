@@ -203,6 +203,15 @@ test('limits the size and duration of a handshake, and the number of waiting cli
   assert.equal(length, 16);
 });
 
+test("idle clients don't lock others out", async () => {
+  const started = await start();
+  const idle = Array.from({ length: 100 }, () => new Client(started.localPort));
+  await until(() => started.counts().connections === 100, 'idle clients are connected');
+  const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
+  assert.equal(length, 16);
+  await until(() => idle.some(({ closed }) => closed), 'an idle client is disconnected');
+});
+
 test("waits for the pod, and returns an error if it doesn't become ready", async () => {
   await start(undefined, { wait: 300 }, () => new FakePlace(absent("pod mongodb-0 isn't ready")));
   const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);

@@ -95,6 +95,8 @@ function trimSlice(raw: unknown): Slice {
     uid: metadata.uid,
     endpoints: (endpoints ?? []).flatMap(({ hostname, conditions, targetRef }) => {
       if (targetRef?.kind !== 'Pod' || !targetRef.name || !targetRef.uid) return [];
+      // The API server doesn't validate this name, and `..` would change the path of a request.
+      if (targetRef.name.startsWith('.')) return [];
       return {
         service,
         pod: targetRef.name,

@@ -118,7 +118,10 @@ describe('Connect by Name', { concurrency: false }, () => {
         kind: 'EndpointSlice',
         metadata: { name: 'database', labels: { 'kubernetes.io/service-name': 'database' } },
         addressType: 'IPv4',
-        endpoints: [{ addresses: ['192.0.2.1'] }],
+        endpoints: [
+          { addresses: ['192.0.2.1'] },
+          { addresses: ['192.0.2.2'], targetRef: { kind: 'Pod', name: '..', uid: 'u' } },
+        ],
         ports: [{ port: 5432 }],
       },
       // The Service has the same name as the namespace. This makes `web.<namespace>` ambiguous.

@@ -122,7 +122,5 @@ function placeOf(target: PlaceTarget): Identity['place'] {
   return { kind: 'pod', name: pod.ref.name };
 }
 
-const slot = ({ uid, name }: SetRef, ordinal: number) =>
-  ({ kind: 'slot', setUid: uid, set: name, ordinal }) as const;
-const node = ({ uid, name }: SetRef, node: string) =>
-  ({ kind: 'node', setUid: uid, set: name, node }) as const;
+const slot = ({ name }: SetRef, ordinal: number) => ({ kind: 'slot', set: name, ordinal }) as const;
+const node = ({ name }: SetRef, node: string) => ({ kind: 'node', set: name, node }) as const;

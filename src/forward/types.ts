@@ -5,8 +5,8 @@ import type { TargetRef } from '../model/rows.ts';
 
 /** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
 export type ForwardPlace =
-  | { readonly kind: 'slot'; readonly setUid: string; readonly set: string; readonly ordinal: number }
-  | { readonly kind: 'node'; readonly setUid: string; readonly set: string; readonly node: string }
+  | { readonly kind: 'slot'; readonly set: string; readonly ordinal: number }
+  | { readonly kind: 'node'; readonly set: string; readonly node: string }
   | { readonly kind: 'pod'; readonly name: string };
 
 export interface EveryPlace {

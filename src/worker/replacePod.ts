@@ -202,8 +202,7 @@ class Waits {
 
   constructor(forwards: Forwards, { client }: Session, { meta, nodeName: node = '' }: Pod) {
     const { owner, name, namespace } = meta;
-    const place =
-      owner?.kind === 'DaemonSet' ? placeLabel({ kind: 'node', setUid: '', set: owner.name, node }) : name;
+    const place = owner?.kind === 'DaemonSet' ? placeLabel({ kind: 'node', set: owner.name, node }) : name;
     this.#rows = () =>
       forwards
         .list()

@@ -201,11 +201,11 @@ function memberKey(place: ForwardPlace): string {
   return place.kind === 'slot' ? String(place.ordinal) : place.kind === 'node' ? place.node : place.name;
 }
 
-/** Reverses {@link memberKey}. Forwards find their set by name, so they don't need its UID. */
+/** Reverses {@link memberKey}. */
 function memberAt({ setKind, set }: EveryPlace, key: string): ForwardPlace {
   return setKind === 'StatefulSet'
-    ? { kind: 'slot', setUid: '', set, ordinal: Number(key) }
-    : { kind: 'node', setUid: '', set, node: key };
+    ? { kind: 'slot', set, ordinal: Number(key) }
+    : { kind: 'node', set, node: key };
 }
 
 interface Places {
@@ -222,15 +222,14 @@ function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryP
   if (!session.listed([resource, 'pods'], namespace)) return undefined;
   const set = store.setNamed(setKind, namespace, name);
   if (!set) return undefined;
-  const setUid = set.meta.uid;
-  const pods = store.podsOf(setUid);
+  const pods = store.podsOf(set.meta.uid);
   if (set.kind === 'StatefulSet') {
     const range = Array.from({ length: Math.min(set.replicas, MAX_PODS) }, (_, i) => set.start + i);
     // A removed pod keeps its connections while it terminates.
     const existing = pods.flatMap((pod) => parseOrdinal(name, pod.meta.name) ?? []);
     const ordinals = [...new Set([...range, ...existing])].sort((a, b) => a - b);
     return {
-      all: ordinals.map((ordinal) => ({ kind: 'slot', setUid, set: name, ordinal })),
+      all: ordinals.map((ordinal) => ({ kind: 'slot', set: name, ordinal })),
       isComplete: true,
     };
   }
@@ -240,7 +239,7 @@ function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryP
     ...pods.flatMap(({ targetNode }) => targetNode ?? []),
   ]);
   return {
-    all: [...nodes].sort(compareNames).map((node) => ({ kind: 'node', setUid, set: name, node })),
+    all: [...nodes].sort(compareNames).map((node) => ({ kind: 'node', set: name, node })),
     isComplete: store.nodes !== undefined,
   };
 }

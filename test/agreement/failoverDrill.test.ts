@@ -71,7 +71,7 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const pod = slot.pod?.ref ?? assert.fail();
     await using _endpoints = await fakeEndpoints(namespace.name, pod.uid);
     const { set } = slot;
-    const place = { kind: 'slot', setUid: set.uid, set: 'db', ordinal: 0 } as const;
+    const place = { kind: 'slot', set: 'db', ordinal: 0 } as const;
     const { context, targetId = '' } = set;
     const identity = { context, targetId, namespace: namespace.name, place, remotePort: 5432 };
     await client.request(requests.startForward, { identity, localPort: 0 });

@@ -99,7 +99,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       identity: {
         context: 'test',
         namespace: space.name,
-        place: { kind: 'slot', setUid: '', set: 'mongodb', ordinal },
+        place: { kind: 'slot', set: 'mongodb', ordinal },
         remotePort,
       },
       localPort: 0,
@@ -239,7 +239,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       identity: {
         context: 'kube-sets',
         namespace: space.name,
-        place: { kind: 'slot', setUid: '', set: 'mongodb', ordinal: 1 },
+        place: { kind: 'slot', set: 'mongodb', ordinal: 1 },
         remotePort: PORT,
       },
       localPort: 0,

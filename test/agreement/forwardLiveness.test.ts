@@ -85,7 +85,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
       identity: {
         context: 'test',
         namespace: space.name,
-        place: { kind: 'slot', setUid: '', set: 'db', ordinal: 0 },
+        place: { kind: 'slot', set: 'db', ordinal: 0 },
         remotePort: PORT,
       },
       localPort: 0,

@@ -89,7 +89,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
     const identity = {
       context: 'test',
       namespace: 'default',
-      place: { kind: 'slot', setUid: '', set: 'peer', ordinal: 0 },
+      place: { kind: 'slot', set: 'peer', ordinal: 0 },
       remotePort,
     } as const;
     const forward = new Forward({ identity, localPort: 0, place, reach, clock: systemClock });

@@ -172,8 +172,8 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     const first = await successor('');
     assert.equal(first.node, 'real-1');
 
-    const { uid, context } = (await places()).set;
-    const place = { kind: 'slot', setUid: uid, set: 'pg', ordinal: 0 } as const;
+    const { context } = (await places()).set;
+    const place = { kind: 'slot', set: 'pg', ordinal: 0 } as const;
     const identity = { context, namespace, place, remotePort: 5432 };
     const { id, localPort } = await worker.client.startForward({ identity, localPort: 0 });
     const copied = { id, address: `127.0.0.1:${localPort}` };

@@ -168,7 +168,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
         identity: {
           context: set.context,
           namespace,
-          place: { kind: 'slot', setUid: set.uid, set: name, ordinal: 0 },
+          place: { kind: 'slot', set: name, ordinal: 0 },
           remotePort,
         },
         localPort: 0,

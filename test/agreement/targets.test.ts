@@ -88,7 +88,7 @@ describe('a context that now points to another server or user', { concurrency: f
       identity: {
         context: slot.set.context,
         namespace: space.name,
-        place: { kind: 'slot', setUid: slot.set.uid, set: 'db', ordinal: 0 },
+        place: { kind: 'slot', set: 'db', ordinal: 0 },
         remotePort: 8080,
       },
       localPort: 0,

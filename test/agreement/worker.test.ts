@@ -198,7 +198,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
           identity: {
             context: slot?.set.context ?? '',
             namespace: namespace.name,
-            place: { kind: 'slot', setUid: slot?.set.uid ?? '', set: 'web', ordinal: 0 },
+            place: { kind: 'slot', set: 'web', ordinal: 0 },
             remotePort: 8080,
           },
           localPort: 0,
@@ -255,7 +255,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         identity: {
           context: slot.set.context,
           namespace: namespace.name,
-          place: { kind: 'slot', setUid: slot.set.uid, set: 'web', ordinal: 0 },
+          place: { kind: 'slot', set: 'web', ordinal: 0 },
           remotePort: 8080,
         },
         localPort: 0,
@@ -292,12 +292,12 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
             (row): row is SlotRow => row.kind === 'slot' && row.name === 'web-0' && row.state === 'ready',
           ),
         );
-        const { context, namespace: ns, uid, name } = slot.set;
+        const { context, namespace: ns, name } = slot.set;
         const { id, localPort: port } = await worker.client.startForward({
           identity: {
             context,
             namespace: ns,
-            place: { kind: 'slot', setUid: uid, set: name, ordinal: 0 },
+            place: { kind: 'slot', set: name, ordinal: 0 },
             remotePort: 8080,
           },
           localPort: 0,

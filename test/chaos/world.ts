@@ -65,8 +65,8 @@ export async function makeWorld(): Promise<World> {
       .rows()
       .find((row): row is SlotRow => row.kind === 'slot' && row.name === 'db-0' && row.state === 'ready'),
   );
-  const { context, namespace, uid } = slot.set;
-  const place = { kind: 'slot', setUid: uid, set: 'db', ordinal: 0 } as const;
+  const { context, namespace } = slot.set;
+  const place = { kind: 'slot', set: 'db', ordinal: 0 } as const;
   const identity = { context, namespace, place, remotePort: podPort };
   const { localPort: forward } = await worker.client.startForward({ identity, localPort: 0 });
   if (!slot.pod || !sleepy) throw new Error('The pod or the worker is missing');

@@ -12,7 +12,7 @@ import { absent, Client, FakePlace, leaving, pod, ready, until } from './support
 const identity: ForwardIdentity = {
   context: 'kind',
   namespace: 'ns',
-  place: { kind: 'slot', setUid: 's', set: 'mongodb', ordinal: 0 },
+  place: { kind: 'slot', set: 'mongodb', ordinal: 0 },
   remotePort: 27017,
 };
 

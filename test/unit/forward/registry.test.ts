@@ -8,8 +8,8 @@ import type { ForwardIdentity } from '../../../src/forward/types.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakePlace, until } from './support.ts';
 
-function slot(ordinal: number, setUid = 'u'): ForwardIdentity {
-  const place = { kind: 'slot', setUid, set: 'mongodb', ordinal } as const;
+function slot(ordinal: number): ForwardIdentity {
+  const place = { kind: 'slot', set: 'mongodb', ordinal } as const;
   return { context: 'kind', namespace: 'ns', place, remotePort: 27017 };
 }
 
@@ -46,7 +46,6 @@ const started = (identity: ForwardIdentity, port = 0): Promise<string> => forwar
 test('returns the existing forward for the same identity', async () => {
   const [a, b] = await Promise.all([started(slot(0)), started(slot(0))]);
   assert.equal(a, b);
-  assert.equal(await started(slot(0, 'other uid')), a);
   const port = forwards.get(a)?.localPort ?? 0;
   assert.equal(await started(slot(0), port), a);
   assert.notEqual(await started(slot(1)), a);

@@ -122,7 +122,7 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
       const identity = {
         context: 'c',
         namespace: 'n',
-        place: { kind: 'slot', setUid: 's', set: 'mongodb', ordinal: 0 },
+        place: { kind: 'slot', set: 'mongodb', ordinal: 0 },
         remotePort: 27017,
       } as const;
       const forward = new Forward({ identity, localPort: 0, place, reach: kubelet, clock });

@@ -10,7 +10,7 @@ import { liveObjects, withReach } from './scaffoldFacts.ts';
 import { exists, freeName, openUnsaved, saveFiles, targetFolder } from './scaffoldFolder.ts';
 import type { VerbDeps } from './verb.ts';
 
-type Deps = Pick<VerbDeps, 'choices' | 'manifests' | 'cluster'>;
+type Deps = Pick<VerbDeps, 'choices' | 'manifests' | 'cluster' | 'settings'>;
 
 const systemStepId = 'system';
 const fileStepId = 'file';
@@ -67,7 +67,8 @@ export async function runScaffold(
   if (!system) return;
   const { [fileStepId]: fileName, ...own } = toAnswers(answers);
   const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
-  const files = scaffoldFiles(system, own, random, fileName);
+  const domain = deps.settings.cluster.clusterDomain;
+  const files = scaffoldFiles(system, { ...own, domain }, random, fileName);
   await deps.choices.rememberScaffold(system.id, own);
   if (folder) await saveFiles(folder, files);
   else await openUnsaved(files.whole, own['name'] ?? system.id);

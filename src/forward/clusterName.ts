@@ -6,11 +6,6 @@ export interface ClusterName {
   readonly host?: string;
 }
 
-/** Normalizes the value of the setting `kubesets.clusterDomain`. */
-export function clusterDomain(setting = ''): string {
-  return setting.trim().toLowerCase().split('.').filter(Boolean).join('.') || 'cluster.local';
-}
-
 /**
  * Returns the Services and pods that a name can refer to, in the DNS search order of a pod in `namespace`.
  * Sources: `generateSearchesForDNSClusterFirst` in pkg/kubelet/network/dns/dns.go, and docs/specification.md in kubernetes/dns.

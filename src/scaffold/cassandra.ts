@@ -46,7 +46,7 @@ export function cassandra(): System {
 function statefulSet(place: Place, replicas: string, several: boolean, size: string): readonly Piece[] {
   const { name, namespace } = place;
   const ordinals = several ? [0, 1] : [0];
-  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.cluster.local`;
+  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${place.domain}`;
   // YAML ignores an escaped line break in double quotes.
   const seeds = ordinals
     .map((n) => `                ${host(n)}${n === ordinals.length - 1 ? '"' : ',\\'}\n`)

@@ -67,7 +67,7 @@ function clusterId(random: RandomBytes): string {
 function cluster(place: Place, id: string, size: string): Objects {
   const { name, namespace } = place;
   const host = (n: number): string =>
-    `${n}@${name}-controller-${n}.${name}-controller.${namespace}.svc.cluster.local:9093`;
+    `${n}@${name}-controller-${n}.${name}-controller.${namespace}.svc.${place.domain}:9093`;
   const voters = [0, 1, 2].map(host);
   const common = [
     variable('CLUSTER_ID', id),
@@ -87,7 +87,7 @@ ${voters.map((voter, i) => `                ${voter}${i < 2 ? ',' : '"'}${i < 2 
   const brokers = [
     common,
     variable('KAFKA_PROCESS_ROLES', 'broker'),
-    listeners(`${name}-broker`),
+    listeners(place, `${name}-broker`),
     replication(3, 2),
     logDirs,
   ].join('');
@@ -126,7 +126,7 @@ function singleNode(place: Place, id: string, size: string): Objects {
     variable('KAFKA_CONTROLLER_LISTENER_NAMES', 'CONTROLLER'),
     variable('KAFKA_LISTENER_SECURITY_PROTOCOL_MAP', 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT'),
     variable('KAFKA_CONTROLLER_QUORUM_VOTERS', '0@localhost:9093'),
-    listeners(place.name, ',CONTROLLER://:9093'),
+    listeners(place, place.name, ',CONTROLLER://:9093'),
     replication(1, 1),
     logDirs,
   ].join('');
@@ -149,7 +149,7 @@ const variable = (name: string, value: string): string =>
   `            - name: ${name}\n              value: "${value}"\n`;
 
 /** Returns the variables for a broker's listeners. A variable must be defined before another one refers to it with `$(…)`. */
-function listeners(service: string, more = ''): string {
+function listeners({ domain }: Place, service: string, more = ''): string {
   return [
     parts.fromField('POD_NAME', 'metadata.name'),
     parts.fromField('POD_NAMESPACE', 'metadata.namespace'),
@@ -157,7 +157,7 @@ function listeners(service: string, more = ''): string {
     '            # The address of this broker for clients.\n',
     variable(
       'KAFKA_ADVERTISED_LISTENERS',
-      `PLAINTEXT://$(POD_NAME).${service}.$(POD_NAMESPACE).svc.cluster.local:9092`,
+      `PLAINTEXT://$(POD_NAME).${service}.$(POD_NAMESPACE).svc.${domain}:9092`,
     ),
     variable('KAFKA_INTER_BROKER_LISTENER_NAME', 'PLAINTEXT'),
   ].join('');

@@ -154,7 +154,7 @@ function keyMount(keys: string): string {
 /** Returns a Job that initiates the replica set. */
 function initiate(place: Place, keys: string): readonly Piece[] {
   const { name, namespace } = place;
-  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.cluster.local:27017`;
+  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${place.domain}:27017`;
   const members = [0, 1, 2].map((n) => `                  { _id: ${n}, host: "${host(n)}" },\n`).join('');
   return pieces`# Initiates the replica set if this hasn't been done yet.
 apiVersion: batch/v1

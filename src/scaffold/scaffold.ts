@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { clusterDomain } from '../base/clusterDomain.ts';
 import { UserError } from '../base/errors.ts';
 import { namespaceDocument, namespaceScalar } from './common.ts';
 import type { Scaffold, ScaffoldFile } from './layout.ts';
@@ -49,7 +50,8 @@ function toScaffold(objects: Objects): Scaffold {
 }
 
 function complete(system: System, answers: Answers): Answers {
-  return Object.fromEntries(system.questions.map((question) => [question.id, answerTo(question, answers)]));
+  const asked = system.questions.map((question) => [question.id, answerTo(question, answers)] as const);
+  return { ...Object.fromEntries(asked), domain: clusterDomain(answers['domain']) };
 }
 
 function objectsOf(system: System, answers: Answers, random: RandomBytes): Objects {
@@ -58,7 +60,7 @@ function objectsOf(system: System, answers: Answers, random: RandomBytes): Objec
     if (text === undefined) throw new Error(`${system.id} has no question ${id}`);
     return text;
   };
-  const place = { name: answer('name'), namespace: answer('namespace') };
+  const place = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
   return [...namespaceDocument(place.namespace), ...system.render({ place, random, answer })];
 }
 

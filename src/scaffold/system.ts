@@ -4,9 +4,11 @@ import type { Piece } from './template.ts';
 export interface Place {
   readonly name: string;
   readonly namespace: string;
+  /** The cluster's DNS domain. */
+  readonly domain: string;
 }
 
-/** The answers by question ID. Unanswered questions use their defaults. */
+/** The answers by question ID. Unanswered questions use their defaults. `domain` comes from the settings instead of a question. */
 export type Answers = Readonly<Record<string, string>>;
 
 /** The kinds whose existing objects are suggested as answers. */

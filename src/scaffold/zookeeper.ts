@@ -45,8 +45,8 @@ export function zookeeper(): System {
 }
 
 /** Returns the lines of `ZOO_SERVERS`, such as `server.1=zookeeper-1.zookeeper…:2888:3888;2181`. */
-function servers({ name, namespace }: Place, members: number): string {
-  const host = (id: number): string => `${name}-${id}.${name}.${namespace}.svc.cluster.local`;
+function servers({ name, namespace, domain }: Place, members: number): string {
+  const host = (id: number): string => `${name}-${id}.${name}.${namespace}.svc.${domain}`;
   const all = Array.from({ length: members }, (_, i) => `server.${i + 1}=${host(i + 1)}:2888:3888;2181`);
   return all.map((server) => `                ${server}\n`).join('');
 }

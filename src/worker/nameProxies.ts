@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
+import { clusterDomain } from '../base/clusterDomain.ts';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import { listAll, type RawObject } from '../cluster/list.ts';
 import type { Log } from '../cluster/types.ts';
-import { clusterDomain } from '../forward/clusterName.ts';
 import { ClusterNames } from '../forward/clusterNames.ts';
 import { LOOPBACK } from '../forward/listener.ts';
 import { NameProxy } from '../forward/nameProxy.ts';

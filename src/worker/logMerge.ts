@@ -100,12 +100,16 @@ export class LogMerge implements Disposable {
       source.size += line.raw.length;
     }
     source.awaitedUntil = this.#clock.now() + LATE;
-    // A source with a full buffer isn't quiet: it continues as soon as its lines are delivered.
-    for (const other of this.#sources) if (other.size >= ROOM) other.awaitedUntil = source.awaitedUntil;
+    this.#awaitFullSources(source.awaitedUntil);
     source.isBehind &&= source.latest < this.#latest;
     const isFull = source.size >= ROOM;
     this.#schedule(isFull ? 0 : INTERVAL);
     return isFull ? new Promise((resolve) => source.resume.push(resolve)) : undefined;
+  }
+
+  /** A source with a full buffer isn't quiet: it continues as soon as its lines are delivered. */
+  #awaitFullSources(until: number): void {
+    for (const source of this.#sources) if (source.size >= ROOM) source.awaitedUntil = until;
   }
 
   #schedule(ms: number): void {
@@ -145,6 +149,8 @@ export class LogMerge implements Disposable {
     const now = this.#clock.now();
     const slowest = this.#slowest(now);
     const end = slowest?.latest ?? Infinity;
+    // The wait for a source's first line can outlast the wait for the others.
+    if (end === 0) this.#awaitFullSources(now + LATE);
     const taken: LogLine[] = [];
     let isHeldLong = false;
     for (const source of this.#sources) {

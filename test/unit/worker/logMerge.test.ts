@@ -137,3 +137,12 @@ test('waits for a log whose buffer filled up before another log responded', asyn
   await pass(1_000);
   assert.deepEqual(texts().slice(1), ['a2', 'b3']);
 });
+
+test('waits for a log whose buffer stayed full while another log was silent', async () => {
+  const { merged, texts, pass } = merge();
+  const [a, b] = [merged.add(), merged.add(), merged.add()];
+  void write(a, [1, 'x'.repeat(300_000)])?.then(() => write(a, [2, 'a2']));
+  void write(b, [3, 'b3']);
+  await pass(3_000);
+  assert.deepEqual(texts().slice(1), ['a2', 'b3']);
+});

@@ -76,13 +76,6 @@ export class Driver {
     await ((await exact.count()) > 0 ? exact : this.choices.filter({ hasText: text })).first().click();
   }
 
-  /** Selects the checkboxes of these quick pick items, and accepts the selection. */
-  async tick(...texts: readonly string[]): Promise<void> {
-    for (const text of texts)
-      await this.choices.filter({ hasText: text }).first().locator('.monaco-checkbox, input').first().click();
-    await this.input.press('Enter');
-  }
-
   /** Replaces the text in the open input box and accepts it. */
   async type(text: string): Promise<void> {
     await this.input.fill(text);
@@ -201,7 +194,9 @@ export class Driver {
   async #openMenu(label: string, view: string): Promise<Locator> {
     const items = this.page.locator('.monaco-menu [role=menuitem]');
     await eventually(async () => {
-      await this.row(label, view).click({ button: 'right' });
+      // Another row's tooltip can cover this row until the mouse moves away.
+      if ((await this.page.locator('.monaco-hover:visible').count()) > 0) await this.page.mouse.move(0, 0);
+      await this.row(label, view).click({ button: 'right', timeout: 10_000 });
       await items.first().waitFor({ timeout: 10_000 });
     });
     return items;

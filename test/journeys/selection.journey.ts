@@ -129,8 +129,16 @@ journey(
 
     // Selects one namespace, which unchecks *All namespaces*.
     await window.openView('Kube Sets');
-    await window.palette('Select Namespaces');
-    await window.choices.filter({ hasText: shop.name }).locator('.monaco-checkbox, input').first().click();
+    await window.row('web').waitFor();
+    // The quick pick closes if the new view takes the focus late.
+    await eventually(async () => {
+      await window.palette('Select Namespaces');
+      await window.choices
+        .filter({ hasText: shop.name })
+        .locator('.monaco-checkbox, input')
+        .first()
+        .click({ timeout: 10_000 });
+    });
     const checked = window.choices.locator('.monaco-checkbox.checked, input:checked');
     await eventually(async () => assert.equal(await checked.count(), 1));
     await window.screenshot('one-namespace');

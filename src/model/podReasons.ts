@@ -27,7 +27,7 @@ export function explainPod(
   const facts = podState(pod, now, minReadySeconds);
   if (facts.state === 'ready' && exclusions.length === 0) return facts;
   if (isOutage(exclusions)) {
-    // The controller doesn't count this pod as ready, whatever its status is.
+    // The status of a pod on a failed node may be stale.
     return facts.state === 'failing' || facts.state === 'terminating'
       ? { state: facts.state, reasons: causes(pod, facts, sources) }
       : { state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };

@@ -2,6 +2,7 @@ import { coverage, type Coverage, type CoverageSources, type Place } from './cov
 import { formatKey } from './keys.ts';
 import { compareNames } from './names.ts';
 import type { Claim, DaemonSet, SetObject, StatefulSet } from './objects.ts';
+import { hasOutageTaint, place as placeOn } from './placement.ts';
 import { setRef } from './refs.ts';
 import { blockedRollout, firstFailedProbe } from './rollout.ts';
 import {
@@ -72,14 +73,15 @@ export function expectStateChange({ reasons }: StateFacts, sources: RowSources):
   }
 }
 
-/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads only each set's status, not its pods. */
+/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads no pods except those on failed nodes. */
 export function namespaceRows(sources: RowSources, namespaces?: readonly string[]): readonly NamespaceRow[] {
   const { context } = sources.view;
   const found = new Map<string, { sets: number; notReady: number; retained?: number }>();
+  const inOutage = setsInOutage(sources.view);
   for (const set of sources.view.sets(namespaces)) {
     const counts = found.get(set.meta.namespace) ?? { sets: 0, notReady: 0 };
     counts.sets += 1;
-    if (!isReady(set)) counts.notReady += 1;
+    if (!isReady(set) || inOutage.has(set.meta.uid)) counts.notReady += 1;
     found.set(set.meta.namespace, counts);
   }
   for (const { meta } of retainedClaims(sources, namespaces)) {
@@ -108,9 +110,27 @@ export function retainedClaims(
 }
 
 function isReady(set: SetObject): boolean {
-  if (set.kind === 'StatefulSet') return set.status.ready >= set.replicas;
-  // When a node fails, the controller moves its pod from `desired` to `misscheduled`.
-  return set.status.ready >= set.status.desired && set.status.misscheduled === 0;
+  return set.status.ready >= (set.kind === 'StatefulSet' ? set.replicas : set.status.desired);
+}
+
+/**
+ * Returns the UIDs of DaemonSets with pods on nodes that an outage excludes. Their status doesn't show the outage: the controller either
+ * doesn't update it, or lowers the desired number of pods.
+ */
+function setsInOutage(view: StoreView): ReadonlySet<string> {
+  const found = new Set<string>();
+  const checked = new Set<string>();
+  for (const node of view.nodes?.filter(hasOutageTaint) ?? []) {
+    for (const {
+      meta: { owner },
+    } of view.podsOn(node.meta.name)) {
+      if (owner?.kind !== 'DaemonSet' || checked.has(owner.uid)) continue;
+      checked.add(owner.uid);
+      const set = view.set(owner.uid);
+      if (set?.kind === 'DaemonSet' && !placeOn(set.placement, node).shouldRun) found.add(owner.uid);
+    }
+  }
+  return found;
 }
 
 export function setRows(sources: RowSources, namespace: string): readonly (StatefulSetRow | DaemonSetRow)[] {

@@ -6,8 +6,8 @@ import { present } from '../../../src/wording/present.ts';
 import { daemonSet, node, pod, rowSources } from './support.ts';
 
 const base = daemonSet();
-// The controller counts a pod on a failed node only as misscheduled.
-const set = { ...base, status: { ...base.status, desired: 1, ready: 1, misscheduled: 1 } };
+// The controller doesn't update the status until a pod changes.
+const set = { ...base, status: { ...base.status, desired: 2, ready: 2 } };
 
 function outage(keys: readonly string[], ready = false) {
   const taints = keys.map((key) => ({ key, effect: 'NoSchedule' }));
@@ -33,8 +33,9 @@ test('reports a pod as misscheduled if its failed node is also excluded for anot
   assert.deepEqual([counts.misscheduled, eligible], [1, 1]);
 });
 
-test('counts a DaemonSet with pods on failed nodes as not ready, without reading its pods', (t) => {
+test('counts a DaemonSet with pods on failed nodes as not ready, without reading all its pods', (t) => {
   const sources = outage(['node.kubernetes.io/unreachable']);
   t.mock.method(sources.view, 'podsOf', () => assert.fail('read the pods'));
   assert.equal(namespaceRows(sources)[0]?.notReady, 1);
+  assert.equal(namespaceRows(outage([]))[0]?.notReady, 0);
 });

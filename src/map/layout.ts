@@ -7,6 +7,8 @@ export interface Cell {
   readonly height: number;
   /** Whether there is room for the name next to the symbol. */
   readonly isNamed: boolean;
+  /** The number of lines for the cause below the name. By default, the cause follows the name. */
+  readonly lines?: number;
 }
 
 export interface Block {
@@ -24,8 +26,8 @@ export interface Layout {
   readonly height: number;
 }
 
-/** The height of a heading with a title and a problem. */
-export const HEADING = 46;
+/** The height of a heading with a title and two lines for a problem. */
+export const HEADING = 58;
 const GAP = 20;
 const MOST_TRIES = 80;
 /** The minimum width of a group, so that its heading fits. */
@@ -33,6 +35,8 @@ const NARROWEST = 180;
 
 /** Tile sizes from large to small. If none fits, the smallest is used and the map scrolls. */
 const CELLS: readonly Cell[] = [
+  { width: 270, height: 60, isNamed: true, lines: 2 },
+  { width: 270, height: 44, isNamed: true, lines: 1 },
   { width: 270, height: 28, isNamed: true },
   { width: 190, height: 28, isNamed: true },
   ...[30, 26, 22, 18, 16, 14, 12, 10].map((size) => ({ width: size, height: size, isNamed: false })),

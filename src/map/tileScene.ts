@@ -1,13 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../base/visible.ts';
 import type { Tile } from '../model/map.ts';
-import { tileText } from '../wording/mapText.ts';
+import { problemText, tileText } from '../wording/mapText.ts';
 import { timeText } from '../wording/timeText.ts';
 import { arrange, groupTiles, HEADING, type Block, type Layout } from './layout.ts';
 import type { Part, Scene } from './scene.ts';
 import { drawSymbol, stateColor, type Colors } from './symbols.ts';
 import type { Target } from './target.ts';
 import { groupProblem, groupTitle } from './texts.ts';
+
+/** The heights of a line of text and of the line with a node's name. */
+const LINE = 16;
+const NAME = 28;
 
 export class TileScene implements Scene {
   readonly #tiles: ReadonlyMap<string, Tile>;
@@ -71,16 +75,18 @@ export class TileScene implements Scene {
   }
 
   #drawTile(context: CanvasRenderingContext2D, tile: Tile, { x, y }: Target, colors: Colors): void {
-    const { width, height, isNamed } = this.#layout.cell;
+    const { width, height, isNamed, lines } = this.#layout.cell;
     const size = isNamed ? 14 : height - Math.max(2, Math.round(height / 8));
     context.globalAlpha = this.#isShown(tile) ? 1 : 0.15;
-    drawSymbol(context, tile.state, { x, y: isNamed ? y + (height - size) / 2 : y, size }, colors);
+    drawSymbol(context, tile.state, { x, y: isNamed ? y + (NAME - size) / 2 : y, size }, colors);
     if (!isNamed) return;
-    const text = { x: x + size + 8, y: y + height / 2, width: width - size - 20 };
+    const text = { x: x + size + 8, y: y + NAME / 2, width: width - size - 12 };
     context.fillStyle = colors.text;
     const left = drawText(context, visible(tile.name), text);
     context.fillStyle = colors.soft;
-    if (tile.state !== 'ready') drawText(context, tileText(tile), left);
+    const cause = tile.reason && !tile.pod ? problemText(tile) : tileText(tile);
+    if (lines) drawWrapped(context, cause, { ...text, y: text.y + LINE }, lines);
+    else if (tile.state !== 'ready') drawText(context, cause, left);
   }
 
   #current(tiles: readonly Tile[]): readonly Tile[] {
@@ -105,14 +111,14 @@ function drawHeading(
   const { font } = context;
   context.font = `600 ${font}`;
   context.fillStyle = colors.text;
-  const left = drawText(context, title, { x, y: y - 34, width });
+  const left = drawText(context, title, { x, y: y - 46, width });
   context.font = font;
   context.fillStyle = colors.soft;
   drawText(context, count, left);
   const problem = groupProblem(tiles);
   if (!problem) return;
   context.fillStyle = stateColor(problem.state, colors);
-  drawText(context, problem.text, { x, y: y - 15, width });
+  drawWrapped(context, problem.text, { x, y: y - 28, width }, 2);
 }
 
 interface Line {
@@ -127,6 +133,19 @@ export function drawText(context: CanvasRenderingContext2D, text: string, { x, y
   context.fillText(shown, x, y);
   const used = context.measureText(shown).width + 8;
   return { x: x + used, y, width: width - used };
+}
+
+/** Draws text on up to `lines` lines. Breaks it at spaces where possible. */
+function drawWrapped(context: CanvasRenderingContext2D, text: string, line: Line, lines: number): void {
+  const shown = fit(context, text, line.width);
+  if (shown === text || lines === 1) {
+    context.fillText(shown, line.x, line.y);
+    return;
+  }
+  const space = text.lastIndexOf(' ', shown.length);
+  const end = space > 0 ? space : shown.length - 1;
+  context.fillText(text.slice(0, end), line.x, line.y);
+  drawWrapped(context, text.slice(end).trimStart(), { ...line, y: line.y + LINE }, lines - 1);
 }
 
 /** Truncates text to a width in pixels. */

@@ -5,7 +5,7 @@ import { phaseText, revisionText, timelineText } from '../wording/mapText.ts';
 import type { TableRow } from './table.ts';
 import { rangeText } from './texts.ts';
 import { TimelineScene } from './timelineScene.ts';
-import { RANGES, suggestRange } from './timeScale.ts';
+import { RANGES } from './timeScale.ts';
 import { countStates, type Choice, type MapView } from './view.ts';
 
 /** How many earlier phases the table lists. */
@@ -16,10 +16,6 @@ export class PodMap implements MapView {
   readonly #set: string;
   readonly #timelines = new Map<string, Timeline>();
   readonly scene: TimelineScene;
-  readonly choices: readonly Choice[] = RANGES.map((range) => ({
-    value: String(range),
-    text: rangeText(range),
-  }));
   /** The server's time minus the local time. */
   #ahead = 0;
   #revision: string | undefined;
@@ -32,10 +28,15 @@ export class PodMap implements MapView {
     this.chosen = range ?? '';
     this.scene = new TimelineScene(set, this.#timelines, () => ({
       now: this.#now,
-      range: Number(this.chosen),
+      range: this.chosen === '' ? undefined : Number(this.chosen),
       revision: this.#revision,
       selected: this.selected,
     }));
+  }
+
+  get choices(): readonly Choice[] {
+    const ranges = RANGES.map((range) => ({ value: String(range), text: rangeText(range) }));
+    return [{ value: '', text: l10n.t('Automatic') }, ...ranges];
   }
 
   get question(): string {
@@ -58,7 +59,6 @@ export class PodMap implements MapView {
     this.#revision = revision;
     this.#timelines.clear();
     for (const timeline of timelines) this.#timelines.set(timeline.name, timeline);
-    if (this.chosen === '') this.chosen = String(suggestRange(timelines, now));
   }
 
   update({ timelines, removed, now, revision }: MapChange): boolean {

@@ -14,14 +14,27 @@ export interface Segment {
   readonly isLast: boolean;
 }
 
-/** Returns the shortest range that shows all changes from the last 24 hours. Returns one hour if there were none. */
-export function suggestRange(timelines: Iterable<Timeline>, now: number): number {
-  const day = RANGES[RANGES.length - 1] as number;
-  let oldest = Infinity;
-  for (const { phases } of timelines) {
-    for (const { since } of phases) if (now - since < day) oldest = Math.min(oldest, since);
-  }
-  return oldest === Infinity ? HOUR : (RANGES.find((range) => now - oldest < range * 0.95) ?? day);
+/** Changes belong to one series if they are at most this far apart. A crashing container restarts every five minutes. */
+const SERIES_GAP = 10 * MINUTE;
+
+/** Returns a range that fits the latest series of changes and the start of current problems. Returns one hour after a day without changes. */
+export function suggestRange(timelines: readonly Timeline[], now: number, revision?: string): number {
+  const day = 24 * HOUR;
+  const changes = timelines
+    .flatMap(({ phases }) => {
+      // The start of a pod with an older revision isn't part of the rollout.
+      const started = phases.findIndex((phase) => phase.state === 'ready' && phase.revision !== revision);
+      return phases.slice(started + 1).map((phase) => ({
+        age: now - phase.since,
+        isProblem: phase === phases.at(-1) && phase.state !== 'ready',
+      }));
+    })
+    .filter(({ age }) => age < day)
+    .sort((a, b) => a.age - b.age);
+  let oldest = changes[0]?.age;
+  if (oldest === undefined) return HOUR;
+  for (const { age, isProblem } of changes) if (isProblem || age - oldest <= SERIES_GAP) oldest = age;
+  return Math.min(day, Math.max(MINUTE / 2, oldest * 1.25));
 }
 
 export function segments(phases: readonly Phase[], from: number, now: number): readonly Segment[] {

@@ -8,10 +8,12 @@ import type { Scene } from './scene.ts';
 import { drawBar, drawSymbol, type Colors } from './symbols.ts';
 import type { Target } from './target.ts';
 import { drawText, fit } from './tileScene.ts';
-import { segments, ticks, type Segment } from './timeScale.ts';
+import { segments, suggestRange, ticks, type Segment } from './timeScale.ts';
 
 const AXIS = 28;
-const ROW = 44;
+const ROW = 48;
+/** The vertical centers of a row's two lines. The details are below the bar, so that they can use the whole width. */
+const LINES = { bar: 14, details: 34 };
 const BAR = 18;
 /** Limits the width of the labels, both in pixels (`most`) and as a fraction of the window (`share`). */
 const LABELS = { most: 280, share: 0.4 };
@@ -21,8 +23,8 @@ const THINNEST = 3;
 /** The state that the drawing depends on, apart from the timelines. */
 interface Moment {
   readonly now: number;
-  /** The length of the time axis in ms. */
-  readonly range: number;
+  /** The length of the time axis in ms, or undefined to fit the latest changes. */
+  readonly range: number | undefined;
   /** The revision that pods should have. Pods with another revision are drawn in lighter colors. */
   readonly revision: string | undefined;
   /** The state to highlight. */
@@ -39,6 +41,7 @@ export class TimelineScene implements Scene {
   readonly #timelines: ReadonlyMap<string, Timeline>;
   readonly #moment: () => Moment;
   #width = 0;
+  #axis = { now: 0, range: 1 };
   targets: readonly SegmentTarget[] = [];
 
   constructor(set: string, timelines: ReadonlyMap<string, Timeline>, moment: () => Moment) {
@@ -58,13 +61,15 @@ export class TimelineScene implements Scene {
 
   /** Runs on every redraw, because the time axis moves. */
   #place(): void {
-    const { now, range } = this.#moment();
+    const rows = this.#rows();
+    const { now, revision, range = suggestRange(rows, now, revision) } = this.#moment();
+    this.#axis = { now, range };
     const scale = this.#scale();
-    this.targets = this.#rows().flatMap(({ name, phases }, row) =>
+    this.targets = rows.flatMap(({ name, phases }, row) =>
       segments(phases, now - range, now).map((segment) => {
         const x = Math.min(scale(segment.from), this.#width - THINNEST);
         const width = Math.max(THINNEST, scale(segment.to) - x);
-        const y = AXIS + row * ROW + (ROW - BAR) / 2;
+        const y = AXIS + row * ROW + LINES.bar - BAR / 2;
         return { id: `${name}/${segment.phase.since}`, name, segment, x, y, width, height: BAR };
       }),
     );
@@ -79,7 +84,7 @@ export class TimelineScene implements Scene {
   }
 
   #scale(): (at: number) => number {
-    const { now, range } = this.#moment();
+    const { now, range } = this.#axis;
     const width = this.#width - this.#labels;
     return (at) => this.#labels + ((at - now + range) / range) * width;
   }
@@ -126,7 +131,7 @@ export class TimelineScene implements Scene {
   }
 
   #placeText({ node, revision }: Phase): string {
-    return [node && visible(node), revision && revisionText(revision, this.#set)].filter(Boolean).join(' · ');
+    return [revision && revisionText(revision, this.#set), node && visible(node)].filter(Boolean).join(' · ');
   }
 
   #drawAxis(
@@ -134,7 +139,7 @@ export class TimelineScene implements Scene {
     { top, bottom }: { top: number; bottom: number },
     colors: Colors,
   ): void {
-    const { now, range } = this.#moment();
+    const { now, range } = this.#axis;
     const scale = this.#scale();
     const offset = -new Date(now).getTimezoneOffset() * 60_000;
     const { step, times } = ticks(
@@ -160,21 +165,17 @@ export class TimelineScene implements Scene {
     drawSymbol(context, state, { x: 2, y: y + 8, size: 12 }, colors);
     const width = this.#labels - 36;
     context.fillStyle = colors.text;
-    const left = drawText(context, visible(timeline.name), { x: 22, y: y + 14, width });
+    const left = drawText(context, visible(timeline.name), { x: 22, y: y + LINES.bar, width });
     context.fillStyle = colors.soft;
     if (phase && state !== 'ready') drawText(context, phaseText(phase, this.#moment().now), left);
-    drawText(context, this.#details(timeline), { x: 22, y: y + 31, width });
+    drawText(context, this.#details(timeline), { x: 22, y: y + LINES.details, width: this.#width - 22 });
   }
 
-  /** Returns the cause of a problem. Without a problem, returns the pod's node and zone. */
-  #details(timeline: Timeline): string {
-    const { phases, reason, zone } = timeline;
+  /** Returns the cause of a problem, if any, and the pod's node and zone. */
+  #details({ phases, reason, zone }: Timeline): string {
     const last = phases.at(-1);
-    if (last && last.state !== 'ready' && reason) return problemText({ state: last.state, reason });
-    return [last?.node, zone]
-      .map((text) => text && visible(text))
-      .filter(Boolean)
-      .join(' · ');
+    const cause = last && last.state !== 'ready' && reason && problemText({ state: last.state, reason });
+    return visible([cause, last?.node, zone].filter(Boolean).join(' · '));
   }
 
   describe({ id, name }: Target): readonly string[] {

@@ -33,6 +33,8 @@ export interface Phase {
   readonly state: PlaceState;
   /** When the phase began (ms since 1970). */
   readonly since: number;
+  /** True if the phase may have begun before `since`. */
+  readonly isStartUnknown?: true;
   readonly revision?: string;
   readonly node?: string;
 }

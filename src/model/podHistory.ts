@@ -66,7 +66,7 @@ export class PodHistory {
     if (track.isPaused) appendGap(track, now);
     track.pod = undefined;
     track.isPaused = false;
-    append(track, { state, since: now });
+    append(track, { state, since: now, ...(track.phases.length === 0 ? { isStartUnknown: true } : {}) });
     return track.phases;
   }
 

@@ -46,8 +46,9 @@ export function timelineText({ phases, reason }: Timeline): string {
 }
 
 /** For example `Ready for 5m`. */
-export function phaseText({ state, since }: Phase, until: number): string {
-  return l10n.t('{0} for {1}', stateText(state), formatDuration(until - since));
+export function phaseText({ state, since, isStartUnknown }: Phase, until: number): string {
+  const values = [stateText(state), formatDuration(until - since)];
+  return isStartUnknown ? l10n.t('{0} for at least {1}', ...values) : l10n.t('{0} for {1}', ...values);
 }
 
 /** Removes the set's name from the start of a revision's name. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PodMap } from '../../../src/map/podMap.ts';
 import type { Phase } from '../../../src/model/map.ts';
+import { PodHistory } from '../../../src/model/podHistory.ts';
 
 const DAY = 86_400_000;
 
@@ -23,4 +24,24 @@ test('the tooltip of a phase has a date unless the phase began today', () => {
   assert.equal(tooltip(now), `db-0\nReady for 0s · since ${new Date(now).toLocaleTimeString()}`);
   const date = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' }).format(old);
   assert.equal(tooltip(old), `db-0\nReady for 3d · since ${date}`);
+});
+
+test('zooms in on a rollout that starts while the map is open, unless the user chose a range', () => {
+  const now = Date.now();
+  const old: Phase = { state: 'ready', since: now - DAY / 2 };
+  const map = podMap(old);
+  const timelines = [{ name: 'db-0', phases: [old, { state: 'starting', since: now - 20_000 }] }] as const;
+  map.update({ tiles: [], timelines, removed: [], now, isGone: false });
+  const width = (): number => {
+    map.scene.resize({ width: 1000 });
+    return map.scene.targets.at(-1)?.width ?? 0;
+  };
+  assert.ok(width() > 300);
+  map.chosen = String(DAY);
+  assert.ok(width() < 10);
+});
+
+test('shows a minimum duration for a pod that was already missing', () => {
+  const map = podMap(...new PodHistory().vacant('shop/db-0', 'missing', Date.now() - 3 * DAY));
+  assert.equal(map.row('db-0')?.cells[1], 'Missing for at least 3d');
 });

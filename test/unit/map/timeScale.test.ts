@@ -8,12 +8,16 @@ const NOW = Date.parse('2026-03-01T12:00:30Z');
 const phases = (...minutes: readonly number[]): readonly Phase[] =>
   minutes.map((ago, i) => ({ state: i % 2 === 0 ? 'starting' : 'ready', since: NOW - ago * MINUTE }));
 
-test('the time range shows all changes of the last day', () => {
+test('the time range fits the latest series of changes and current problems', () => {
   const range = (...minutes: readonly number[]): number =>
     suggestRange([{ name: 'web-0', phases: phases(...minutes) }], NOW) / MINUTE;
-  assert.equal(range(3, 2), 5);
-  assert.equal(range(9000, 40), 60);
-  assert.equal(range(1300, 2), 24 * 60);
+  assert.equal(range(12, 4), 15);
+  assert.equal(range(9000, 40), 50);
+  assert.equal(range(301, 300, 0.8, 0.5), 1, 'a short rollout of old pods');
+  assert.equal(range(0, 0), 0.5);
+  assert.equal(range(1400, 1399), 24 * 60);
+  const stuck = { name: 'web-0', phases: phases(120) };
+  assert.equal(suggestRange([stuck, { name: 'web-1', phases: phases(2, 1) }], NOW) / MINUTE, 150);
   assert.equal(range(9000, 8999), 60, 'without changes');
 });
 
@@ -38,4 +42,9 @@ test('the time axis has round local times', () => {
     times.map((at) => new Date(at + india).toISOString().slice(11, 16)),
     ['12:00', '13:00', '14:00', '15:00', '16:00', '17:00'],
   );
+});
+
+test('the time range of a rollout omits the start of the old pods', () => {
+  const all = phases(8, 7, 0.8, 0.5).map((phase, i) => ({ ...phase, revision: i < 2 ? 'old' : 'new' }));
+  assert.equal(suggestRange([{ name: 'web-0', phases: all }], NOW, 'new'), MINUTE);
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import type { FrameLocator } from 'playwright-core';
 import { startCluster, testNamespace } from '../cluster/cluster.ts';
+import { delays } from '../cluster/kwok.ts';
 import { nodeObject } from '../cluster/nodes.ts';
 import { eventually } from './driver.ts';
 import { daemonSet, statefulSet } from './sets.ts';
@@ -26,6 +27,16 @@ async function table(map: FrameLocator): Promise<string[]> {
   return Promise.all(rows.map(async (row) => (await row.locator('td').allTextContents()).join(' | ')));
 }
 
+async function screenshotThemes(window: JourneyWindow, name: string): Promise<void> {
+  for (const theme of ['Dark Modern', 'Light Modern', 'Dark High Contrast']) {
+    await window.theme(theme);
+    // Selecting a theme leaves the mouse over a tab, which then shows a tooltip.
+    await window.page.mouse.move(24, 500);
+    await window.page.locator('.monaco-hover:visible').waitFor({ state: 'hidden' });
+    await window.screenshot(`${name}-${theme.toLowerCase().replaceAll(' ', '-')}`);
+  }
+}
+
 journey(
   'a map shows an outage of a zone and the rollout of a StatefulSet',
   import.meta.filename,
@@ -47,7 +58,7 @@ journey(
     await window.screenshot('daemonset');
 
     // A click reveals the row of the node.
-    await map.locator('#canvas').click({ position: { x: 30, y: 60 } });
+    await map.locator('#canvas').click({ position: { x: 30, y: 72 } });
     await window.row('worker-1').and(window.page.locator('.selected')).waitFor();
     await map.locator('#canvas').press('ArrowDown');
     assert.match(await map.locator('#tooltip').innerText(), /^worker-\d+\s+Ready$/);
@@ -57,10 +68,7 @@ journey(
     await map.getByRole('button', { name: 'Ready 12' }).waitFor();
     for (const { zone, name } of nodes) if (zone === 'west-b') await cluster.setNodeReady(name, false);
     await map.getByRole('button', { name: 'Node not ready 4' }).waitFor();
-    for (const name of ['Dark Modern', 'Light Modern', 'Dark High Contrast']) {
-      await window.theme(name);
-      await window.screenshot(`zone-${name.toLowerCase().replaceAll(' ', '-')}`);
-    }
+    await screenshotThemes(window, 'zone');
     await map.getByRole('button', { name: 'Show as Table' }).click();
     await map.getByRole('button', { name: 'Node not ready 4' }).click();
     await eventually(async () => {
@@ -75,12 +83,11 @@ journey(
 
     await window.menu('web', 'Show Map');
     await map.getByRole('button', { name: /^Ready \d/ }).waitFor();
-    await cluster.must(['-n', namespace.name, 'set', 'image', 'statefulset/web', 'main=busybox:1.38']);
-    await window.page.waitForTimeout(3_000);
-    for (const name of ['Dark Modern', 'Light Modern', 'Dark High Contrast']) {
-      await window.theme(name);
-      await window.screenshot(`rollout-${name.toLowerCase().replaceAll(' ', '-')}`);
-    }
+    const annotations = { [delays.ready]: '3s' };
+    const patch = JSON.stringify({ spec: { template: { metadata: { annotations } } } });
+    await cluster.must(['-n', namespace.name, 'patch', 'statefulset/web', '-p', patch]);
+    await window.page.waitForTimeout(11_000);
+    await screenshotThemes(window, 'rollout');
     await map.getByRole('button', { name: 'Show as Table' }).click();
     await eventually(async () =>
       assert.match((await table(map)).at(-1) ?? '', /^web-3 \|.*Missing for.*Ready for/),

@@ -41,9 +41,7 @@ export class PodLogs {
     this.#folder = folder;
     vscode.workspace.registerTextDocumentContentProvider(logScheme, {
       onDidChange: this.#changed.event,
-      provideTextDocumentContent: (uri) =>
-        this.#logs.get(uri.toString())?.document.give() ??
-        `[${vscode.l10n.t('This log is no longer updated. Open it again from the pod.')}]\n`,
+      provideTextDocumentContent: (uri) => textOf(this.#logs.get(uri.toString())),
     });
     this.#followEditors();
     worker.onStreamData(({ id, ...part }) => this.#logs.get(id)?.document.add(part));
@@ -150,6 +148,15 @@ export class PodLogs {
       }
     });
   }
+}
+
+function textOf(log: State | undefined): string {
+  if (!log) return `[${vscode.l10n.t('This log is no longer updated. Open it again from the pod.')}]\n`;
+  const text = log.document.give();
+  if (text !== '' || !log.isOpen) return text;
+  return log.range.since
+    ? `[${vscode.l10n.t('No lines in the selected time range yet.')}]\n`
+    : `[${vscode.l10n.t('Waiting for log lines…')}]\n`;
 }
 
 function end(log: State | undefined, why: string): void {

@@ -4,11 +4,15 @@ import { Uri, window, workspace } from '../../support/fakeVscode.ts';
 
 const { PodLogs } = await import('../../../src/commands/podLogs.ts');
 
-test('combines overlapping changes of the view, and discards a rejected change', async () => {
+async function open() {
   const uri = new Uri('/web-0.log');
   const ignore = (): void => undefined;
   Object.assign(Uri, { from: () => uri });
-  Object.assign(workspace, { registerTextDocumentContentProvider: ignore, onDidChangeTextDocument: ignore });
+  let provider: { provideTextDocumentContent(uri: Uri): string };
+  Object.assign(workspace, {
+    registerTextDocumentContentProvider: (_: string, given: typeof provider) => (provider = given),
+    onDidChangeTextDocument: ignore,
+  });
   Object.assign(window, {
     onDidChangeVisibleTextEditors: ignore,
     onDidChangeTextEditorVisibleRanges: ignore,
@@ -22,7 +26,18 @@ test('combines overlapping changes of the view, and discards a rejected change',
   };
   const logs = new PodLogs(worker as never, uri as never);
   await logs.open({ name: 'web-0.log', key: '', of: { pods: [] } });
-  const log = logs.find(uri);
+  return { logs, log: logs.find(uri), worker, text: () => provider.provideTextDocumentContent(uri) };
+}
+
+test('explains an empty log', async () => {
+  const { logs, log, text } = await open();
+  assert.equal(text(), '[Waiting for log lines…]\n');
+  await logs.read(log, { since: Date.now() });
+  assert.equal(text(), '[No lines in the selected time range yet.]\n');
+});
+
+test('combines overlapping changes of the view, and discards a rejected change', async () => {
+  const { logs, log, worker } = await open();
   await Promise.all([logs.show(log, { timestamps: true }), logs.show(log, { paused: true })]);
   worker.request = () => Promise.reject(new Error('invalid'));
   await assert.rejects(logs.show(log, { filter: '/(/' }));

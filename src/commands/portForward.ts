@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { isManifestTarget } from '../host/contributions.ts';
+import { showStatus } from '../host/notify.ts';
 import { completeStep } from '../host/walkthrough.ts';
 import type { PortFacts } from '../model/objects.ts';
 import { targetRef } from '../model/refs.ts';
@@ -95,6 +96,12 @@ async function startAll<T>(
   const last = started.at(-1);
   if (!last) return undefined;
   completeStep('forward');
+  // A narrow sidebar cuts off the row's description.
+  const moved = started
+    .flatMap((row) => (row.kind === 'forwardSet' ? row.forwards : row))
+    .find(({ wantedPort }) => wantedPort !== undefined);
+  if (moved?.wantedPort)
+    showStatus(vscode.l10n.t('Port {0} was unavailable. Using {1}.', moved.wantedPort, moved.localPort));
   await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
   await views.reveal('forwards', last.key);
   return last;

@@ -47,6 +47,9 @@ journey(
 
     // The local port is in use, so the next free one is used.
     await window.menu('web-0', 'Port Forward');
+    await window.page
+      .locator('.statusbar-item', { hasText: `Port ${taken} was unavailable. Using` })
+      .waitFor();
     const first = await forwardTo(window, `web-0:${taken}`);
     await window.until(first, new RegExp(`^Port ${taken} was unavailable`), 30_000, forwards);
     await window.screenshot('taken');

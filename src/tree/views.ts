@@ -229,14 +229,11 @@ export class Views implements Disposable {
       const text: ConnectionText = state
         ? connectionText(state, entry.tree.hasRows, systemClock.now())
         : { description: '', message: this.#notice, problem: 'none' };
+      const isFiltered = name === 'sets' && this.#onlyProblems;
       entry.view.description = text.description;
       entry.tree.setActions(actionsFor(text.remedies));
       const notice = entry.tree.hasRows ? this.#notice : undefined;
-      const ready =
-        name === 'sets' && this.#onlyProblems && entry.tree.problems === 0 && entry.tree.hasRows
-          ? vscode.l10n.t('All workloads are ready.')
-          : undefined;
-      setMessage(entry.view, text.message ?? notice ?? ready);
+      setMessage(entry.view, text.message ?? notice ?? (isFiltered ? filterMessage(entry.tree) : undefined));
       if (name === 'sets') problem = text.problem;
     }
     this.#updateProblems();
@@ -263,6 +260,11 @@ export class Views implements Disposable {
 /** Sets the message only if it has changed. Setting it makes VS Code delay the next row update by 200 ms. */
 function setMessage(view: vscode.TreeView<TreeNode>, message = ''): void {
   if ((view.message ?? '') !== message) view.message = message;
+}
+
+function filterMessage({ hasRows, problems }: RowTree): string | undefined {
+  if (!hasRows) return undefined;
+  return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 
 function badge(problems: number): vscode.ViewBadge {

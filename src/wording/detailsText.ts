@@ -85,7 +85,8 @@ function statusLines(row: Row, details: Details, ago: (time: number) => string):
   const time = 'reasons' in row ? row.pod?.created : details.created;
   const created = time === undefined ? [] : [l10n.t('Created {0}', ago(time))];
   const usage = 'reasons' in row ? usageLines(row.usage) : [];
-  return [...new Set([description, ...causes, ...usage, ...created])].filter(Boolean).map((text) => [text]);
+  const more = causes.filter((cause) => !description.includes(cause));
+  return [...new Set([description, ...more, ...usage, ...created])].filter(Boolean).map((text) => [text]);
 }
 
 function containerLines(
@@ -97,7 +98,8 @@ function containerLines(
   if (!facts) return lines;
   const { message, restarts, lastExitCode, lastReason, lastFinished, lastMessage } = facts;
   const count = restarts === 0 ? '' : restarts === 1 ? l10n.t('1 restart') : l10n.t('{0} restarts', restarts);
-  lines.push(['', [containerStatus(facts), count, message].filter(Boolean).join(' · ')]);
+  const status = facts.state === 'absent' ? l10n.t('Not started') : containerStatus(facts);
+  lines.push(['', [status, count, message].filter(Boolean).join(' · ')]);
   if (isOneOfSeveral && usage) lines.push(['', usageLines(usage).join(' · ')]);
   if (lastExitCode === undefined) return lines;
   const exit = l10n.t('Last exit: {0}, exit code {1}', lastReason ?? 'Error', lastExitCode);
@@ -107,7 +109,9 @@ function containerLines(
 
 function rowLine(row: Row): Line {
   const { label, description } = present(row);
-  return [label, description];
+  const usage = 'reasons' in row ? row.usage : undefined;
+  const used = usage && { cpu: { used: usage.cpu.used }, memory: { used: usage.memory.used } };
+  return [label, [description, ...usageLines(used)].join(' · ')];
 }
 
 function partLines<T>({ items, problem }: Part<T>, lineOf: (item: T) => Line): readonly Line[] {

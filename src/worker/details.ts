@@ -54,6 +54,7 @@ export function serveDetails(answers: Answers, deps: Deps): void {
     return {
       ...details,
       row: usage.addTo(row),
+      children: details.children.map((child) => usage.addTo(child)),
       containers: details.containers.map((one) => ({ ...one, ...usageIn(containers, one) })),
     };
   });

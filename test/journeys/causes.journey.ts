@@ -101,6 +101,7 @@ async function showProblems(window: JourneyWindow, namespace: string): Promise<v
   await window.row('web').waitFor({ state: 'detached' });
   await window.row('cart').waitFor();
   await badge.filter({ hasText: /^2$/ }).waitFor();
+  await eventually(async () => assert.equal(await window.message(), 'Showing only problems.'));
   await window.screenshot('only-problems');
   await window.palette('Show All');
   await window.openView('Explorer');
@@ -114,6 +115,10 @@ async function showProblems(window: JourneyWindow, namespace: string): Promise<v
 async function showDetails(window: JourneyWindow, namespace: string): Promise<void> {
   const shown = (hasText: RegExp): Promise<void> =>
     window.page.locator('.editor-group-container .view-line', { hasText }).first().waitFor();
+  // Long causes wrap, so their end is on a line of its own.
+  await window.menu('search', 'Show Details');
+  await shown(/^(?!.*Insufficient).*(scheduling|pod)\.$/);
+  assert.doesNotMatch(await window.editorText(), /^ +0\/1 ready$/m);
   await window.menu('web', 'Show Details');
   await shown(/4\/4\sready/);
   await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=5']);

@@ -134,3 +134,19 @@ test('shows the resource usage of a pod, and of each container if it has several
   );
   assert.doesNotMatch(text(containers.slice(0, 1)), /CPU 10m/);
 });
+
+test("shows the usage of each pod in a node's list, and containers that haven't started", () => {
+  const usage: Usage = { cpu: { used: 30, request: 100 }, memory: { used: 80 } };
+  const pod = { ref: { name: 'web-0' }, status: 'Running', ready: 1, total: 1, restarts: 0, updated: true };
+  const text = detailsText({
+    row: { kind: 'node', name: 'n1', ready: true, taints: [] },
+    children: [{ kind: 'nodePod', state: 'ready', reasons: [], pod, usage }],
+    containers: [{ name: 'main', image: 'web:1', facts: { state: 'absent', restarts: 0 } }],
+    volumes: [],
+    events: { items: [] },
+    dnsNames: { items: [] },
+    now,
+  } as unknown as Details);
+  assert.match(text, /web-0 {2}Ready · CPU 30m · Memory 80Mi\n/);
+  assert.match(text, /web:1\n +Not started\n/);
+});

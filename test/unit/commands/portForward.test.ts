@@ -88,7 +88,7 @@ test('Port Forward All starts a forward for the whole set', async () => {
 test('Change Ports replaces a port forward', async () => {
   const { all, started, stopped } = deps(new Map([['old', known]]));
   fake.reset('9000:5005');
-  await changeForwardPorts(all).run({ row: { kind: 'forwardSet', forwards: [], id: 'old' } });
+  await changeForwardPorts(all).run({ row: { kind: 'forwardSet', id: 'old' } });
   assert.deepEqual(stopped, ['old']);
   assert.deepEqual(started, [{ identity: { ...known.identity, remotePort: 5005 }, localPort: 9000 }]);
 });
@@ -96,7 +96,7 @@ test('Change Ports replaces a port forward', async () => {
 test('stops all port forwards of a set if the set and one of its forwards are selected', async () => {
   const { all, stopped } = deps();
   const rows = [
-    { kind: 'forwardSet', forwards: [], id: 'set', forwards: [] },
+    { kind: 'forwardSet', id: 'set', forwards: [] },
     { kind: 'forward', id: 'member', memberOf: 'set' },
     { kind: 'forward', id: 'other' },
   ].map((row) => ({ row }));

@@ -40,7 +40,7 @@ function deps(forwards: ReadonlyMap<string, StartForward> = new Map()) {
     request: () => Promise.resolve({ set, ports: declared(80), places: [] }),
     startForward: (forward: StartForward) => {
       started.push(forward);
-      return Promise.resolve({ kind: 'forwardSet', key: 'key', id: 'id' });
+      return Promise.resolve({ kind: 'forwardSet', forwards: [], key: 'key', id: 'id' });
     },
     stopForward: (id: string) => Promise.resolve(stopped.push(id)),
     restoreForwards: (saved: unknown) => {

@@ -154,16 +154,7 @@ export class LogMerge implements Disposable {
     const taken: LogLine[] = [];
     let isHeldLong = false;
     for (const source of this.#sources) {
-      const before = taken.length;
-      for (const line of source.lines) {
-        if (line.at > end) break;
-        taken.push(line);
-        source.size -= line.raw.length;
-      }
-      if (taken.length > before) {
-        source.lines = source.lines.slice(taken.length - before);
-        source.heldSince = undefined;
-      }
+      moveLines(source, end, taken);
       if (source.lines.length > 0) source.heldSince ??= now;
       else if (source.hasEnded) this.#sources.delete(source);
       isHeldLong ||= now - (source.heldSince ?? now) >= PATIENCE;
@@ -191,4 +182,17 @@ export class LogMerge implements Disposable {
     }
     return slowest;
   }
+}
+
+/** Moves a source's lines up to the time `end` to `taken`. */
+function moveLines(source: Source, end: number, taken: LogLine[]): void {
+  const before = taken.length;
+  for (const line of source.lines) {
+    if (line.at > end) break;
+    taken.push(line);
+    source.size -= line.raw.length;
+  }
+  if (taken.length === before) return;
+  source.lines = source.lines.slice(taken.length - before);
+  source.heldSince = undefined;
 }

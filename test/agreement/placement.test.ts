@@ -297,7 +297,13 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         { nodes: world.nodes, pods: [...there.values()], warningsOf: () => [], claim: () => undefined },
         Date.now(),
       );
-      if (eligible !== wanted || counts.misscheduled !== strays || counts.missing !== 0) {
+      // Unlike the controller, rows still count a failed node if its pod belongs there after it recovers.
+      const failed = world.nodes.filter((node) => {
+        if (!there.has(node.meta.name) || place(set.placement, node).shouldRun) return false;
+        const taints = node.taints.filter(({ key }) => key !== 'node.kubernetes.io/not-ready');
+        return place(set.placement, { ...node, taints }).shouldRun;
+      }).length;
+      if (eligible !== wanted + failed || counts.misscheduled !== strays - failed || counts.missing !== 0) {
         wrong.push(`${set.meta.name}: coverage says ${JSON.stringify({ eligible, ...counts })}`);
       }
     }

@@ -16,7 +16,7 @@ export const showDetails: MakeVerb = ({ worker }) => {
     id: 'kubesets.showDetails',
     async run(...args) {
       await forEachTarget(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
-        documents.open(`${object.name}.details`, object.key, async (isRefresh) =>
+        documents.open(`${object.name}.kube-details`, object.key, async (isRefresh) =>
           detailsText(
             await worker.request(requests.details, { ...object.ref, isRefresh }),
             object.ref.target.context,

@@ -7,7 +7,7 @@ import type { SetRef } from '../model/rows.ts';
 import type { NamedSet } from '../protocol/protocol.ts';
 import type { Session } from './session.ts';
 
-const resourceOf = { StatefulSet: 'statefulsets', DaemonSet: 'daemonsets' } as const;
+export const resourceOf = { StatefulSet: 'statefulsets', DaemonSet: 'daemonsets' } as const;
 
 /** The resources that {@link allSets} and {@link findSet} need. */
 export const setResources = Object.values(resourceOf);

@@ -5,6 +5,7 @@ import type { PodHistory } from '../model/podHistory.ts';
 import type { SetRef } from '../model/rows.ts';
 import type { RowSources, StoreView } from '../model/storeView.ts';
 import type { Touched } from './touched.ts';
+import { resourceOf } from './findSet.ts';
 
 interface Items {
   readonly tiles: readonly Tile[];
@@ -109,7 +110,7 @@ export class MapView {
     const wanted = this.#query.set;
     const set = this.#set;
     const { now, unlisted } = sources;
-    const resource = wanted ? `${wanted.kind.toLowerCase()}s` : 'nodes';
+    const resource = wanted ? resourceOf[wanted.kind] : 'nodes';
     const denied = unlisted?.(resource, wanted?.namespace) === 'unknown' && sources.problem?.(resource);
     if (denied) return { now, isGone: false, problem: denied.message };
     const isLoading = unlisted?.(resource) === 'loading';

@@ -121,6 +121,7 @@ async function showDetails(window: JourneyWindow, namespace: string): Promise<vo
   assert.doesNotMatch(await window.editorText(), /^ +0\/1 ready$/m);
   await window.menu('web', 'Show Details');
   await shown(/4\/4\sready/);
+  await shown(/Context\skube-sets/);
   await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=5']);
   await shown(/5\/5\sready/);
   await window.screenshot('details');

@@ -15,7 +15,7 @@ export async function run(): Promise<BenchResult[]> {
   const { size } = await stat(join(root, vsix));
   return [
     ...reports.map(({ name, atStart, total }) => ({
-      name: `dist/${name}.js`,
+      name: `bundle: ${name}`,
       unit: 'KB',
       ours: round(atStart / 1024),
       note: `loaded at startup; ${round(total / 1024)} KB including code loaded on demand`,

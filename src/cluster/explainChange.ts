@@ -1,4 +1,3 @@
-import { podName } from '../model/names.ts';
 import { trimDaemonSet, trimStatefulSet } from '../model/trim.ts';
 import type { RawObject } from './list.ts';
 import type { ObjectChange } from './types.ts';
@@ -36,9 +35,11 @@ function replicasChange(before: RawObject, after: RawObject): readonly ObjectCha
   const [old, next] = [trimStatefulSet(before), trimStatefulSet(after)];
   const { replicas: from } = old;
   const { replicas: to, meta, start } = next;
-  const removed = Array.from({ length: from }, (_, i) => old.start + from - 1 - i)
-    .filter((ordinal) => ordinal < start || ordinal >= start + to)
-    .map((ordinal) => podName(meta.name, ordinal));
+  const last = old.start + from - 1;
+  const removed = [
+    { parent: meta.name, highest: last, lowest: Math.max(old.start, start + to) },
+    { parent: meta.name, highest: Math.min(last, start - 1), lowest: old.start },
+  ].filter(({ highest, lowest }) => highest >= lowest);
   if (from === to && removed.length === 0) return [];
   const claims =
     next.claimTemplates.length === 0 ? 'none' : next.whenScaled === 'Delete' ? 'deleted' : 'kept';

@@ -1,5 +1,6 @@
 import type { Event } from '../base/emitter.ts';
 import type { ErrorData } from '../base/errors.ts';
+import type { NameRange } from '../model/names.ts';
 import type { PodRef, SetRef } from '../model/rows.ts';
 
 export interface ContextInfo {
@@ -141,7 +142,7 @@ export type ObjectChange =
       readonly from: number;
       readonly to: number;
       /** Pods that will be deleted, in order. */
-      readonly removed: readonly string[];
+      readonly removed: readonly NameRange[];
       readonly claims: 'kept' | 'deleted' | 'none';
     }
   | { readonly is: 'rollout'; readonly pods: number; readonly onDelete: boolean }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { NameRange } from '../model/names.ts';
 import type { ObjectChange } from '../protocol/protocol.ts';
 
 /** The maximum number of changes that are listed for an object. */
@@ -21,7 +22,7 @@ function text(change: ObjectChange): string {
       const { from, to, removed, claims } = change;
       const numbers = from === to ? '' : l10n.t('replicas {0} → {1}', from, to);
       if (removed.length === 0) return numbers;
-      const names = listText(removed);
+      const names = removed.map(rangeText).join(', ');
       const pods =
         claims === 'deleted'
           ? l10n.t('{0} will be deleted, including volume claims and data', names)
@@ -54,7 +55,9 @@ function fieldText(path: string): string {
     .replace(/^containers\[([^\]]+)\]\./, '$1: ');
 }
 
-function listText(names: readonly string[]): string {
-  if (names.length <= 3) return names.join(', ');
-  return l10n.t('{0} to {1}', names[0] ?? '', names.at(-1) ?? '');
+/** For example `web-2, web-1` or `web-9 to web-1`. */
+export function rangeText({ parent, highest, lowest }: NameRange): string {
+  const length = highest - lowest + 1;
+  if (length > 3) return l10n.t('{0} to {1}', `${parent}-${highest}`, `${parent}-${lowest}`);
+  return Array.from({ length }, (_, i) => `${parent}-${highest - i}`).join(', ');
 }

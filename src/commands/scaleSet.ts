@@ -1,7 +1,9 @@
 import * as vscode from 'vscode';
 import { askText } from '../host/quickInput.ts';
+import { claimBase } from '../model/names.ts';
 import type { SetRef } from '../model/rows.ts';
 import { requests, type SetSpec } from '../protocol/protocol.ts';
+import { rangeText } from './changeText.ts';
 import { confirmChange } from './confirm.ts';
 import { setPermission, setTarget } from './target.ts';
 import type { MakeVerb } from './verb.ts';
@@ -43,17 +45,16 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
   const { pods: from, firstOrdinal: first } = spec;
   if (to > from) yield vscode.l10n.t('{0} more pods will be created.', to - from);
   else {
-    const removed = Array.from({ length: from - to }, (_, i) => `${set.name}-${first + from - 1 - i}`);
-    yield vscode.l10n.t('These pods will be deleted: {0}.', range(removed));
-    if (removed.length > 1) {
+    const removed = (parent: string): string =>
+      rangeText({ parent, highest: first + from - 1, lowest: first + to });
+    yield vscode.l10n.t('These pods will be deleted: {0}.', removed(set.name));
+    if (from - to > 1) {
       yield spec.parallel
         ? vscode.l10n.t('They are deleted all at once (podManagementPolicy: Parallel).')
         : vscode.l10n.t('They are deleted one at a time, in this order.');
     }
     if (spec.claimTemplates.length > 0) {
-      const claims = spec.claimTemplates
-        .map((name) => range(removed.map((pod) => `${name}-${pod}`)))
-        .join(', ');
+      const claims = spec.claimTemplates.map((name) => removed(claimBase(name, set.name))).join(', ');
       yield spec.deletesClaims
         ? vscode.l10n.t(
             'Their volume claims will be deleted, too (whenScaled: Delete): {0}. Their data is lost.',
@@ -72,10 +73,4 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
   if (spec.autoscaler !== undefined) {
     yield vscode.l10n.t('HorizontalPodAutoscaler {0} may revert this change.', spec.autoscaler);
   }
-}
-
-function range(names: readonly string[]): string {
-  return names.length < 4
-    ? names.join(', ')
-    : vscode.l10n.t('{0} to {1}', names[0] ?? '', names.at(-1) ?? '');
 }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { explainChange } from '../../../src/cluster/explainChange.ts';
+import { changeText } from '../../../src/commands/changeText.ts';
 import { requests } from '../../../src/protocol/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
 
@@ -50,6 +52,27 @@ test('Scale lists the pods that will be deleted, and warns of the consequences',
     little,
     /will be deleted: db-9, db-8\.[^]*all at once[^]*volume claims are kept.*data-db-9, data-db-8/,
   );
+});
+
+test('Scale can reduce a set with billions of replicas', async () => {
+  const spec = { pods: 2e9, firstOrdinal: 0, claimTemplates: [] };
+  const dialog = await run(scaleSet, { [requests.setSpec.method]: spec }, ['2']);
+  assert.match(dialog, /will be deleted: db-1999999999 to db-2\./);
+});
+
+test('Apply names exactly the pods that will be deleted, even in a huge set', () => {
+  const db = (replicas: number, start = 0) => ({
+    kind: 'StatefulSet',
+    metadata: { name: 'db' },
+    spec: { replicas, ordinals: { start }, template: { spec: { containers: [] } } },
+  });
+  const deleted = (before: object, after: object) =>
+    /(db-.*) will be deleted/.exec(changeText(explainChange({ ...before }, { ...after })))?.[1];
+  assert.equal(deleted(db(2), db(3)), undefined);
+  assert.equal(deleted(db(3), db(3, 7)), 'db-2, db-1, db-0');
+  assert.equal(deleted(db(2, 7), db(2)), 'db-8, db-7');
+  assert.equal(deleted(db(10), db(3, 2)), 'db-9 to db-5, db-1, db-0');
+  assert.equal(deleted(db(2e9), db(2)), 'db-1999999999 to db-2');
 });
 
 test('Show Revisions lists the changes and pods of each revision, and compares two selected revisions', async () => {

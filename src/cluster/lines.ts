@@ -13,7 +13,7 @@ export class LineSplitter {
   #rest = '';
 
   /**
-   * Cuts lines into pieces of at most `cutAt` characters (at least 2). If `cutAt` is undefined, {@link push} throws a UserError
+   * Cuts lines into pieces of at most `cutAt` characters (at least 2 more than `mark`). If `cutAt` is undefined, {@link push} throws a UserError
    * for lines over 64 MB. For `mark`, see {@link cutLine}.
    */
   constructor(cutAt?: number, mark = '') {
@@ -45,14 +45,17 @@ export class LineSplitter {
 /** Splits a line into pieces of up to `most` UTF-16 code units. All but the first start with `mark`. Never splits a surrogate pair. */
 export function cutLine(line: string, most: number, mark = ''): readonly string[] {
   const pieces: string[] = [];
-  let rest = line;
-  while (rest.length > most) {
-    const isInside = (rest.codePointAt(most - 1) ?? 0) > 0xffff;
-    const end = most - (isInside ? 1 : 0);
-    pieces.push(rest.slice(0, end));
-    rest = mark + rest.slice(end);
+  let from = 0;
+  let prefix = '';
+  while (prefix.length + line.length - from > most) {
+    const limit = from + most - prefix.length;
+    const isInside = (line.codePointAt(limit - 1) ?? 0) > 0xffff;
+    const end = limit - (isInside ? 1 : 0);
+    pieces.push(prefix + line.slice(from, end));
+    from = end;
+    prefix = mark;
   }
-  return [...pieces, rest];
+  return [...pieces, prefix + line.slice(from)];
 }
 
 function tooLong(): UserError {

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import {
+  appendFile,
   mkdir,
   open,
   realpath,
@@ -151,7 +152,7 @@ function split(bytes: Buffer): readonly string[] {
 }
 
 /**
- * Writes the text to a file that the user has chosen. If writing fails, an existing file is unchanged.
+ * Writes the text to a file that the user has chosen. If writing fails, an existing file is unchanged, unless its folder is read-only.
  * @throws UserError with the reason
  */
 export async function save(path: string, parts: AsyncIterable<string>): Promise<void> {
@@ -173,9 +174,17 @@ async function replace(path: string, parts: AsyncIterable<string>): Promise<void
   const existing = await stat(path).catch(() => undefined);
   // Never replace a device or a pipe.
   if (existing && !existing.isFile()) return writeFile(path, parts);
+  // Fail if the file is read-only, which `rename` ignores.
+  if (existing) await appendFile(path, '');
   const temporary = `${path}.${randomUUID().slice(0, 8)}.tmp`;
+  const file = await open(temporary, 'wx', existing?.mode).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EACCES' && error.code !== 'EPERM') throw error;
+  });
+  if (!file) return writeFile(path, parts);
   try {
-    await writeFile(temporary, parts, { flag: 'wx', mode: existing?.mode ?? 0o666 });
+    // Undo the umask, if the file system supports modes.
+    if (existing) await file.chmod(existing.mode).catch(() => undefined);
+    await writeFile(file, parts).finally(() => file.close());
     await rename(temporary, path);
   } finally {
     await rm(temporary, { force: true });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -68,11 +68,30 @@ test('creates or replaces a file only if saving succeeds', async () => {
     remedy: 'Simplify it.',
   });
   assert.ok(!(await readdir(folder)).some((name) => name.startsWith('saved.log')));
-  await writeFile(path, 'earlier', { mode: 0o600 });
+  await writeFile(path, 'earlier');
+  await chmod(path, 0o660);
   const { mode } = await stat(path);
   await assert.rejects(save(path, parts()));
   assert.equal(await readFile(path, 'utf8'), 'earlier');
   await save(path, Readable.from(['later']));
   assert.equal(await readFile(path, 'utf8'), 'later');
   assert.equal((await stat(path)).mode, mode);
+});
+
+test('saving needs permission to write the file, but not its folder', async (t) => {
+  // Permissions don't apply to root.
+  if (process.geteuid?.() === 0) {
+    process.seteuid?.(65_534);
+    t.after(() => process.seteuid?.(0));
+  }
+  const own = await mkdtemp(join(tmpdir(), 'kubesets-save-'));
+  t.after(() => chmod(own, 0o700).then(() => rm(own, { recursive: true })));
+  const path = join(own, 'saved.log');
+  await writeFile(path, 'earlier', { mode: 0o400 });
+  await assert.rejects(save(path, Readable.from(['later'])), UserError);
+  assert.equal(await readFile(path, 'utf8'), 'earlier');
+  await chmod(path, 0o600);
+  await chmod(own, 0o500);
+  await save(path, Readable.from(['later']));
+  assert.equal(await readFile(path, 'utf8'), 'later');
 });

@@ -102,10 +102,11 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return nodes.sort((a, b) => Number(b.isFirst) - Number(a.isFirst));
   }
 
-  #comesFirst({ row, parent }: RowNode): boolean {
+  #comesFirst({ row, parent, isFirst }: RowNode): boolean {
     if (row.kind === 'problem') return !parent;
-    const keys =
-      row.kind === 'namespace' && !this.#collapsed.has(row.key) ? this.#childKeys.get(row.key) : undefined;
+    // A namespace stays first until it is ready. Otherwise, it could move away as the user expands it.
+    if (row.kind !== 'namespace' || isFirst || this.#collapsed.has(row.key)) return comesFirst(row);
+    const keys = this.#childKeys.get(row.key);
     return comesFirst(
       row,
       keys?.flatMap((key) => this.#nodes.get(key)?.row ?? []),

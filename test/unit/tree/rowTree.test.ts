@@ -98,8 +98,12 @@ test('lists problems first, but keeps workloads in place while their pods start'
 
   assert.equal(await shown(''), 'denied,b,a');
   assert.equal(await shown('b'), 'db,web');
-  await assertRootUpdated();
-  assert.equal(await shown(''), 'denied,a,b');
+  assert.equal(await shown(''), 'denied,b,a', "expanding a namespace doesn't move it");
+
+  for (const notReady of [0, 1]) {
+    rows[''] = [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', notReady)];
+    assert.equal(await shown(''), 'denied,a,b');
+  }
 
   rows['b'] = [set('db'), set('web', true)];
   changed.fire({ view: 'sets', changes: [{ key: 'web', row: rows['b'][1] as Row, children: false }] });

@@ -134,7 +134,11 @@ window.addEventListener('message', ({ data }: MessageEvent<MapMessage>) => {
   if (data.content) showContent(data.content);
   if (data.change) update(data.change);
 });
-new MutationObserver(() => legend.paint()).observe(document.body, { attributes: true });
+new MutationObserver(() => {
+  legend.paint();
+  // A screen reader may have been turned on or off.
+  if (element('window').hidden !== isTable()) showMode();
+}).observe(document.body, { attributes: true });
 // Redraw every second, because the time axis moves and durations grow.
 if (isOfPods) setInterval(() => (isTable() ? fillTable() : surface.redraw()), 1000);
 showMode();

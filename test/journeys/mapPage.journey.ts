@@ -122,3 +122,20 @@ test('changing Group by requests and shows the new groups', { skip }, async () =
   await page.getByRole('columnheader', { name: 'pool' }).waitFor();
   assert.deepEqual(await page.locator('tbody td:nth-child(2)').allTextContents(), ['gpu', 'spot']);
 });
+
+test('shows a missing permission until it is granted', { skip }, async () => {
+  await using browser = await openMapPage({ title: 'Map' });
+  const problem = 'No permission to list nodes.';
+  await browser.send({ content: { ...grouped, tiles: [], problem } });
+  await browser.page.getByText(problem).waitFor();
+  await browser.send({ content: { ...grouped, tiles: nodes(3) } });
+  await browser.page.getByText(problem).waitFor({ state: 'detached' });
+});
+
+test('switches to the table when a screen reader is turned on', { skip }, async () => {
+  await using browser = await openMapPage({ title: 'Map' });
+  await browser.send({ content: { ...grouped, tiles: nodes(3) } });
+  await browser.page.getByRole('button', { name: 'Ready 3' }).waitFor();
+  await browser.page.evaluate(`document.body.classList.add('vscode-using-screen-reader')`);
+  await browser.page.getByRole('row', { name: 'node-2' }).waitFor();
+});

@@ -103,6 +103,12 @@ journey(
     await add('first request', 'an error', '\u001b[32mgreen\u001b[0m', 'ready');
     for (const line of ['web-0 first request', 'web-1 an error', 'web-0 green', 'web-1 ready'])
       await eventually(async () => assert.ok((await text()).split('\n').includes(line), line));
+    // VS Code uses one class for each color.
+    const colorOf = (word: string): Promise<string | null> =>
+      shown.locator('[class^=mtk]', { hasText: word }).first().getAttribute('class');
+    await eventually(async () =>
+      assert.equal(new Set(await Promise.all(['web-0', 'web-1', 'request'].map(colorOf))).size, 3),
+    );
     await window.screenshot('merged');
     const action = (title: string): Promise<void> =>
       window.page.locator('.editor-group-container.active .editor-actions').getByLabel(title).first().click();

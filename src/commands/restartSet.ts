@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
+import { isAvailable } from '../model/podState.ts';
 import type { PodRef, SetRef } from '../model/rows.ts';
 import { requests } from '../protocol/protocol.ts';
 import { confirmChange } from './confirm.ts';
@@ -64,7 +65,7 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
   const { worker } = deps;
   const { places } = await worker.request(requests.places, set);
   const found = places.flatMap((place) => {
-    const isReady = place.state === 'ready' || place.reasons.some(({ code }) => code === 'settling');
+    const isReady = isAvailable(place) || place.reasons.some(({ code }) => code === 'settling');
     return place.pod ? [{ pod: place.pod.ref, isReady }] : [];
   });
   const pods = found.map(({ pod }) => pod);

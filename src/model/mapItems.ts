@@ -3,7 +3,7 @@ import { podStateOnNode } from './nodeRows.ts';
 import type { DaemonSet, Node, Pod, StatefulSet } from './objects.ts';
 import { podKey, type PodHistory } from './podHistory.ts';
 import { explainPod, isProblem } from './podReasons.ts';
-import { isNodeReady, type StateFacts } from './podState.ts';
+import { isNodeReady, strandedSince, type StateFacts } from './podState.ts';
 import { WORST_FIRST, type Reason } from './rows.ts';
 import { coverageOf, expectStateChange, podSources, slotsOf } from './setRows.ts';
 import type { Slot } from './slots.ts';
@@ -84,7 +84,7 @@ export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSour
   return coverageOf(set, sources).places.map((place) => {
     const { node: name, pod, state } = place;
     const node = sources.view.node(name);
-    const since = pod && isProblem(place) ? { since: failedAt(pod) } : {};
+    const since = pod && isProblem(place) ? { since: strandedSince(pod, node) ?? failedAt(pod) } : {};
     return { name, ...(node ? groupOf(node, groupBy) : {}), state, ...since, ...reasonOf(place) };
   });
 }
@@ -106,13 +106,14 @@ export function timelines(set: StatefulSet, sources: RowSources, history: PodHis
     const slot = found.pod ? found : { ...found, ...orphan(set, found, sources) };
     const { pod, state, name } = slot;
     const key = podKey(namespace, name);
+    const node = view.node(pod?.nodeName ?? '');
     const phases: readonly Phase[] = pod
-      ? history.changed(key, { pod, state }, now)
+      ? history.changed(key, { pod, state, node }, now)
       : state === 'loading'
         ? // Don't record this phase. The pod's timestamps will show the real one.
           [{ state, since: now }]
         : history.vacant(key, state, now);
-    const zone = view.node(pod?.nodeName ?? '')?.meta.labels[ZONE];
+    const zone = node?.meta.labels[ZONE];
     return { name, phases, ...reasonOf(slot), ...(zone === undefined ? {} : { zone }) };
   });
 }

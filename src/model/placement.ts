@@ -79,10 +79,6 @@ const OUTAGE_TAINTS = [
   'node.cloudprovider.kubernetes.io/shutdown',
 ];
 
-export function hasOutageTaint({ taints }: Node): boolean {
-  return taints.some(({ key, effect }) => effect === 'NoSchedule' && OUTAGE_TAINTS.includes(key));
-}
-
 /** Returns whether a node is excluded only because it isn't ready. */
 export function isOutage(exclusions: readonly Reason[]): boolean {
   return (

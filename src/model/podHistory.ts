@@ -1,6 +1,6 @@
 import type { Phase } from './map.ts';
-import type { Pod } from './objects.ts';
-import { readySince } from './podState.ts';
+import type { Node, Pod } from './objects.ts';
+import { nodeChangedAt, readySince, strandedSince } from './podState.ts';
 import type { PlaceState } from './rows.ts';
 
 interface PodVersion {
@@ -8,6 +8,8 @@ interface PodVersion {
   readonly resourceVersion: string;
   /** When the Ready condition last changed. */
   readonly transition: number | undefined;
+  /** True if the pod was Ready on a failed node. */
+  readonly isStranded: boolean;
 }
 
 interface Track {
@@ -50,12 +52,13 @@ export class PodHistory {
   readonly #tracks = new Map<string, Track>();
 
   /** Records a change to a pod. `before` is the previous state, which is used if the pod has no record yet. */
-  changed(key: string, { pod, state }: PodPhase, now: number, before?: PodPhase): readonly Phase[] {
+  changed(key: string, current: PodPhase, now: number, before?: PodPhase): readonly Phase[] {
+    const { pod } = current;
     const track = this.#tracks.get(key) ?? this.#start(key, before);
-    if (track.pod?.uid === pod.meta.uid) appendChange(track, { pod, state }, now);
-    else appendPod(track, { pod, state });
+    if (track.pod?.uid === pod.meta.uid) appendChange(track, current, now);
+    else appendPod(track, current);
     if (track.isPaused || track.pod?.resourceVersion !== pod.meta.resourceVersion) track.seen = now;
-    track.pod = versionOf(pod);
+    track.pod = versionOf(current);
     track.isPaused = false;
     return track.phases;
   }
@@ -88,10 +91,10 @@ export class PodHistory {
 
   #start(key: string, before: PodPhase | undefined): Track {
     const track = {
-      pod: before && versionOf(before.pod),
+      pod: before && versionOf(before),
       seen: -Infinity,
       isPaused: false,
-      phases: before ? pastOf(before.pod, before.state) : [],
+      phases: before ? pastOf(before) : [],
     };
     this.#tracks.set(key, track);
     if (this.#tracks.size > MAX_TRACKS) {
@@ -105,19 +108,27 @@ export class PodHistory {
 export interface PodPhase {
   readonly pod: Pod;
   readonly state: PlaceState;
+  readonly node?: Node | undefined;
 }
 
-function versionOf({ meta: { uid, resourceVersion }, conditions }: Pod): PodVersion {
-  return { uid, resourceVersion, transition: conditions.find(({ type }) => type === 'Ready')?.since };
+function versionOf({ pod, node }: PodPhase): PodVersion {
+  const { uid, resourceVersion } = pod.meta;
+  return {
+    uid,
+    resourceVersion,
+    transition: pod.conditions.find(({ type }) => type === 'Ready')?.since,
+    isStranded: strandedSince(pod, node) !== undefined,
+  };
 }
 
 /** Adds the current phase of a known pod. */
-function appendChange(track: Track, { pod, state }: PodPhase, now: number): void {
+function appendChange(track: Track, current: PodPhase, now: number): void {
+  const { pod, state } = current;
   const previous = track.phases.at(-1)?.state;
-  const { transition = now } = versionOf(pod);
+  const { transition = now } = versionOf(current);
   const hasFlipped = transition !== (track.pod?.transition ?? transition);
   const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE;
-  const since = sinceOf(pod, state, isLate ? transition : now);
+  const since = sinceNodeChange(track, current, now) ?? sinceOf(pod, state, isLate ? transition : now);
   const isMissed = track.isPaused
     ? hasFlipped || state !== previous
     : hasFlipped && previous === 'ready' && state === 'ready';
@@ -125,13 +136,20 @@ function appendChange(track: Track, { pod, state }: PodPhase, now: number): void
   append(track, { state, since, ...placeOf(pod) });
 }
 
+/** Returns when a pod's state began, if the failure or recovery of its node caused it. */
+function sinceNodeChange(track: Track, { pod, state, node }: PodPhase, now: number): number | undefined {
+  if (state === 'notReady') return strandedSince(pod, node);
+  if (state !== 'ready' || !track.pod?.isStranded) return undefined;
+  return Math.max(nodeChangedAt(node) ?? now, readySince(pod) ?? 0);
+}
+
 /** Adds the phases of a new pod. */
-function appendPod(track: Track, { pod, state }: PodPhase): void {
-  const { created } = pod.meta;
+function appendPod(track: Track, current: PodPhase): void {
+  const { created } = current.pod.meta;
   const last = track.phases.at(-1);
   // The end of the previous pod was noticed late or not at all.
   if (last && (track.pod || last.since - created > LATE)) appendGap(track, created);
-  for (const phase of pastOf(pod, state)) append(track, phase);
+  for (const phase of pastOf(current)) append(track, phase);
 }
 
 /** Marks the time from the last observation to `until` as unknown. Removes later phases, which were noticed too late. */
@@ -145,10 +163,13 @@ function appendGap(track: Track, until: number): void {
 }
 
 /** Derives the phases of a pod from its timestamps. */
-function pastOf(pod: Pod, state: PlaceState): readonly Phase[] {
+function pastOf({ pod, state, node }: PodPhase): readonly Phase[] {
   const { created } = pod.meta;
   const place = placeOf(pod);
   if (state === 'pending' || state === 'starting') return [{ state, since: created, ...place }];
+  const stranded = state === 'notReady' ? strandedSince(pod, node) : undefined;
+  if (stranded !== undefined)
+    return [...pastOf({ pod, state: 'ready' }), { state, since: Math.max(created, stranded), ...place }];
   const ready = pod.conditions.find(({ type }) => type === 'Ready');
   const since = Math.max(created, sinceOf(pod, state, ready?.since ?? created));
   const first = since - created > LONGEST_START ? 'unknown' : 'starting';

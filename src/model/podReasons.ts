@@ -1,6 +1,6 @@
 import type { Claim, Node, Pod } from './objects.ts';
 import { isOutage } from './placement.ts';
-import { isNodeReady, podState, type StateFacts } from './podState.ts';
+import { effectiveState, isAvailable, isNodeReady, type StateFacts } from './podState.ts';
 import type { PlaceState, Reason } from './rows.ts';
 import { latestReason, type WarningsOf } from './warnings.ts';
 
@@ -24,8 +24,12 @@ export function explainPod(
   now: number,
   exclusions: readonly Reason[] = [],
 ): StateFacts {
-  const facts = podState(pod, now, minReadySeconds);
-  if (facts.state === 'ready' && exclusions.length === 0) return facts;
+  const facts = effectiveState(pod, sources.node?.(pod.nodeName ?? ''), now, minReadySeconds);
+  if (isAvailable(facts)) {
+    return exclusions.length === 0 || isOutage(exclusions)
+      ? facts
+      : { state: 'misscheduled', reasons: [...exclusions, ...facts.reasons] };
+  }
   if (isOutage(exclusions)) {
     // The status of a pod on a failed node may be stale.
     return facts.state === 'failing' || facts.state === 'terminating'

@@ -172,6 +172,39 @@ export function isNodeReady(node: Node): boolean {
   return node.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
 }
 
+/**
+ * Like {@link podState}, but no pod is ready on a failed node. The node lifecycle controller marks pods as not ready when their node becomes
+ * unreachable. If the kubelet reports the failure itself, they can stay Ready until they are evicted.
+ */
+export function effectiveState(
+  pod: Pod,
+  node: Node | undefined,
+  now: number,
+  minReadySeconds: number,
+): StateFacts {
+  const facts = podState(pod, now, minReadySeconds);
+  if (facts.state !== 'ready' || !node || isNodeReady(node)) return facts;
+  // The rows of a DaemonSet already name the node.
+  const named = pod.meta.owner?.kind === 'DaemonSet' ? {} : { node: node.meta.name };
+  return { state: 'notReady', reasons: [{ code: 'nodeNotReady', ...named, isAvailable: true }] };
+}
+
+/** Returns whether controllers count a pod as available. They ignore the state of its node. */
+export function isAvailable({ state, reasons }: StateFacts): boolean {
+  return state === 'ready' || reasons.some((reason) => reason.code === 'nodeNotReady' && reason.isAvailable);
+}
+
+/** Returns when a node last failed or recovered (ms since 1970). */
+export function nodeChangedAt(node: Node | undefined): number | undefined {
+  return node?.conditions.find(({ type }) => type === 'Ready')?.since;
+}
+
+/** Returns since when a Ready pod has been on a failed node (ms since 1970). Returns undefined for all other pods. */
+export function strandedSince(pod: Pod, node: Node | undefined): number | undefined {
+  const since = node && !isNodeReady(node) ? readySince(pod) : undefined;
+  return since === undefined ? undefined : Math.max(since, nodeChangedAt(node) ?? since);
+}
+
 /** `updated` means that the pod was created from the latest template of its set. */
 export function podFacts(pod: Pod, target: TargetRef, updated: boolean): PodFacts {
   const { status, ready, total, restarts } = podStatus(pod);

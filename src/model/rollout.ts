@@ -1,4 +1,5 @@
 import type { StatefulSet } from './objects.ts';
+import { isAvailable } from './podState.ts';
 import type { RolloutBlocker } from './rows.ts';
 import type { Slot } from './slots.ts';
 
@@ -43,7 +44,7 @@ export function blockedRollout(
  * unready outdated pods can exhaust that budget and then never get replaced (kubernetes/kubernetes#137409).
  */
 function firstAwaited(set: StatefulSet, slots: readonly Slot[]): Slot | undefined {
-  const unready = slots.filter(({ state }) => state !== 'ready');
+  const unready = slots.filter((slot) => !isAvailable(slot));
   if (set.podManagementPolicy !== 'Parallel') return unready[0];
   const { maxUnavailable: most = 1, replicas, status } = set;
   const budget = typeof most === 'number' ? most : Math.floor((parseInt(most) * replicas) / 100);
@@ -59,7 +60,7 @@ export function targetRevision({ start, partition, status }: StatefulSet, ordina
 
 /** Returns whether the controller waits for the pod to become ready. Pods in phase Failed or Succeeded are re-created instead. */
 function isAwaited({ state, reasons, pod }: Slot): boolean {
-  if (!pod || state === 'ready' || state === 'terminating') return false;
+  if (!pod || isAvailable({ state, reasons }) || state === 'terminating') return false;
   // The pod will be ready after minReadySeconds.
   if (reasons.some(({ code }) => code === 'settling')) return false;
   return pod.phase !== 'Failed' && pod.phase !== 'Succeeded';

@@ -102,7 +102,8 @@ export type Reason =
   | { readonly code: 'failed'; readonly reason: string; readonly message?: string }
   | { readonly code: 'setDeleting' }
   | { readonly code: 'notObserved' } // the controller hasn't processed this generation yet
-  | { readonly code: 'nodeNotReady'; readonly node?: string }
+  /** `isAvailable` is set if the pod would be ready according to its own status. */
+  | { readonly code: 'nodeNotReady'; readonly node?: string; readonly isAvailable?: true }
   | { readonly code: 'nodeGone' } // its node was deleted
   /**
    * The container is running. Before `until`, failing probes are normal. At `probedAt`, its startup or readiness probe reaches its

@@ -1,8 +1,7 @@
 import { coverage, type Coverage, type CoverageSources, type Place } from './coverage.ts';
 import { formatKey } from './keys.ts';
-import { compareNames } from './names.ts';
+import { compareNames, parseOrdinal } from './names.ts';
 import type { Claim, DaemonSet, SetObject, StatefulSet } from './objects.ts';
-import { hasOutageTaint, place as placeOn } from './placement.ts';
 import { setRef } from './refs.ts';
 import { blockedRollout, firstFailedProbe } from './rollout.ts';
 import {
@@ -14,9 +13,9 @@ import {
   type StatefulSetRow,
   type UnreadyPlace,
 } from './rows.ts';
-import { slots, type Slot, type Slots, type SlotSources } from './slots.ts';
+import { isInRange, slots, type Slot, type Slots, type SlotSources } from './slots.ts';
 import { isProblem, type PodSources } from './podReasons.ts';
-import type { StateFacts } from './podState.ts';
+import { isNodeReady, type StateFacts } from './podState.ts';
 import type { RowSources, StoreView, TimedRow } from './storeView.ts';
 
 export function setKey(set: SetRef): string {
@@ -114,20 +113,19 @@ function isReady(set: SetObject): boolean {
 }
 
 /**
- * Returns the UIDs of DaemonSets with pods on nodes that an outage excludes. Their status doesn't show the outage: the controller either
- * doesn't update it, or lowers the desired number of pods.
+ * Returns the UIDs of sets with pods on failed nodes. Their status may not show the outage: the pods can stay Ready, and the DaemonSet
+ * controller lowers the desired number of pods.
  */
 function setsInOutage(view: StoreView): ReadonlySet<string> {
   const found = new Set<string>();
-  const checked = new Set<string>();
-  for (const node of view.nodes?.filter(hasOutageTaint) ?? []) {
-    for (const {
-      meta: { owner },
-    } of view.podsOn(node.meta.name)) {
-      if (owner?.kind !== 'DaemonSet' || checked.has(owner.uid)) continue;
-      checked.add(owner.uid);
-      const set = view.set(owner.uid);
-      if (set?.kind === 'DaemonSet' && !placeOn(set.placement, node).shouldRun) found.add(owner.uid);
+  for (const node of view.nodes ?? []) {
+    if (isNodeReady(node)) continue;
+    for (const { meta } of view.podsOn(node.meta.name)) {
+      if (!meta.owner || found.has(meta.owner.uid)) continue;
+      const set = view.set(meta.owner.uid);
+      const isLeftover =
+        set?.kind === 'StatefulSet' && !isInRange(set, parseOrdinal(set.meta.name, meta.name) ?? -1);
+      if (!isLeftover) found.add(meta.owner.uid);
     }
   }
   return found;

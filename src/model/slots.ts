@@ -1,7 +1,7 @@
 import { claimBase, claimName, parseOrdinal, podName } from './names.ts';
 import type { Claim, Pod, StatefulSet } from './objects.ts';
 import { explainPod, type PodSources } from './podReasons.ts';
-import type { StateFacts } from './podState.ts';
+import { isAvailable, type StateFacts } from './podState.ts';
 import type { Reason } from './rows.ts';
 import { creationFailure } from './warnings.ts';
 
@@ -47,7 +47,7 @@ export function slots(set: StatefulSet, sources: SlotSources, now: number): Slot
       ? explainPod(pod, set.minReadySeconds, sources, now)
       : vacant(set, ordinal, blocker, sources);
     const slot: Slot = { ordinal, name, ...facts, ...(pod ? { pod } : {}) };
-    if (slot.state !== 'ready') blocker ??= slot;
+    if (!isAvailable(slot)) blocker ??= slot;
     inRange.push(slot);
   }
   const leftovers = [...byOrdinal]

@@ -1,9 +1,9 @@
 import type { Disposable } from '../base/disposable.ts';
 import type { Clock } from '../base/timers.ts';
 import { parseOrdinal } from '../model/names.ts';
-import type { Pod, StatefulSet } from '../model/objects.ts';
+import type { Node, Pod, StatefulSet } from '../model/objects.ts';
 import { PodHistory, podKey, type PodPhase } from '../model/podHistory.ts';
-import { podState } from '../model/podState.ts';
+import { effectiveState, isNodeReady } from '../model/podState.ts';
 import { isInRange } from '../model/slots.ts';
 import type { Store } from './store.ts';
 import type { Touched } from './touched.ts';
@@ -13,6 +13,8 @@ export class PodRecorder implements Disposable {
   readonly history = new PodHistory();
   readonly #store: Store;
   readonly #clock: Clock;
+  /** The nodes that aren't ready, as they were when they failed. */
+  readonly #failed = new Map<string, Node>();
   readonly #subscription: Disposable;
 
   constructor(store: Store, clock: Clock) {
@@ -21,14 +23,15 @@ export class PodRecorder implements Disposable {
     this.#subscription = store.onDidChange((touched) => this.#record(touched));
   }
 
-  #record({ pods, before, gone, unwatched }: Touched): void {
+  #record({ nodes, pods, before, gone, unwatched }: Touched): void {
     const now = this.#clock.date();
     for (const { meta } of unwatched) this.history.pause(podKey(meta.namespace, meta.name), now);
+    for (const name of nodes) this.#recordNode(name, now);
     for (const pod of gone) {
       const key = podKey(pod.meta.namespace, pod.meta.name);
       const slot = this.#slotOf(pod);
       if (slot && !isInRange(slot.set, slot.ordinal)) this.history.forget(key);
-      else if (slot) this.history.vacant(key, 'missing', now, phaseOf(pod, slot.set, now));
+      else if (slot) this.history.vacant(key, 'missing', now, this.#phaseOf(pod, slot.set, now));
       // The set was deleted before this pod, and may be re-created.
       else if (this.history.has(key)) this.history.vacant(key, 'missing', now);
     }
@@ -38,9 +41,32 @@ export class PodRecorder implements Disposable {
       const slot = this.#slotOf(pod);
       // Until a pod changes, its history can be derived from its timestamps.
       if (!slot || !(old || this.history.has(key))) continue;
-      const known = old && phaseOf(old, slot.set, now);
-      this.history.changed(key, phaseOf(pod, slot.set, now), now, known);
+      const known = old && this.#phaseOf(old, slot.set, now);
+      this.history.changed(key, this.#phaseOf(pod, slot.set, now), now, known);
     }
+  }
+
+  /** Records the failure or recovery of a node, which may not change its pods. */
+  #recordNode(name: string, now: number): void {
+    const node = this.#store.node(name);
+    const failed = this.#failed.get(name);
+    const isFailed = node !== undefined && !isNodeReady(node);
+    if (isFailed === (failed !== undefined)) return;
+    if (isFailed) this.#failed.set(name, node);
+    else this.#failed.delete(name);
+    if (!node) return;
+    for (const pod of this.#store.podsOn(name)) {
+      const slot = this.#slotOf(pod);
+      const key = podKey(pod.meta.namespace, pod.meta.name);
+      // Until the node recovers, the outage can be derived from its timestamp.
+      if (!slot || (isFailed && !this.history.has(key))) continue;
+      const known = failed && this.#phaseOf(pod, slot.set, now, failed);
+      this.history.changed(key, this.#phaseOf(pod, slot.set, now), now, known);
+    }
+  }
+
+  #phaseOf(pod: Pod, set: StatefulSet, now: number, node = this.#store.node(pod.nodeName ?? '')): PodPhase {
+    return { pod, node, state: effectiveState(pod, node, now, set.minReadySeconds).state };
   }
 
   #slotOf(pod: Pod): { readonly set: StatefulSet; readonly ordinal: number } | undefined {
@@ -53,8 +79,4 @@ export class PodRecorder implements Disposable {
   dispose(): void {
     this.#subscription.dispose();
   }
-}
-
-function phaseOf(pod: Pod, { minReadySeconds }: StatefulSet, now: number): PodPhase {
-  return { pod, state: podState(pod, now, minReadySeconds).state };
 }

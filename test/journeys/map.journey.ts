@@ -69,11 +69,13 @@ journey(
     for (const { zone, name } of nodes) if (zone === 'west-b') await cluster.setNodeReady(name, false);
     await map.getByRole('button', { name: 'Node not ready 4' }).waitFor();
     await window.until('agent', /^Node is not ready · 8\/12 ready/);
+    // The scheduler spreads the pods over all zones.
+    await window.until('web', /Node worker-[5-8] is not ready · [23]\/4 ready/);
     await window.until('worker-5', /^Node is not ready/);
     await window.page
       .locator('.activitybar')
       .getByRole('tab', { name: 'Kube Sets' })
-      .locator('.badge-content', { hasText: /^[12]$/ })
+      .locator('.badge-content', { hasText: /^2$/ })
       .waitFor();
     await screenshotThemes(window, 'zone');
     await map.getByRole('button', { name: 'Show as Table' }).click();
@@ -90,6 +92,8 @@ journey(
 
     await window.menu('web', 'Show Map');
     await map.getByRole('button', { name: /^Ready \d/ }).waitFor();
+    await map.getByRole('button', { name: /^Not ready [12]/ }).waitFor();
+    await window.screenshot('timeline-outage');
     const annotations = { [delays.ready]: '3s' };
     const patch = JSON.stringify({ spec: { template: { metadata: { annotations } } } });
     await cluster.must(['-n', namespace.name, 'patch', 'statefulset/web', '-p', patch]);

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { daemonSetTiles } from '../../../src/model/mapItems.ts';
 import { nodePodRows } from '../../../src/model/nodeRows.ts';
-import { coverageOf, namespaceRows, setRow } from '../../../src/model/setRows.ts';
+import { coverageOf, namespaceRows, setRow, slotsOf } from '../../../src/model/setRows.ts';
+import { comesFirst } from '../../../src/tree/problems.ts';
 import { present } from '../../../src/wording/present.ts';
-import { daemonSet, node, pod, rowSources } from './support.ts';
+import { daemonSet, node, NOW, pod, rowSources, statefulSet } from './support.ts';
 
 const base = daemonSet();
 // The controller doesn't update the status until a pod changes.
@@ -37,5 +39,50 @@ test('counts a DaemonSet with pods on failed nodes as not ready, without reading
   const sources = outage(['node.kubernetes.io/unreachable']);
   t.mock.method(sources.view, 'podsOf', () => assert.fail('read the pods'));
   assert.equal(namespaceRows(sources)[0]?.notReady, 1);
-  assert.equal(namespaceRows(outage([]))[0]?.notReady, 0);
+  assert.equal(
+    namespaceRows(rowSources({ daemonsets: [set], nodes: [node('n1')], pods: [pod('a', set)] }))[0]?.notReady,
+    0,
+  );
+});
+
+const nodes = [node('n1'), node('n2', { ready: false })];
+
+test('reports a Ready pod on a failed node as a problem, regardless of kind and taints', () => {
+  const web = statefulSet({ spec: { replicas: 2 }, status: { readyReplicas: 2 } });
+  const pods = [web, set].flatMap((owner) => [pod('web-0', owner), pod('web-1', owner, { node: 'n2' })]);
+  const sources = rowSources({ statefulsets: [web], daemonsets: [set], nodes, pods });
+  for (const row of [setRow(web, sources), setRow(set, sources)]) {
+    assert.match(present(row).description, /Node (n2 )?is not ready · 1\/2 ready/);
+    assert.ok(comesFirst(row));
+  }
+  assert.deepEqual(
+    nodePodRows('n2', sources).map(({ state }) => state),
+    ['notReady', 'notReady'],
+  );
+  assert.equal(namespaceRows(sources)[0]?.notReady, 2);
+});
+
+test("doesn't count a StatefulSet that has only a leftover pod on a failed node", () => {
+  const web = statefulSet({ spec: { replicas: 1 }, status: { readyReplicas: 1 } });
+  const pods = [pod('web-0', web), pod('web-1', web, { node: 'n2', deleting: true })];
+  assert.equal(namespaceRows(rowSources({ statefulsets: [web], nodes, pods }))[0]?.notReady, 0);
+});
+
+test('expects the controller to wait for a pod on a failed node only if its status is not Ready', () => {
+  const web = statefulSet({ spec: { replicas: 2 }, status: { updateRevision: 'r2' } });
+  for (const ready of [true, false]) {
+    const sources = rowSources({
+      statefulsets: [web],
+      nodes,
+      pods: [pod('web-0', web, { node: 'n2', ready })],
+    });
+    assert.equal(slotsOf(web, sources).slots[1]?.state, ready ? 'missing' : 'waiting');
+    assert.equal('blocked' in setRow(web, sources), !ready);
+  }
+});
+
+test("dates a tile by the node's failure if its pod is still Ready", () => {
+  const pods = [pod('b', set, { node: 'n2', created: 900, readyFor: 800 })];
+  const tiles = daemonSetTiles(set, '', rowSources({ daemonsets: [set], nodes, pods }));
+  assert.equal(tiles.find(({ name }) => name === 'n2')?.since, NOW - 120_000);
 });

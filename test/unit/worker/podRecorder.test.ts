@@ -4,7 +4,7 @@ import { timelines } from '../../../src/model/mapItems.ts';
 import { PodRecorder } from '../../../src/worker/podRecorder.ts';
 import { Store } from '../../../src/worker/store.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
-import { ago, NOW, pod, statefulSet } from '../model/support.ts';
+import { ago, node, NOW, pod, statefulSet } from '../model/support.ts';
 
 const db = statefulSet({ name: 'db', spec: { replicas: 1 } });
 type Options = Parameters<typeof pod>[2];
@@ -58,4 +58,37 @@ test('shows the time before an unobserved deletion as unknown', () => {
 
 test('shows no gap if the pod has been ready all the time', () => {
   assert.equal(after('stopped', {}), 'ready -30');
+});
+
+/** Changes the node of a Ready pod every 100 s. Returns the phases after the pod's start, in seconds. */
+function outage(isMapOpen: boolean, ...statuses: readonly string[]): string | undefined {
+  const store = new Store('ctx');
+  const clock = new FakeClock();
+  clock.advance(NOW);
+  const { history } = new PodRecorder(store, clock);
+  const read = () => timelines(db, { view: store, now: clock.date() }, history)[0];
+  store.apply('sets', 'statefulsets', { type: 'replace', objects: [db] });
+  store.apply('pods', 'pods', { type: 'replace', objects: [pod('db-0', db)] });
+  for (const status of statuses) {
+    const since = clock.date();
+    const meta = { ...node('n1').meta, resourceVersion: String(since) };
+    const objects = [{ ...node('n1'), meta, conditions: [{ type: 'Ready', status, since }] }];
+    store.apply('nodes', 'nodes', { type: 'replace', objects });
+    if (isMapOpen) read();
+    clock.advance(100_000);
+  }
+  return read()
+    ?.phases.slice(1)
+    .map(({ state, since }) => `${state} ${(since - NOW) / 1000}`)
+    .join(', ');
+}
+
+test("shows the outages of a node, even if its pod doesn't change", () => {
+  for (const isMapOpen of [true, false]) {
+    assert.equal(outage(isMapOpen, 'False'), 'ready -30, notReady 0');
+    assert.equal(
+      outage(isMapOpen, 'True', 'False', 'Unknown', 'True', 'False', 'True'),
+      'ready -30, notReady 100, ready 300, notReady 400, ready 500',
+    );
+  }
 });

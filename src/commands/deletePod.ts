@@ -60,7 +60,16 @@ function consequence(target: PodTarget, all: readonly PodTarget[]): string {
     );
   }
   const several = all.length > 1;
+  const isNodeFailed = target.reasons.some(({ code }) => code === 'nodeNotReady');
   if (set.kind === 'StatefulSet') {
+    if (isNodeFailed) {
+      return vscode.l10n.t(
+        "Node {0} is not ready, so {1} might stay Terminating. StatefulSet {2} can't re-create the pod until it is gone. Data outside the volumes is lost.",
+        node,
+        target.pod.ref.name,
+        set.name,
+      );
+    }
     return several
       ? vscode.l10n.t(
           'StatefulSet {0} will re-create its deleted pods with the same names and volumes. Data outside the volumes is lost.',
@@ -71,7 +80,7 @@ function consequence(target: PodTarget, all: readonly PodTarget[]): string {
           set.name,
         );
   }
-  if (target.reasons.some(({ code }) => code === 'nodeNotReady')) {
+  if (isNodeFailed) {
     return vscode.l10n.t(
       'DaemonSet {0} might not create a new pod until node {1} is ready again.',
       set.name,

@@ -146,4 +146,10 @@ test("Delete Pod doesn't promise a new pod on a node that isn't ready", async ()
   fake.reset('Delete');
   await deletePod(deps().deps).run({ row: { ...slot(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } } });
   assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
+  const { row } = slot(0);
+  fake.reset('Delete');
+  await deletePod(deps().deps).run({
+    row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } },
+  });
+  assert.match(fake.texts('dialog').join(), /Node n1 is not ready.*stay Terminating.*Data outside/s);
 });

@@ -18,10 +18,11 @@ export function podSpecOf(object: KubeObject): unknown {
 
 /** Shows how many nodes a DaemonSet will run on once the manifest is applied. A click lists the nodes. */
 export function landingLens(name: string, landing: Landing): SetLens {
-  const { nodes, reaches } = landing;
+  const { nodes, reaches, notReady } = landing;
   return {
-    title:
-      reaches === nodes
+    title: notReady
+      ? l10n.t('Will run on {0} of {1} nodes ({2} not ready)', reaches + notReady, nodes, notReady)
+      : reaches === nodes
         ? l10n.t('Will run on all {0} nodes', nodes)
         : l10n.t('Will run on {0} of {1} nodes', reaches, nodes),
     tooltip: l10n.t('Show which nodes {0} will run on, and why others are excluded', name),

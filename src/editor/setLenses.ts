@@ -66,6 +66,9 @@ export function lensesOf(
   { row, landing, live, more }: SetFacts,
 ): readonly SetLens[] {
   const nodes = row?.kind === 'daemonset' ? row.eligible : undefined;
+  // A failed node is eligible only if it still has a pod.
+  const isChanged =
+    landing && nodes !== landing.reaches && nodes !== landing.reaches + (landing.notReady ?? 0);
   return [
     ...commandsFor(row)
       .filter((command) => isAllowed(command, live, target))
@@ -74,7 +77,7 @@ export function lensesOf(
       ),
     ...(row && more ? [moreLens(target.name, more)] : []),
     ...(row ? [stateLens(row)] : []),
-    ...(landing && landing.reaches !== nodes ? [landingLens(target.name, landing)] : []),
+    ...(isChanged ? [landingLens(target.name, landing)] : []),
   ];
 }
 

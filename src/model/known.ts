@@ -33,6 +33,8 @@ export interface Landing {
   readonly nodes: number;
   /** Number of nodes that get a pod. */
   readonly reaches: number;
+  /** Number of excluded nodes that get a pod once they are ready. Absent if there are none. */
+  readonly notReady?: number;
   /** Names of the nodes that get a pod. */
   readonly reached: Listing<string>;
   /** The nodes that don't get a pod, grouped by reason. The largest group comes first. */

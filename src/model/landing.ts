@@ -1,6 +1,6 @@
 import type { ExcludedNodes, Landing, Listing } from './known.ts';
 import type { Node, PlacementSpec } from './objects.ts';
-import { place } from './placement.ts';
+import { isOutage, place } from './placement.ts';
 import type { Reason } from './rows.ts';
 import { placementSpec } from './trim.ts';
 
@@ -11,6 +11,7 @@ const MAX_GROUPS = 100;
 export function landing(spec: PlacementSpec, nodes: readonly Node[]): Landing {
   const reached: string[] = [];
   const groups = new Map<string, { readonly reasons: readonly Reason[]; readonly names: string[] }>();
+  let notReady = 0;
   for (const node of nodes) {
     const { shouldRun, reasons } = place(spec, node);
     const { name } = node.meta;
@@ -18,6 +19,7 @@ export function landing(spec: PlacementSpec, nodes: readonly Node[]): Landing {
       reached.push(name);
       continue;
     }
+    if (isOutage(reasons)) notReady += 1;
     const key = JSON.stringify(reasons);
     const group = groups.get(key);
     if (group) group.names.push(name);
@@ -29,6 +31,7 @@ export function landing(spec: PlacementSpec, nodes: readonly Node[]): Landing {
   return {
     nodes: nodes.length,
     reaches: reached.length,
+    ...(notReady > 0 ? { notReady } : {}),
     reached: first(reached),
     excluded: first(excluded, MAX_GROUPS),
   };

@@ -164,10 +164,14 @@ describe('lensesOf', () => {
     const { unready, ...healthy } = daemonSet;
     assert.ok(unready);
     const commands = ['Port Forward', 'Show Pod Logs', 'Restart'];
-    const shown = (reaches: number): unknown[] =>
-      titles(1, { row: healthy, landing: { ...landing, reaches } });
+    const shown = (reaches: number, notReady = 0): unknown[] =>
+      titles(1, { row: healthy, landing: { ...landing, reaches, notReady } });
     assert.deepEqual(shown(5), [...commands, '5/5 ready']);
     assert.deepEqual(shown(3), [...commands, '5/5 ready', 'Will run on 3 of 7 nodes']);
+    // Failed nodes, with and without pods.
+    assert.deepEqual(shown(3, 2), shown(5));
+    assert.deepEqual(shown(5, 2), shown(5));
+    assert.equal(shown(2, 1).at(-1), 'Will run on 3 of 7 nodes (1 not ready)');
   });
 });
 

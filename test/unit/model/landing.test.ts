@@ -60,3 +60,13 @@ test('returns undefined for an invalid pod spec', () => {
     }),
   );
 });
+
+test('counts the nodes that are excluded only because they have failed', () => {
+  const taints = [{ key: 'node.kubernetes.io/unreachable', value: '', effect: 'NoSchedule' }];
+  const nodes = [node(0, { zone: 'a' }), { ...node(1, { zone: 'a' }), taints }, { ...node(2), taints }];
+  const { reaches, notReady } = landing(
+    typedPlacement({ nodeSelector: { zone: 'a' } }) ?? assert.fail(),
+    nodes,
+  );
+  assert.deepEqual([reaches, notReady], [1, 1]);
+});

@@ -54,7 +54,10 @@ export interface Details {
   readonly children: readonly Row[];
   readonly containers: readonly ContainerDetails[];
   readonly volumes: readonly VolumeDetails[];
+  readonly ips?: readonly string[];
   readonly node?: NodeRow;
+  /** The zone of a node, or of a pod's node. */
+  readonly zone?: string;
   /** When a node was created (ms since 1970). */
   readonly created?: number;
   readonly conditions?: readonly ConditionDetails[];
@@ -81,6 +84,11 @@ interface RawObject {
   readonly kind?: string;
   readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
   readonly spec?: RawPodSpec & { readonly template?: RawObject };
+  readonly status?: { readonly podIPs?: readonly { readonly ip: string }[] };
+}
+
+export function podIps(raw: unknown): readonly string[] {
+  return (raw as RawObject).status?.podIPs?.map(({ ip }) => ip) ?? [];
 }
 
 /** Returns the containers of a pod, or those of a set's pod template. Init containers come last. */

@@ -1,4 +1,5 @@
 import type { Phase, Tile, Timeline } from './map.ts';
+import { ZONE } from './names.ts';
 import { podStateOnNode } from './nodeRows.ts';
 import type { DaemonSet, Node, Pod, StatefulSet } from './objects.ts';
 import { podKey, type PodHistory } from './podHistory.ts';
@@ -8,8 +9,6 @@ import { WORST_FIRST, type Reason } from './rows.ts';
 import { coverageOf, expectStateChange, podSources, slotsOf } from './setRows.ts';
 import type { Slot } from './slots.ts';
 import type { RowSources } from './storeView.ts';
-
-const ZONE = 'topology.kubernetes.io/zone';
 
 /** Labels that are useful for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
 const COMMON_LABELS = [

@@ -43,7 +43,10 @@ export function detailsText(details: Details, context?: string): string {
         ...volumes.map(({ name, source, from }) => [name, [source, from].filter(Boolean).join(' ')]),
       ],
     ],
-    [l10n.t('Node'), node ? [rowLine(node), ...node.taints.map((taint) => ['', taint])] : []],
+    [
+      l10n.t('Node'),
+      node ? [rowLine(node), ...[...zoneLines(details), ...node.taints].map((text) => ['', text])] : [],
+    ],
     [
       l10n.t('Events'),
       partLines(events, ({ type, reason, message, count, last, predecessor }) => [
@@ -88,8 +91,16 @@ function statusLines(row: Row, details: Details, ago: (time: number) => string):
   const time = 'reasons' in row ? row.pod?.created : details.created;
   const created = time === undefined ? [] : [l10n.t('Created {0}', ago(time))];
   const usage = 'reasons' in row ? usageLines(row.usage) : [];
+  const ips = details.ips?.length ? [l10n.t('IP {0}', details.ips.join(', '))] : [];
+  const zone = row.kind === 'node' ? zoneLines(details) : [];
   const more = causes.filter((cause) => !description.includes(cause));
-  return [...new Set([description, ...more, ...usage, ...created])].filter(Boolean).map((text) => [text]);
+  return [...new Set([description, ...more, ...usage, ...ips, ...zone, ...created])]
+    .filter(Boolean)
+    .map((text) => [text]);
+}
+
+function zoneLines({ zone }: Details): readonly string[] {
+  return zone === undefined ? [] : [l10n.t('Zone {0}', zone)];
 }
 
 function containerLines(

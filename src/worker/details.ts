@@ -11,12 +11,14 @@ import {
   nodeDetails,
   dnsNames,
   eventDetails,
+  podIps,
   volumeDetails,
   type ContainerDetails,
   type Details,
   type Part,
 } from '../model/details.ts';
 import { formatKey, parseKey } from '../model/keys.ts';
+import { ZONE } from '../model/names.ts';
 import { childRows, rowOf } from '../model/rowTree.ts';
 import type { NodeRow, Row } from '../model/rows.ts';
 import type { RowSources } from '../model/storeView.ts';
@@ -203,6 +205,7 @@ async function readDetails(
     children: childRows(row.key, sources),
     ...objectDetails(row, raw),
     ...(node ? { node } : {}),
+    ...zoneOf(node ?? row, sources),
     events: { ...events, items: eventDetails(events.items, about?.uid) },
     dnsNames: { ...services, items: raw ? dnsNames(raw, services.items) : [] },
     now: sources.now,
@@ -212,9 +215,15 @@ async function readDetails(
 function objectDetails(
   row: Row,
   raw: RawObject | undefined,
-): Pick<Details, 'containers' | 'volumes' | 'created' | 'conditions'> {
-  if (raw && row.kind !== 'node') return { containers: containerDetails(raw), volumes: volumeDetails(raw) };
+): Pick<Details, 'containers' | 'volumes' | 'ips' | 'created' | 'conditions'> {
+  if (raw && row.kind !== 'node')
+    return { containers: containerDetails(raw), volumes: volumeDetails(raw), ips: podIps(raw) };
   return { containers: [], volumes: [], ...(raw && nodeDetails(raw)) };
+}
+
+function zoneOf(row: Row, { view }: RowSources): Pick<Details, 'zone'> {
+  const zone = row.kind === 'node' ? view.node(row.name)?.meta.labels[ZONE] : undefined;
+  return zone ? { zone } : {};
 }
 
 function nodeOf(row: Row, sources: RowSources): NodeRow | undefined {

@@ -28,12 +28,25 @@ const ownerReferences = [
   { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: 's', controller: true },
 ];
 const objects: Readonly<Record<string, object>> = {
-  nodes: { metadata: { name: 'n1', uid: 'n', creationTimestamp: time }, status: { conditions } },
+  nodes: {
+    metadata: {
+      name: 'n1',
+      uid: 'n',
+      creationTimestamp: time,
+      labels: { 'topology.kubernetes.io/zone': 'west-b' },
+    },
+    status: { conditions },
+  },
   statefulsets: {
     metadata: { name: 'db', namespace: 'shop', uid: 's' },
     spec: { replicas: 1, template: { spec } },
   },
-  pods: { kind: 'Pod', metadata: { name: 'db-0', namespace: 'shop', uid: 'p', ownerReferences }, spec },
+  pods: {
+    kind: 'Pod',
+    metadata: { name: 'db-0', namespace: 'shop', uid: 'p', ownerReferences },
+    spec,
+    status: { podIPs: [{ ip: '10.0.0.7' }, { ip: 'fd00::7' }] },
+  },
 };
 
 /** Serves details from a fake API server while no view is visible. */
@@ -164,4 +177,12 @@ test("doesn't report an object as deleted if the user can't list it", async () =
   await using served = await serve();
   served.cluster.denied = 'statefulsets';
   await assert.rejects(served.text(POD), { code: 'forbidden' });
+});
+
+test("shows a pod's IP addresses and the zone of its node", async () => {
+  await using served = await serve();
+  assert.match(await served.text(NODE), /^ {2}Zone west-b$/m);
+  const text = await served.text(POD);
+  assert.match(text, /^ {2}IP 10\.0\.0\.7, fd00::7$/m);
+  assert.match(text, /^Node\n {2}n1 .*\n +Zone west-b$/m);
 });

@@ -1,3 +1,4 @@
+import { UserError } from '../base/errors.ts';
 import { intern } from '../model/intern.ts';
 import type { ContainerFacts, Node, Pod } from '../model/objects.ts';
 import type { Amount, NearLimit, Usage } from '../model/usage.ts';
@@ -30,18 +31,29 @@ interface PodMetrics {
 /** The measured usage of pods, by namespace and name. */
 export type Metrics = ReadonlyMap<string, PodMetrics>;
 
-/** Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. */
+/**
+ * Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. Skips forbidden
+ * namespaces, unless all of them are forbidden.
+ */
 export async function readMetrics(
   client: Pick<Client, 'stream'>,
   namespaces: readonly string[] | undefined,
 ): Promise<Metrics> {
   const metrics = new Map<string, PodMetrics>();
+  let allowed = namespaces?.length ?? 1;
   for (const namespace of namespaces ?? [undefined]) {
     const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-    const chunks = await client.stream({
-      path: `/apis/metrics.k8s.io/v1beta1${scope}/pods`,
-      query: { labelSelector: 'controller-revision-hash' },
-    });
+    const chunks = await client
+      .stream({
+        path: `/apis/metrics.k8s.io/v1beta1${scope}/pods`,
+        query: { labelSelector: 'controller-revision-hash' },
+      })
+      .catch((error: unknown) => {
+        allowed -= 1;
+        if (allowed > 0 && error instanceof UserError && error.code === 'forbidden') return undefined;
+        throw error;
+      });
+    if (!chunks) continue;
     for await (const { metadata, timestamp, containers } of itemsIn(chunks)) {
       metrics.set(`${metadata?.namespace}/${metadata?.name}`, {
         at: Date.parse(timestamp),
@@ -76,8 +88,12 @@ async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMe
 }
 
 export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefined {
-  const measured = pods.flatMap((pod) => containersOf(metrics, pod));
-  return measured.length === 0 ? undefined : total(measured);
+  const byPod = pods.map((pod) => containersOf(metrics, pod));
+  const measured = byPod.filter((containers) => containers.length > 0).length;
+  if (measured === 0) return undefined;
+  const omitted = pods.filter(({ phase }, i) => phase === 'Running' && byPod[i]?.length === 0).length;
+  const usage = total(byPod.flat());
+  return omitted === 0 ? usage : { ...usage, partial: { measured, running: measured + omitted } };
 }
 
 export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
@@ -95,6 +111,7 @@ export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[
   return {
     cpu: { ...usage.cpu, limit: Math.round(cpu) },
     memory: { ...usage.memory, limit: Math.round(memory) },
+    ...(usage.partial ? { partial: usage.partial } : {}),
   };
 }
 

@@ -21,4 +21,6 @@ export interface Usage {
   readonly cpu: Amount;
   readonly memory: Amount;
   readonly near?: NearLimit;
+  /** Numbers of pods. Set if the totals omit running pods that have no metrics. */
+  readonly partial?: { readonly measured: number; readonly running: number };
 }

@@ -7,7 +7,17 @@ type Resource = 'cpu' | 'memory';
 export function usageLines(usage: Usage | undefined): readonly string[] {
   if (!usage) return [];
   const { cpu, memory } = usage;
-  return [l10n.t('CPU {0}', amountText('cpu', cpu)), l10n.t('Memory {0}', amountText('memory', memory))];
+  return [
+    l10n.t('CPU {0}', amountText('cpu', cpu)),
+    l10n.t('Memory {0}', amountText('memory', memory)),
+    ...partialLines(usage),
+  ];
+}
+
+function partialLines({ partial }: Usage): readonly string[] {
+  return partial
+    ? [l10n.t('Metrics cover only {0} of {1} running pods', partial.measured, partial.running)]
+    : [];
 }
 
 function amountText(resource: Resource, { used, request, limit }: Amount): string {
@@ -45,6 +55,7 @@ export function shareLines(usage: Usage | undefined): readonly string[] {
   return [
     l10n.t('CPU of all DaemonSets: {0} of {1} (request {2})', ...values('cpu')),
     l10n.t('Memory of all DaemonSets: {0} of {1} (request {2})', ...values('memory')),
+    ...partialLines(usage),
   ];
 }
 

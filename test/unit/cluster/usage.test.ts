@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
+import { UserError } from '../../../src/base/errors.ts';
 import {
   containerUsage,
   daemonSetUsage,
@@ -47,7 +48,11 @@ describe('usage of pods', () => {
   const resources = { requests: { cpu: '0.1', memory: '64Mi' }, limits: { cpu: '1', memory: '256Mi' } };
 
   test('adds up pods with their requests and limits', async () => {
-    const pods = [pod('web-0', web, { resources }), pod('web-1', web, { resources })];
+    const pods = [
+      pod('web-0', web, { resources }),
+      pod('web-1', web, { resources }),
+      pod('web-2', web, { node: '' }),
+    ];
     const measured = await metrics({ 'web-0': ['120500000n', '81920Ki'], 'web-1': ['1500m', '2Gi'] });
     assert.deepEqual(usageLines(usageOf(measured, pods)), [
       'CPU 1621m (request 200m, limit 2)',
@@ -61,7 +66,9 @@ describe('usage of pods', () => {
     assert.deepEqual(usage, {
       cpu: { used: 200, request: 100 },
       memory: { used: 160, request: 64 },
+      partial: { measured: 2, running: 3 },
     });
+    assert.equal(usageLines(usage).at(-1), 'Metrics cover only 2 of 3 running pods');
     assert.equal(usageOf(new Map(), pods), undefined);
   });
 
@@ -112,5 +119,17 @@ test('adds up the usage of all DaemonSets on a node', async () => {
     'CPU of all DaemonSets: 320m of 4 (request 400m)',
     'Memory of all DaemonSets: 1.2Gi of 8Gi (request 1Gi)',
   ]);
+  const partial = daemonSetUsage(measured, n1, [...pods, pod('agent-c', agent)]) ?? assert.fail();
+  assert.equal(present({ ...row, usage: partial }).tooltip.at(-1), 'Metrics cover only 2 of 3 running pods');
   assert.equal(daemonSetUsage(measured, node('n1'), pods), undefined);
+});
+
+test('skips namespaces whose metrics are forbidden, unless all of them are', async () => {
+  const items = [{ metadata: { name: 'web-0', namespace: 'shop' }, timestamp: ago(5), containers: [] }];
+  const stream = ({ path }: { readonly path: string }) =>
+    path.includes('/shop/')
+      ? Promise.resolve(Readable.from([Buffer.from(JSON.stringify({ items }))]))
+      : Promise.reject(new UserError({ code: 'forbidden', message: 'Forbidden' }));
+  assert.deepEqual([...(await readMetrics({ stream }, ['a', 'shop', 'z'])).keys()], ['shop/web-0']);
+  await assert.rejects(readMetrics({ stream }, ['a', 'z']), /Forbidden/);
 });

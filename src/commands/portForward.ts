@@ -21,6 +21,7 @@ export const portForward: MakeVerb = (deps) => ({
     const title = vscode.l10n.t('Port Forward');
     const targets = await placeTargets(deps.worker, args, {
       title,
+      skipsSingleChoice: true,
       accepts: (row) => row.state !== 'excluded',
       none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
     });

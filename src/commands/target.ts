@@ -18,6 +18,8 @@ export type PodTarget = PlaceTarget & { readonly pod: PodFacts };
 /** Describes which rows a command accepts. */
 export interface PlaceFilter {
   readonly title: string;
+  /** If true, a set's only accepted row is used without asking. */
+  readonly skipsSingleChoice?: boolean;
   accepts(row: PlaceTarget): boolean;
   /** Returns the error message to show if the command accepts none of a set's rows. */
   none(set: string): string;
@@ -159,10 +161,12 @@ async function pickPlace(
   };
   const rows = load();
   const wanted = 'ordinal' in set ? set.ordinal : undefined;
-  if (wanted !== undefined) {
+  if (wanted !== undefined || filter.skipsSingleChoice) {
     const loaded = await withStatus(vscode.l10n.t('Loading pods of {0}…', name), () => rows);
     const exact = loaded.find((row) => row.kind === 'slot' && row.ordinal === wanted);
     if (exact) return exact;
+    // Don't substitute another pod for the requested one.
+    if (wanted === undefined && loaded.length === 1 && loaded[0]) return loaded[0];
   }
   const choices = rows.then((all) =>
     all.map((row) => {

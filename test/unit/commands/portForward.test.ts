@@ -4,7 +4,8 @@ import type { PortFacts } from '../../../src/model/objects.ts';
 import type { StartForward } from '../../../src/protocol/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
 
-const { changeForwardPorts, portForwardAll } = await import('../../../src/commands/portForward.ts');
+const { changeForwardPorts, portForward, portForwardAll } =
+  await import('../../../src/commands/portForward.ts');
 const { askPorts } = await import('../../../src/commands/askPorts.ts');
 const { restoreForwards, saveForwards } = await import('../../../src/commands/savedForwards.ts');
 const { stopForward } = await import('../../../src/commands/stopForward.ts');
@@ -31,13 +32,13 @@ const known = {
   localPort: 8080,
 } as const;
 
-function deps(forwards: ReadonlyMap<string, StartForward> = new Map()) {
+function deps(forwards: ReadonlyMap<string, StartForward> = new Map(), places: readonly object[] = []) {
   const started: StartForward[] = [];
   const stopped: string[] = [];
   const restored: unknown[] = [];
   const worker = {
     forwards,
-    request: () => Promise.resolve({ set, ports: declared(80), places: [] }),
+    request: () => Promise.resolve({ set, ports: declared(80), places }),
     startForward: (forward: StartForward) => {
       started.push(forward);
       return Promise.resolve({ kind: 'forwardSet', forwards: [], key: 'key', id: 'id' });
@@ -113,4 +114,21 @@ test('saves port forwards with the workspace, and restores them only on request'
   await restoreForwards(all).run();
   assert.deepEqual(restored, [running]);
   assert.deepEqual(fake.texts('warning'), ["Can't restore the port forward on port 8080: No such server."]);
+});
+
+test('Port Forward asks for a pod only if the set has several', async () => {
+  const slots = [0, 1].map((ordinal) => ({
+    kind: 'slot',
+    set,
+    ordinal,
+    name: `web-${ordinal}`,
+    state: 'ready',
+    reasons: [],
+    ports: declared(80),
+  }));
+  const clicked = { row: { kind: 'statefulset', set } };
+  const one = deps(new Map(), slots.slice(0, 1));
+  await portForward(one.all).run(clicked);
+  assert.deepEqual(one.started[0]?.identity.place, { kind: 'slot', set: 'web', ordinal: 0 });
+  await assert.rejects(portForward(deps(new Map(), slots).all).run(clicked), { code: 'cancelled' });
 });

@@ -47,7 +47,9 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   register(
     settings.onDidChange(() => void worker.configure().catch((error: unknown) => log.error(String(error)))),
   );
-  const editor = register(registerEditor({ extensionUri: context.extensionUri, worker, log, cluster }));
+  const editor = register(
+    registerEditor({ extensionUri: context.extensionUri, worker, log, cluster, settings }),
+  );
   const views = register(new Views({ worker, log }));
   register(
     registerVerbs({

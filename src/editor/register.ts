@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { systemClock } from '../base/timers.ts';
 import type { LiveCluster } from '../host/liveCluster.ts';
+import type { Settings } from '../host/settings.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import { clusterNames } from './clusterNames.ts';
@@ -28,6 +29,7 @@ export interface EditorDeps {
   readonly worker: WorkerClient;
   readonly log: { info(message: string): void; error(message: string): void };
   readonly cluster: LiveCluster;
+  readonly settings: Settings;
 }
 
 export interface Editor extends Disposable {
@@ -38,7 +40,7 @@ export interface Editor extends Disposable {
 }
 
 /** Registers all features for open manifests. Nothing is read or parsed until a manifest is opened. */
-export function registerEditor({ extensionUri, worker, log, cluster }: EditorDeps): Editor {
+export function registerEditor({ extensionUri, worker, log, cluster, settings }: EditorDeps): Editor {
   const store = new DisposableStore();
   const documents = new Documents();
   const info = (message: string): void => log.info(message);
@@ -55,7 +57,7 @@ export function registerEditor({ extensionUri, worker, log, cluster }: EditorDep
   store.add(registerQuickFixes({ linter, status, clock: systemClock }));
   const language = new LanguageLoader({ documents, linter, load: () => import('./languageCode.ts') });
   store.add(registerCompletion({ loader: language, cluster: clusterNames(cluster) }));
-  store.add(registerHover({ loader: language }));
+  store.add(registerHover({ loader: language, settings }));
   store.add(registerNames({ linter }));
   const lenses = store.add(registerCodeLenses({ documents, worker, cluster }));
   store.add(registerSetActions({ documents, cluster, rowOf: (set) => lenses.rowOf(set) }));

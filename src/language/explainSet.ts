@@ -32,7 +32,9 @@ function numbersOf({ name, spec }: SetView): Numbers | undefined {
 }
 
 // The effect of each field below `spec`, according to pkg/controller/statefulset/stateful_set_control.go.
-const explanations: Readonly<Record<string, (numbers: Numbers, set: SetView) => string | undefined>> = {
+const explanations: Readonly<
+  Record<string, (numbers: Numbers, set: SetView, domain: string) => string | undefined>
+> = {
   replicas: order,
   podManagementPolicy: order,
   minReadySeconds: minReady,
@@ -49,12 +51,12 @@ const explanations: Readonly<Record<string, (numbers: Numbers, set: SetView) => 
   serviceName: dnsNames,
 };
 
-export function explainStatefulSet(set: SetView, field: string): string | undefined {
+export function explainStatefulSet(set: SetView, field: string, domain: string): string | undefined {
   const explain = Object.hasOwn(explanations, field) ? explanations[field] : undefined;
   const numbers = explain && numbersOf(set);
   if (!explain || !numbers) return undefined;
   if (numbers.replicas <= 0) return l10n.t('No pods run, because replicas is 0.');
-  return explain(numbers, set);
+  return explain(numbers, set, domain);
 }
 
 function both(a: string | undefined, b: string | undefined): string | undefined {
@@ -171,10 +173,11 @@ function whenScaled(numbers: Numbers, set: SetView): string | undefined {
 function dnsNames(
   { name, start, replicas }: Numbers,
   { serviceName, namespace }: SetView,
+  domain: string,
 ): string | undefined {
   const service = serviceName?.value;
   if (typeof service !== 'string' || service === '') return undefined;
-  const place = `${service}.${namespace ?? 'NAMESPACE'}.svc.cluster.local`;
+  const place = `${service}.${namespace ?? 'NAMESPACE'}.svc.${domain}`;
   const pods = Array.from(
     { length: Math.min(replicas, most) },
     (_, i) => `- ${code(`${podName(name, start + i)}.${place}`)}`,

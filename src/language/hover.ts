@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { clusterDomain } from '../base/clusterDomain.ts';
 import type { TextRange } from '../base/text.ts';
 import { nodeAt, stepsWithin, type Place } from '../manifest/locate.ts';
 import { at, entryOf, type Path, type YamlNode } from '../manifest/nodes.ts';
@@ -21,7 +22,12 @@ export interface Hover {
   readonly markdown: readonly string[];
 }
 
-export function hoverAt(manifest: Manifest, offset: number, docs: FieldDocs): Hover | undefined {
+export function hoverAt(
+  manifest: Manifest,
+  offset: number,
+  docs: FieldDocs,
+  domain?: string,
+): Hover | undefined {
   const place = nodeAt(manifest, offset);
   const object = place?.object;
   if (!place || !object) return undefined;
@@ -32,7 +38,10 @@ export function hoverAt(manifest: Manifest, offset: number, docs: FieldDocs): Ho
   const schema = type === undefined ? undefined : placeAt(type, path);
   // User-defined keys, such as label names, have no documentation.
   const field = schema?.field.name === path.findLast((step) => typeof step === 'string') ? schema : undefined;
-  const parts = [field ? fieldText(field, docs) : undefined, effectOf(object, path, place.node)];
+  const parts = [
+    field ? fieldText(field, docs) : undefined,
+    effectOf(object, path, place.node, clusterDomain(domain)),
+  ];
   const markdown = parts.filter((part) => part !== undefined);
   return markdown.length > 0 ? { range, markdown } : undefined;
 }
@@ -61,7 +70,7 @@ export function docText(name: string, docs: FieldDocs): string | undefined {
   return text === undefined ? undefined : prose(text);
 }
 
-function effectOf(object: KubeObject, path: Path, node: YamlNode): string | undefined {
+function effectOf(object: KubeObject, path: Path, node: YamlNode, domain: string): string | undefined {
   if (object.kind === 'Secret') return secretText(path, node);
   const tolerations = path.indexOf('tolerations');
   if (tolerations >= 0 && path.length > tolerations + 1) {
@@ -74,7 +83,7 @@ function effectOf(object: KubeObject, path: Path, node: YamlNode): string | unde
   const set = path[0] === 'spec' ? setOf(object) : undefined;
   if (!set) return undefined;
   const field = path.slice(1).join('.');
-  return set.kind === 'StatefulSet' ? explainStatefulSet(set, field) : explainDaemonSet(set, field);
+  return set.kind === 'StatefulSet' ? explainStatefulSet(set, field, domain) : explainDaemonSet(set, field);
 }
 
 /** Returns the size of a Secret's value, never the value itself. */

@@ -125,3 +125,10 @@ describe("the hover of a Secret's value", () => {
     assert.deepEqual(hovered(secret('data', '"no bas¦e64!"')), []);
   });
 });
+
+test('uses the configured cluster domain in DNS names', () => {
+  assert.match(
+    hovered(set('service¦Name: db'), 'Corp.Example.').join(),
+    /`mongodb-0\.db\.data\.svc\.corp\.example`/,
+  );
+});

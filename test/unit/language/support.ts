@@ -68,9 +68,9 @@ export async function accepting(textWithMark: string, label: string, around: Aro
 }
 
 /** Returns the parts of the hover at the mark. */
-export function hovered(textWithMark: string): readonly string[] {
+export function hovered(textWithMark: string, domain?: string): readonly string[] {
   const { text, offset } = marked(textWithMark);
-  return hoverAt(parse(text), offset, docs)?.markdown ?? [];
+  return hoverAt(parse(text), offset, docs, domain)?.markdown ?? [];
 }
 
 export function scaffolds(): readonly { readonly id: string; readonly text: string }[] {

@@ -199,11 +199,13 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
     void new LocalDatabases({ api, keeper, binary: options.mongo, dir: folder }).run();
   }
   await until('the nodes to be ready', 60_000, async () => {
-    const query = '{.items[*].status.conditions[?(@.type=="Ready")].status}';
+    const query = '{.items[*].status.conditions[?(@.type=="Ready")].status} {.items[*].spec.taints[*].key}';
     const { stdout } = await runKubectl(state, ['get', 'nodes', '-o', `jsonpath=${query}`]);
     if (options.realNode !== undefined && !keeper.runs('real-node')) {
       throw new Error(`The real node didn't start:\n${keeper.tail('real-node')}`);
     }
+    // New nodes have this taint until the node lifecycle controller has started. It also adds the taint of cordoned nodes.
+    if (stdout.includes('node.kubernetes.io/not-ready')) return false;
     const wanted = options.nodes + (options.realNode === undefined ? 0 : 1);
     return stdout.split(' ').filter((status) => status === 'True').length >= wanted;
   });

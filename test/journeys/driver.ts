@@ -58,7 +58,12 @@ export class Driver {
     for (let again = 3; ; again--) {
       await this.page.keyboard.press('F1');
       try {
-        await this.input.fill(`>${full}`, { timeout: 5_000 });
+        // `fill` focuses and types in two steps. If an editor takes the focus in between, the text ends up in its document.
+        await this.input.evaluate(
+          (input: EventTarget, value) => Object.assign(input, { value }).dispatchEvent(new Event('input')),
+          `>${full}`,
+          { timeout: 5_000 },
+        );
         await entry.click({ timeout: 10_000 });
         return;
       } catch (error) {

@@ -94,6 +94,8 @@ function groupOf({ meta }: Node, groupBy: string): { readonly group?: string } {
 }
 
 function reasonOf({ reasons: [reason] }: StateFacts): { readonly reason?: Reason } {
+  // Tiles and timelines already name the node.
+  if (reason?.code === 'nodeNotReady') return { reason: { code: reason.code } };
   return reason ? { reason } : {};
 }
 

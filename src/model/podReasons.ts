@@ -85,7 +85,7 @@ function causes(pod: Pod, { state, reasons }: StateFacts, sources: PodSources): 
 
 /** Returns whether events are needed to find the root cause. */
 export function needsEvents(state: PlaceState, reasons: readonly Reason[]): boolean {
-  if (state === 'starting' || state === 'notReady') return true;
+  if (state === 'starting' || state === 'notReady') return !isAvailable({ state, reasons });
   return reasons.some(
     (reason) => reason.code === 'container' && (isPullWithoutCause(reason) || wasKilled(reason)),
   );

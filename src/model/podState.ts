@@ -19,6 +19,7 @@ const STATUS_DELAY = 10_000;
 const STARTUP = 30_000;
 
 const READY: StateFacts = { state: 'ready', reasons: [] };
+const STRANDED: StateFacts = { state: 'notReady', reasons: [{ code: 'nodeNotReady', isAvailable: true }] };
 
 /**
  * Returns the state of a pod according to its own status. Like the StatefulSet controller, treats a pod as `ready` once it has
@@ -185,8 +186,8 @@ export function effectiveState(
   const facts = podState(pod, now, minReadySeconds);
   if (facts.state !== 'ready' || !node || isNodeReady(node)) return facts;
   // The rows of a DaemonSet already name the node.
-  const named = pod.meta.owner?.kind === 'DaemonSet' ? {} : { node: node.meta.name };
-  return { state: 'notReady', reasons: [{ code: 'nodeNotReady', ...named, isAvailable: true }] };
+  if (pod.meta.owner?.kind === 'DaemonSet') return STRANDED;
+  return { state: 'notReady', reasons: [{ code: 'nodeNotReady', node: node.meta.name, isAvailable: true }] };
 }
 
 /** Returns whether controllers count a pod as available. They ignore the state of its node. */

@@ -147,6 +147,7 @@ test("Delete Pod doesn't promise a new pod on a node that isn't ready", async ()
   await deletePod(deps().deps).run({ row: { ...slot(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } } });
   assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
   const { row } = slot(0);
+  assert.ok(row.kind === 'slot');
   fake.reset('Delete');
   await deletePod(deps().deps).run({
     row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } },

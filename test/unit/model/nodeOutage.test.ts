@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { daemonSetTiles } from '../../../src/model/mapItems.ts';
+import { daemonSetTiles, timelines } from '../../../src/model/mapItems.ts';
 import { nodePodRows } from '../../../src/model/nodeRows.ts';
+import { PodHistory } from '../../../src/model/podHistory.ts';
+import { needsEvents } from '../../../src/model/podReasons.ts';
 import { coverageOf, namespaceRows, setRow, slotsOf } from '../../../src/model/setRows.ts';
 import { comesFirst } from '../../../src/tree/problems.ts';
 import { present } from '../../../src/wording/present.ts';
@@ -60,6 +62,8 @@ test('reports a Ready pod on a failed node as a problem, regardless of kind and 
     ['notReady', 'notReady'],
   );
   assert.equal(namespaceRows(sources)[0]?.notReady, 2);
+  assert.ok(!nodePodRows('n2', sources).some(({ state, reasons }) => needsEvents(state, reasons)));
+  assert.deepEqual(timelines(web, sources, new PodHistory())[1]?.reason, { code: 'nodeNotReady' });
 });
 
 test("doesn't count a StatefulSet that has only a leftover pod on a failed node", () => {

@@ -296,6 +296,9 @@ describe('with 5,000 nodes and 50 DaemonSets', () => {
   });
 
   test('a change to a node recomputes only its row', () => {
+    // Recover first, because the history reads the pods of a node that recovers.
+    screen.put('nodes', node('n1'));
+    screen.computed();
     screen.service.children('nodes', '');
     screen.store.nodeReads = [];
     screen.put('nodes', node('n1', { taints: [{ key: 'maintenance', effect: 'NoSchedule' }] }));

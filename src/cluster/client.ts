@@ -41,7 +41,7 @@ export interface ClientCounts {
 }
 
 /**
- * Connects to one API server as one user. Requests and WebSockets use HTTP/1.1. Streams can be quiet for hours, so they use HTTP/2
+ * Connects to one API server as one user. Most requests and all WebSockets use HTTP/1.1. Streams can be quiet for hours, so they use HTTP/2
  * if possible: its pings detect dead connections. Connections are reused until the client certificate changes. Every failure is a
  * UserError. A 401 renews the credentials once.
  */
@@ -256,7 +256,7 @@ export class Client implements Api {
     const url = this.#url(request.path, request.query ?? {});
     const { requests, streams } = this.#agents.of(credential.tls);
     const send = async (): Promise<Dispatcher.ResponseData> => {
-      const answer = await (bodyTimeout > 0 ? requests : streams).request({
+      const answer = await (bodyTimeout > 0 && !request.multiplexed ? requests : streams).request({
         origin: url.origin,
         path: url.pathname + url.search,
         method,

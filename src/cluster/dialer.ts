@@ -1,5 +1,10 @@
 import { connect as netConnect, isIP, type Socket } from 'node:net';
-import { checkServerIdentity, connect as tlsConnect } from 'node:tls';
+import {
+  checkServerIdentity,
+  connect as tlsConnect,
+  createSecureContext,
+  type SecureContext,
+} from 'node:tls';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 
@@ -19,7 +24,8 @@ export class Dialer {
   readonly #server: URL;
   readonly #proxy: URL | undefined;
   readonly #open = new Set<Socket>();
-  #session: { readonly of: TlsMaterial; readonly session: Buffer } | undefined;
+  /** What connections with the same TLS material share. Parsing the certificates takes about as long as a handshake. */
+  #shared: { readonly of: TlsMaterial; readonly secureContext: SecureContext; session?: Buffer } | undefined;
   #disposed = false;
 
   constructor(server: URL, proxy: URL | undefined) {
@@ -76,19 +82,20 @@ export class Dialer {
 
   #encrypt(tls: TlsMaterial, tunnel: Socket | undefined, protocols: string[]): Socket {
     const name = tls.serverName ?? this.#address.host;
-    const session = this.#session?.of === tls ? this.#session.session : undefined;
+    const { ca, cert, key } = tls;
+    if (this.#shared?.of !== tls)
+      this.#shared = { of: tls, secureContext: createSecureContext({ ca, cert, key }) };
+    const shared = this.#shared;
     const socket = tlsConnect({
       ...(tunnel ? { socket: tunnel } : this.#address),
       ...(isIP(name) ? {} : { servername: name }),
       checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate),
       rejectUnauthorized: !tls.insecure,
       ALPNProtocols: protocols,
-      ...(tls.ca === undefined ? {} : { ca: tls.ca }),
-      ...(tls.cert === undefined ? {} : { cert: tls.cert }),
-      ...(tls.key === undefined ? {} : { key: tls.key }),
-      ...(session === undefined ? {} : { session }),
+      secureContext: shared.secureContext,
+      session: shared.session,
     });
-    socket.on('session', (next: Buffer) => (this.#session = { of: tls, session: next }));
+    socket.on('session', (next: Buffer) => (shared.session = next));
     tunnel?.on('error', (error) => socket.destroy(error));
     socket.once('close', () => tunnel?.destroy());
     return socket;

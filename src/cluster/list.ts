@@ -1,4 +1,4 @@
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { Api, ApiRequest } from './api.ts';
 import { ResponseBuffer } from './response.ts';
 
@@ -18,7 +18,7 @@ export interface RawObject {
 
 export interface ListOptions<T> extends Pick<
   ApiRequest,
-  'path' | 'query' | 'accept' | 'protobuf' | 'signal'
+  'path' | 'query' | 'accept' | 'protobuf' | 'signal' | 'multiplexed'
 > {
   readonly client: Api;
   readonly trim: (raw: unknown) => T | undefined;
@@ -40,6 +40,8 @@ const FIRST = 500;
  * Larger pages would save round trips, but a page of this size already reaches `MAX_BYTES` if objects average 64 KB.
  */
 const NEXT = 2_000;
+/** How long (ms) objects are decoded without a pause. */
+const TURN = 1;
 
 /**
  * Lists up to `most` objects page by page, and trims them immediately to save memory. Prefetches the next page.
@@ -54,7 +56,13 @@ export async function* listPages<T>(
   const read = (limit: number, token?: string): Promise<RawList> => {
     [buffer, other] = [other, buffer];
     const query = { ...request.query, limit, continue: token };
-    const page = client.json<RawList>({ ...request, query, buffer });
+    // Later pages are large, and HTTP/1.1 transfers them faster.
+    const page = client.json<RawList>({
+      ...request,
+      query,
+      buffer,
+      multiplexed: request.multiplexed && !token,
+    });
     // The caller gets the error when it needs the page.
     page.catch(() => undefined);
     return page;
@@ -66,16 +74,23 @@ export async function* listPages<T>(
     left -= size;
     size = Math.min(NEXT, left);
     next = metadata?.continue && left > 0 ? read(size, metadata.continue) : undefined;
-    // Let the request go out, so that the server prepares the next page while this one is decoded. undici needs several turns of
-    // the event loop for that, so `setImmediate` isn't enough.
-    if (next) await setTimeout(2);
-    const objects: T[] = [];
-    for (const raw of items ?? []) {
-      const object = trim(raw);
-      if (object !== undefined) objects.push(object);
-    }
+    const objects = await trimAll(items ?? [], trim);
     yield { objects, resourceVersion: metadata?.resourceVersion ?? '', complete: !metadata?.continue };
   }
+}
+
+/** Pauses regularly, so that the worker can answer requests and receive the next page. It reads one request per turn of the event loop. */
+async function trimAll<T>(items: Iterable<unknown>, trim: ListOptions<T>['trim']): Promise<readonly T[]> {
+  const objects: T[] = [];
+  let pauseAt = performance.now() + TURN;
+  for (const raw of items) {
+    const object = trim(raw);
+    if (object !== undefined) objects.push(object);
+    if (performance.now() < pauseAt) continue;
+    await setImmediate();
+    pauseAt = performance.now() + TURN;
+  }
+  return objects;
 }
 
 type RawList = RawObject & { readonly items?: Iterable<unknown> | null };

@@ -153,7 +153,7 @@ class Supervised<T> {
     const objects: T[] = [];
     let version = '';
     const request = { client, path, query, trim, signal: this.#signal, ...(protobuf ? { protobuf } : {}) };
-    for await (const page of listPages(request)) {
+    for await (const page of listPages({ ...request, multiplexed: true })) {
       if (this.#signal.aborted) throw cancelled();
       for (const object of page.objects) objects.push(object);
       version = page.resourceVersion;

@@ -85,6 +85,7 @@ async function deniedIn(
   const { status } = await client.json<RulesReview>({
     method: 'POST',
     path: '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews',
+    multiplexed: true,
     body: {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SelfSubjectRulesReview',

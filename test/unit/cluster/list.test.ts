@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import type { Api, ApiRequest } from '../../../src/cluster/api.ts';
 import { listAll } from '../../../src/cluster/list.ts';
 import { ResponseBuffer } from '../../../src/cluster/response.ts';
@@ -15,18 +16,22 @@ test('a response buffer grows, and is reused without the rest of the previous re
   assert.equal(first.toString(), 'xycdefghijklm');
 });
 
-test('receives the next page before decoding the current one, without overwriting it', async () => {
+test('receives the next page while decoding the current one, without overwriting it', async () => {
   const steps: string[] = [];
   const json = async ({ query, buffer }: ApiRequest): Promise<object> => {
     const page = Number(query?.['continue'] ?? 1);
+    await setImmediate();
     const bytes = await buffer?.read(body(String(page)));
     steps.push(`receive ${page}`);
-    return { metadata: page < 3 ? { continue: String(page + 1) } : {}, items: [bytes] };
+    return { metadata: page < 3 ? { continue: String(page + 1) } : {}, items: [bytes, bytes] };
   };
-  await listAll({
-    client: { json } as Api,
-    path: '/',
-    trim: (bytes) => steps.push(`decode ${String(bytes)}`),
-  });
-  assert.deepEqual(steps, ['receive 1', 'receive 2', 'decode 1', 'receive 3', 'decode 2', 'decode 3']);
+  const trimSlowly = (bytes: unknown): void => {
+    steps.push(`decode ${String(bytes)}`);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+  };
+  await listAll({ client: { json } as Api, path: '/', trim: trimSlowly });
+  assert.equal(
+    steps.join(', '),
+    'receive 1, decode 1, receive 2, decode 1, decode 2, receive 3, decode 2, decode 3, decode 3',
+  );
 });

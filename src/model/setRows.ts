@@ -152,19 +152,25 @@ function timedRow(set: SetObject, sources: RowSources): TimedRow<StatefulSetRow 
   return { row, until };
 }
 
+/** While pods are loading, the row of a ready set shows only its status. Checking its pods after each page would slow down loading. */
+function isStatusEnough(set: SetObject, { unlisted }: RowSources): boolean {
+  return set.status.ready > 0 && isReady(set) && unlisted?.('pods', set.meta.namespace) === 'loading';
+}
+
 function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
   const ref = setRef(set, sources.view);
-  const found = slotsOf(set, sources);
-  const blocked = blockedRollout(set, found.slots, sources.now);
+  const found = isStatusEnough(set, sources) ? undefined : slotsOf(set, sources);
+  const ordinals = found?.slots ?? [];
+  const blocked = blockedRollout(set, ordinals, sources.now);
   return {
     kind: 'statefulset',
     key: setKey(ref),
-    expandable: found.slots.length + found.leftovers.length + found.retained.length > 0,
+    expandable: !found || ordinals.length + found.leftovers.length + found.retained.length > 0,
     set: ref,
     // Use the status until pods have been listed.
     ready: sources.unlisted?.('pods', set.meta.namespace)
       ? set.status.ready
-      : found.slots.filter((slot) => slot.state === 'ready').length,
+      : ordinals.filter((slot) => slot.state === 'ready').length,
     replicas: set.replicas,
     updated: set.status.updated,
     rolling: isRolling(set),
@@ -174,7 +180,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
       ? { blocked: { by: blocked.by, pod: blocked.pods[0]?.name ?? '', starting: blocked.starting } }
       : {}),
     deleting: set.meta.deleting !== undefined,
-    ...unready(found.slots, ({ name }) => name, set.podManagementPolicy !== 'Parallel'),
+    ...unready(ordinals, ({ name }) => name, set.podManagementPolicy !== 'Parallel'),
     ports: set.ports,
   };
 }
@@ -187,21 +193,21 @@ function isRolling({ status, ...set }: StatefulSet): boolean {
 
 function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
   const ref = setRef(set, sources.view);
-  const { places, counts, eligible } = coverageOf(set, sources);
+  const found = isStatusEnough(set, sources) ? undefined : coverageOf(set, sources);
   const { desired, current, updated } = set.status;
   return {
     kind: 'daemonset',
     key: setKey(ref),
-    expandable: places.length > 0,
+    expandable: !found || found.places.length > 0,
     set: ref,
-    ready: sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : counts.ready,
-    ...(eligible === undefined ? {} : { eligible }),
+    ready: !found || sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : found.counts.ready,
+    ...(found?.eligible === undefined ? {} : { eligible: found.eligible }),
     desired,
-    excluded: counts.excluded,
+    excluded: found?.counts.excluded ?? 0,
     updated,
     rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
     deleting: set.meta.deleting !== undefined,
-    ...unready(places, ({ node }) => node, false),
+    ...unready(found?.places ?? [], ({ node }) => node, false),
     ports: set.ports,
   };
 }

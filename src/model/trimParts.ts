@@ -34,7 +34,13 @@ export function trimCondition(raw: Json<V1PodCondition>): Condition {
   return condition;
 }
 
-const POD_CONDITIONS = new Set(['PodScheduled', 'Initialized', 'Ready', 'DisruptionTarget']);
+/** The conditions to keep, each with its most common value. */
+const POD_CONDITIONS = new Map(
+  ['PodScheduled', 'Initialized', 'Ready', 'DisruptionTarget'].map((type) => [
+    type,
+    { type, status: 'True' },
+  ]),
+);
 
 /** Removes the timestamps of all conditions except `Ready`. Most pods then have equal conditions, which can be stored once. */
 export function trimPodConditions(raw: readonly Json<V1PodCondition>[] | undefined): readonly Condition[] {
@@ -42,9 +48,10 @@ export function trimPodConditions(raw: readonly Json<V1PodCondition>[] | undefin
   return known.map((condition) => {
     if (condition.type === 'Ready') return trimCondition(condition);
     const { type = '', status = 'Unknown', reason, message } = condition;
-    return reason || message
-      ? trimCondition({ type, status, reason, message })
-      : internValue(type, { type, status });
+    const common = POD_CONDITIONS.get(type);
+    return status === common?.status && !reason && !message
+      ? common
+      : trimCondition({ type, status, reason, message });
   });
 }
 

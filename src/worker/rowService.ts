@@ -101,7 +101,11 @@ export class RowService implements Disposable {
         this.#setRows.clear();
         this.#nodeRows.clear();
         for (const view of TREES) this.#stale.add(view);
-        this.#push.request();
+        const isEmpty = this.#shown.sets.get('')?.rows.size === 0;
+        // Don't delay the first sets.
+        if (isEmpty && session.hasAnswered && !session.isLoading(['statefulsets', 'daemonsets']))
+          this.#flush();
+        else this.#push.request();
       }),
     );
   }

@@ -87,6 +87,41 @@ test('shows pods as loading, not as missing, until the pod list is complete', as
   assert.deepEqual(bench.states(), ['missing', 'waiting']);
 });
 
+test('pushes the first sets without a delay', async () => {
+  await using bench = await new Bench().start();
+  assert.deepEqual(bench.rows.children('sets', ''), []);
+  const changed: string[] = [];
+  bench.rows.onDidChange(({ changes }) => changed.push(...changes.map(({ key }) => key)));
+  await until('the sets are listed', () => bench.session.listed(['statefulsets', 'daemonsets'], 'shop'));
+  assert.deepEqual(changed, ['']);
+});
+
+test('checks the pods of ready sets only after all pods have loaded', async (t) => {
+  await using bench = new Bench();
+  let pods: ServerResponse | undefined;
+  const list = (...items: object[]): string => JSON.stringify({ metadata: { resourceVersion: '1' }, items });
+  const status = { readyReplicas: 2, numberReady: 2, desiredNumberScheduled: 2 };
+  bench.answer = (resource, response) => {
+    if (resource === 'pods') pods = response;
+    else if (!resource.endsWith('sets')) return false;
+    else response.end(list({ ...set, metadata: { ...set.metadata, uid: resource }, status }));
+    return true;
+  };
+  await bench.start();
+  const podsOf = t.mock.method(bench.session.store, 'podsOf');
+  const rows = (): readonly Row[] =>
+    bench.rows.children('sets', formatKey({ kind: 'namespace', context: 'ctx', name: 'shop' }));
+  await until('the sets are there', () => rows().length === 2 && pods !== undefined);
+  assert.ok(rows().every((row) => 'ready' in row && row.ready === 2 && row.expandable));
+  assert.equal(podsOf.mock.callCount(), 0);
+  pods?.end(list());
+  await until('the pods are listed', () => bench.session.listed(['pods'], 'shop'));
+  assert.deepEqual(
+    rows().map((row) => 'ready' in row && row.ready),
+    [0, 0],
+  );
+});
+
 test('shows the first pods of a long list, and applies later lists at once', async () => {
   await using bench = new Bench();
   const pages: ServerResponse[] = [];

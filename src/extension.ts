@@ -9,6 +9,7 @@ import { Replacements } from './host/replacements.ts';
 import { Settings } from './host/settings.ts';
 import { requireTrust } from './host/trust.ts';
 import { WorkerClient, type WorkerThread } from './host/workerClient.ts';
+import { startThread } from './thread.ts';
 import { Views } from './tree/views.ts';
 
 /** For tests and benchmarks. */
@@ -73,13 +74,11 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
 }
 
 /**
- * Starts a worker thread. Only the worker reads kubeconfigs and accesses clusters, so the workspace trust is checked here. Loads
- * the worker's dependencies on first use.
+ * Starts a worker thread. Only the worker reads kubeconfigs and accesses clusters, so the workspace trust is checked here.
  * @throws UserError in Restricted Mode
  */
 async function spawn(log: vscode.LogOutputChannel): Promise<WorkerThread> {
   requireTrust();
-  const { startThread } = await import('./thread.ts');
   const options = { workerData: { texts: vscode.l10n.bundle } };
-  return startThread(new URL('./worker.js', import.meta.url), (message) => log.error(message), options);
+  return startThread(new URL('./worker.cjs', import.meta.url), (message) => log.error(message), options);
 }

@@ -43,11 +43,29 @@ exports.Agent = require('./lib/dispatcher/agent');`,
   },
 };
 
+/** Loads the YAML parser on first use, because it would double the code at startup. Its callers can't wait for an `import()`. */
+const deferParser: Plugin = {
+  name: 'defer-parser',
+  setup(builder) {
+    builder.onResolve({ filter: /^\.\/parser\.cjs$/ }, () => ({ external: true }));
+    builder.onLoad({ filter: /[\\/]src[\\/]manifest[\\/]parse\.ts$/ }, () => ({
+      contents: `let parser;
+const deferred = (name) => (...args) => (parser ??= require('./parser.cjs'))[name](...args);
+export const parse = deferred('parse'), manifestOf = deferred('manifestOf');`,
+    }));
+  },
+};
+
 // Bundled CommonJS code loads Node's modules with `require`, which doesn't exist in ES modules.
 const banner = `import { createRequire as __createRequire } from 'node:module';
 const require = __createRequire(import.meta.url);`;
 
-function options(name: string, entry: string, production: boolean): BuildOptions {
+function options(
+  name: string,
+  entry: string,
+  production: boolean,
+  plugins: readonly Plugin[] = [],
+): BuildOptions {
   return {
     absWorkingDir: root,
     entryPoints: { [name]: entry },
@@ -62,13 +80,18 @@ function options(name: string, entry: string, production: boolean): BuildOptions
     banner: { js: banner },
     // Omits undici's second, experimental HTTP parser, like Node's own build.
     define: { esbuildDetection: '"bundled"' },
-    plugins: [shakeClient, shakeUndici, ...(name === 'extension' ? [mergeStart(name)] : [])],
+    plugins: [shakeClient, shakeUndici, ...plugins],
     minify: production,
     sourcemap: production ? false : 'linked',
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
   };
+}
+
+function parserOptions(production: boolean): BuildOptions {
+  const common = options('parser', 'src/manifest/parse.ts', production);
+  return { ...common, format: 'cjs', splitting: false, banner: {}, outExtension: { '.js': '.cjs' } };
 }
 
 /** Options for the map's page, which runs in a webview. */
@@ -95,7 +118,7 @@ function origin(input: string): string {
 }
 
 function report(name: string, meta: Metafile): BundleReport {
-  const files = Object.entries(meta.outputs).filter(([file]) => file.endsWith('.js'));
+  const files = Object.entries(meta.outputs).filter(([file]) => /\.c?js$/.test(file));
   const start = startFiles(name, meta);
   const weights = new Map<string, number>();
   for (const [, output] of files) {
@@ -114,7 +137,7 @@ function report(name: string, meta: Metafile): BundleReport {
 }
 
 /**
- * Bundles the extension, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
+ * Bundles the extension, its parser, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
  * command-line linter isn't packaged. `production` minifies the code, omits source maps, and adds third-party licenses. `watch` rebuilds
  * after each change.
  */
@@ -126,8 +149,12 @@ export async function bundles(mode: {
   await rm(dist, { recursive: true, force: true });
   await mkdir(dist, { recursive: true });
   const all = {
-    extension: options('extension', 'src/extension.ts', mode.production),
-    worker: options('worker', 'src/worker/main.ts', mode.production),
+    extension: options('extension', 'src/extension.ts', mode.production, [
+      deferParser,
+      mergeStart('extension'),
+    ]),
+    parser: parserOptions(mode.production),
+    worker: options('worker', 'src/worker/main.ts', mode.production, [mergeStart('worker')]),
     cli: options('cli', 'src/cli.ts', mode.production),
     map: pageOptions(mode.production),
   };

@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { root } from './paths.ts';
@@ -17,7 +17,7 @@ export function startFiles(name: string, meta: Metafile): ReadonlySet<string> {
 }
 
 /**
- * Merges the files that load at startup into `dist/<name>.cjs`, because VS Code takes longer to load ES modules than to run their code.
+ * Merges the files that load at startup into `dist/<name>.cjs`, because ES modules take longer to load.
  * The original files become re-exports, because lazily loaded code still imports them. esbuild can't split CommonJS itself.
  */
 export function mergeStart(name: string): Plugin {
@@ -46,7 +46,20 @@ const imports: Plugin = {
   },
 };
 
+/** Removes the banner that defines `require` in each file. Keeps its line breaks for the source maps. */
+function withoutBanner(banner: string): Plugin {
+  return {
+    name: 'without-banner',
+    setup(builder) {
+      builder.onLoad({ filter: /\.js$/, namespace: 'file' }, async ({ path }) => ({
+        contents: (await readFile(path, 'utf8')).replace(banner, banner.replaceAll(/./g, '')),
+      }));
+    },
+  };
+}
+
 async function merge(name: string, meta: Metafile, options: BuildOptions): Promise<void> {
+  const banner = options.banner?.['js'] ?? '';
   const merged = `${name}.cjs`;
   const files = [...startFiles(name, meta)].map((file, i) => ({
     path: join(root, file),
@@ -72,13 +85,10 @@ async function merge(name: string, meta: Metafile, options: BuildOptions): Promi
     format: 'cjs',
     banner: { js: "'use strict';const __url = require('node:url').pathToFileURL(__filename).href;" },
     define: { 'import.meta.url': '__url' },
-    plugins: [imports],
+    plugins: [imports, withoutBanner(banner)],
   });
   for (const { path, exports } of files) {
     const names = exports.map(({ own, unique }) => `${unique}: ${own}`);
-    await writeFile(
-      path,
-      `${options.banner?.['js']}\nexport const { ${names.join(', ')} } = require('./${merged}');\n`,
-    );
+    await writeFile(path, `${banner}\nexport const { ${names.join(', ')} } = require('./${merged}');\n`);
   }
 }

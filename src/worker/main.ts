@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import * as l10n from '@vscode/l10n';
-import { createMessageConnection, PortMessageReader, PortMessageWriter } from 'vscode-jsonrpc/node';
 import { systemClock } from '../base/timers.ts';
+import { connectTo } from '../protocol/connection.ts';
 import { notifications } from '../protocol/protocol.ts';
 import { serve } from './serve.ts';
 
@@ -10,10 +10,7 @@ if (!parentPort) throw new Error('This is a worker');
 // The translations from the main thread. Absent if the display language is English.
 const { texts } = (workerData ?? {}) as { readonly texts?: Readonly<Record<string, string>> };
 if (texts) l10n.config({ contents: texts });
-const connection = createMessageConnection(
-  new PortMessageReader(parentPort),
-  new PortMessageWriter(parentPort),
-);
+const connection = connectTo(parentPort);
 const served = serve(connection, { env: process.env, clock: systemClock });
 // Reset the connections of port forwards. Otherwise, the system would close them normally, and interrupted transfers would look complete.
 process.once('exit', () => served.dispose());

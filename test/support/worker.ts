@@ -26,17 +26,17 @@ export class TestWorker {
   constructor(
     settings: Partial<WorkerSettings> & { readonly kubeconfig: readonly string[] },
     env: NodeJS.ProcessEnv = {},
-    start: typeof startThread = startThread,
+    start: (...args: Parameters<typeof startThread>) => WorkerThread | Promise<WorkerThread> = startThread,
   ) {
     this.settings = { context: undefined, namespaces: undefined, forwardAddress: '127.0.0.1', ...settings };
     this.client = new WorkerClient({
-      spawn: () => {
-        this.#thread = start(
+      spawn: async () => {
+        this.#thread = await start(
           new URL('../../src/worker/main.ts', import.meta.url),
           (message) => this.log.push(`error ${message}`),
           { env: { ...process.env, ...env } },
         );
-        return Promise.resolve(this.#thread);
+        return this.#thread;
       },
       settings: () => this.settings,
       log: (level, message) => this.log.push(`${level} ${message}`),

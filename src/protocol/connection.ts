@@ -1,0 +1,11 @@
+import type { MessagePort, Worker } from 'node:worker_threads';
+import {
+  createMessageConnection,
+  PortMessageReader,
+  PortMessageWriter,
+  type MessageConnection,
+} from 'vscode-jsonrpc/node';
+
+export function connectTo(port: MessagePort | Worker): MessageConnection {
+  return createMessageConnection(new PortMessageReader(port), new PortMessageWriter(port));
+}

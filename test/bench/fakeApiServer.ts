@@ -22,7 +22,8 @@ export async function startFakeApiServer(cluster: Cluster): Promise<FakeApiServe
     const { cert, key } = certificateFiles(pki, file);
     return { cert: await readFile(cert), key: await readFile(key) };
   };
-  const agent = new Agent({ keepAlive: true, ca: (await read('ca')).cert, ...(await read('admin')) });
+  const { cert: ca } = await read('ca');
+  const agent = new Agent({ keepAlive: true, ca, ...(await read('admin')) });
   const pages = new Map<string, { readonly type: string | undefined; readonly body: Buffer }>();
 
   const respond = (incoming: IncomingMessage, response: ServerResponse): void => {
@@ -46,7 +47,10 @@ export async function startFakeApiServer(cluster: Cluster): Promise<FakeApiServe
   };
 
   await issueCertificate(pki, 'fake', { name: 'fake', addresses: ['127.0.0.1'] });
-  const server = createServer(await read('fake'), respond).listen(0, '127.0.0.1');
+  const server = createServer({ ...(await read('fake')), ca, requestCert: true }, respond).listen(
+    0,
+    '127.0.0.1',
+  );
   await once(server, 'listening');
   const address = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const kubeconfig = join(folder, 'fake.kubeconfig');

@@ -5,10 +5,10 @@ import { openWindow } from '../journeys/window.ts';
 import { median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
-const ROUNDS = 7;
+const ROUNDS = 11;
 const SETS = 10;
-/** How long (ms) VS Code gets to finish its own startup. */
-const STARTUP = 6_000;
+/** How long (ms) VS Code gets to finish its own startup. Built-in extensions still search for tasks after 6 s. */
+const STARTUP = 10_000;
 
 /** Runs in the window, and resolves to the time from the next click until the first set appears. */
 const CLICK_TO_SET = `new Promise((resolve, reject) => {
@@ -66,6 +66,8 @@ async function openView(kubeconfig: string): Promise<{ click: number; activation
     await icon.waitFor();
     await page.waitForTimeout(STARTUP);
     const [click] = await Promise.all([page.evaluate<number>(CLICK_TO_SET), icon.click()]);
+    // The list renders only visible rows, and fast extensions come last.
+    await page.setViewportSize({ width: 1280, height: 3000 });
     await window.palette('Developer: Show Running Extensions');
     const row = page.locator('.runtime-extensions-editor .monaco-list-row', { hasText: 'Kube Sets' });
     return { click, activation: Number(/\d+/.exec(await row.locator('.activation-time').innerText())?.[0]) };

@@ -15,6 +15,7 @@ const allowed = [
   /^(README|CHANGELOG)\.md$/,
   /^LICENSE$/,
   /^dist\/(extension|worker)(-[\w-]+)?\.c?js$/,
+  /^dist\/parser\.cjs$/,
   /^dist\/map\.(js|css)$/,
   /^dist\/ThirdPartyNotices\.txt$/,
   // Translations. The English texts are part of the code.

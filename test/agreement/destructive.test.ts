@@ -266,6 +266,7 @@ async function checkDeletePod(product: RecordedWorker, world: World, plan: World
     set: { kind: 'StatefulSet', name: set.name },
     name,
     state: 'ready',
+    reasons: [],
     pod: { ref: pod },
   };
   const run = (): Promise<void> => runCommand(product, deletePod, [{ row }], { button: 'Delete' });

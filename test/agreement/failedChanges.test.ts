@@ -52,6 +52,7 @@ const pod: Row = (context) => ({
     kind: 'slot',
     name: 'db-0',
     state: 'ready',
+    reasons: [],
     set: { kind: 'StatefulSet', context, ...known('StatefulSet db') },
     pod: { ref: { context, ...known('Pod db-0') } },
   },

@@ -117,7 +117,10 @@ test("shows a re-created pod's log from its first line", async () => {
 
 test('sends a burst of lines in few messages', async (t) => {
   await using opened = await openPod();
+  // Wait until the log is followed. Of earlier lines, only the latest would be read.
+  await appendFile(opened.file, record('started'));
   await opened.openLog();
+  await eventually('the first line', () => opened.received.text.endsWith('started\n'));
   const all = lines(0, 20_000);
   for (let i = 0; i < all.length; i += 100)
     await appendFile(
@@ -128,7 +131,8 @@ test('sends a burst of lines in few messages', async (t) => {
         .join(''),
     );
   await eventually('the last line', () => opened.received.text.endsWith('line 19999\n'));
-  assert.deepEqual((await opened.savedLog()).split('\n').slice(0, -1), all);
+  const [, burst = ''] = (await opened.savedLog()).split('started\n');
+  assert.deepEqual(burst.split('\n').slice(0, -1), all);
   t.diagnostic(`${opened.received.messages} messages for 20,000 lines`);
   assert.ok(opened.received.messages < 200, `${opened.received.messages} messages`);
 });

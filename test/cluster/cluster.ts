@@ -297,7 +297,7 @@ async function launch(
     },
   );
   closeSync(log);
-  const state = await until('the control plane to be ready', 120_000, async () => {
+  const state = await until('the control plane to be ready', 240_000, async () => {
     const ready = await readJson<ClusterState>(stateFile(dir));
     if (ready) return ready;
     if (child.exitCode === null) return undefined;

@@ -198,7 +198,8 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   if (options.mongo !== undefined) {
     void new LocalDatabases({ api, keeper, binary: options.mongo, dir: folder }).run();
   }
-  await until('the nodes to be ready', 60_000, async () => {
+  // A real node first imports its images, which can take minutes on a busy disk.
+  await until('the nodes to be ready', 180_000, async () => {
     const query = '{.items[*].status.conditions[?(@.type=="Ready")].status} {.items[*].spec.taints[*].key}';
     const { stdout } = await runKubectl(state, ['get', 'nodes', '-o', `jsonpath=${query}`]);
     if (options.realNode !== undefined && !keeper.runs('real-node')) {

@@ -79,11 +79,10 @@ test('creates or replaces a file only if saving succeeds', async () => {
 });
 
 test('saving needs permission to write the file, but not its folder', async (t) => {
-  // Permissions don't apply to root.
-  if (process.geteuid?.() === 0) {
-    process.seteuid?.(65_534);
-    t.after(() => process.seteuid?.(0));
-  }
+  // Permissions don't apply to root. `t.after` would switch back too late: the `afterEach` hooks of other files run first.
+  const isRoot = process.geteuid?.() === 0;
+  if (isRoot) process.seteuid?.(65_534);
+  using _user = { [Symbol.dispose]: () => isRoot && process.seteuid?.(0) };
   const own = await mkdtemp(join(tmpdir(), 'kubesets-save-'));
   t.after(() => chmod(own, 0o700).then(() => rm(own, { recursive: true })));
   const path = join(own, 'saved.log');

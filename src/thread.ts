@@ -12,7 +12,7 @@ export async function startThread(
   const exited = new Promise<number>((resolve) => thread.once('exit', resolve));
   const terminate = (): void => void thread.terminate();
   try {
-    const { connectTo } = await import('./protocol/connection.ts');
+    const { connectTo } = await import('./connection.ts');
     return { connection: connectTo(thread), onExit: (listener) => void exited.then(listener), terminate };
   } catch (error) {
     terminate();

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import * as l10n from '@vscode/l10n';
 import { systemClock } from '../base/timers.ts';
-import { connectTo } from '../protocol/connection.ts';
+import { connectTo } from '../connection.ts';
 import { notifications } from '../protocol/protocol.ts';
 import { serve } from './serve.ts';
 

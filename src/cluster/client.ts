@@ -7,7 +7,7 @@ import { UserError, cancelled } from '../base/errors.ts';
 import { systemClock, type Clock } from '../base/timers.ts';
 import { Agents } from './agents.ts';
 import { changes, readOnlyError, type Api, type ApiRequest, type ApiResponse, type Query } from './api.ts';
-import { changeError } from './networkErrors.ts';
+import { changeError, incompleteResponse } from './networkErrors.ts';
 import { decodeList, decodeStatus, isProtobuf, PROTOBUF } from './protobuf.ts';
 import { readBody, warningsOf } from './response.ts';
 import { Credentials, type Credential } from './credentials.ts';
@@ -115,10 +115,14 @@ export class Client implements Api {
   }
 
   async request<T>(request: ApiRequest): Promise<ApiResponse<T>> {
-    const { status, body, warnings } = await this.#read(request);
+    const { answer, body } = await this.#read(request);
+    const status = answer.statusCode;
     try {
-      return { status, warnings, body: parse(body, request) as T };
+      return { status, warnings: warningsOf(answer), body: parse(body, request) as T };
     } catch {
+      // A canceled HTTP/2 stream ends like a complete one.
+      if (request.multiplexed && /json|protobuf/.test(String(answer.headers['content-type'])))
+        throw incompleteResponse(this.server);
       throw fromResponse({ status, contentType: 'text/html', text: '' }, this.server);
     }
   }
@@ -195,15 +199,14 @@ export class Client implements Api {
     if (this.#isReadOnly()) throw readOnlyError(this.target.context.name);
   }
 
-  async #read(request: ApiRequest): Promise<{ status: number; body: Buffer; warnings: readonly string[] }> {
+  async #read(request: ApiRequest): Promise<{ answer: Dispatcher.ResponseData; body: Buffer }> {
     if (changes(request)) this.#assertWritable();
     const scope = this.#scope(request);
     try {
       const answer = await this.#send(request, scope, request.timeout ?? TIMEOUT);
       // A long list may take longer than the timeout. From now on, the timeout applies to each chunk.
       scope.clearTimeout();
-      const body = await readBody(answer, request.buffer);
-      return { status: answer.statusCode, body, warnings: warningsOf(answer) };
+      return { answer, body: await readBody(answer, request.buffer) };
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
       throw changes(request) ? changeError(failure) : failure;

@@ -17,6 +17,8 @@ const NETWORK = new Map<string, (server: string) => string>([
   ['ECONNABORTED', connectionLost],
   ['EPIPE', connectionLost],
   ['ERR_STREAM_PREMATURE_CLOSE', connectionLost],
+  ['ERR_HTTP2_STREAM_ERROR', connectionLost],
+  ['ERR_HTTP2_SESSION_ERROR', connectionLost],
   ['UND_ERR_SOCKET', connectionLost],
   ['UND_ERR_CLOSED', connectionLost],
   ['UND_ERR_DESTROYED', connectionLost],
@@ -97,19 +99,18 @@ export function networkError(error: unknown, server: string): UserError | undefi
       );
     }
     const message = NETWORK.get(code)?.(server);
-    if (message !== undefined) {
-      return new UserError(
-        {
-          code: 'unreachable',
-          message,
-          remedy: l10n.t('Check that the cluster is running and that your network, VPN or proxy works.'),
-          reason: code,
-        },
-        { cause: error },
-      );
-    }
+    if (message !== undefined) return unreachable(message, code, error);
   }
   return undefined;
+}
+
+export function incompleteResponse(server: string): UserError {
+  return unreachable(l10n.t('Incomplete response from {0}.', server), 'Incomplete');
+}
+
+function unreachable(message: string, reason: string, cause?: unknown): UserError {
+  const remedy = l10n.t('Check that the cluster is running and that your network, VPN or proxy works.');
+  return new UserError({ code: 'unreachable', message, remedy, reason }, { cause });
 }
 
 /** The codes of errors that occur before the server receives the request. */

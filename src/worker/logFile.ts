@@ -1,6 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import type { Stats } from 'node:fs';
 import {
   appendFile,
+  chmod,
+  chown,
   mkdir,
   open,
   realpath,
@@ -177,16 +180,26 @@ async function replace(path: string, parts: AsyncIterable<string>): Promise<void
   // Fail if the file is read-only, which `rename` ignores.
   if (existing) await appendFile(path, '');
   const temporary = `${path}.${randomUUID().slice(0, 8)}.tmp`;
-  const file = await open(temporary, 'wx', existing?.mode).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EACCES' && error.code !== 'EPERM') throw error;
-  });
-  if (!file) return writeFile(path, parts);
   try {
-    // Undo the umask, if the file system supports modes.
-    if (existing) await file.chmod(existing.mode).catch(() => undefined);
-    await writeFile(file, parts).finally(() => file.close());
+    if (!(await createLike(temporary, existing))) return await writeFile(path, parts);
+    await writeFile(temporary, parts);
     await rename(temporary, path);
   } finally {
     await rm(temporary, { force: true });
+  }
+}
+
+/** Creates an empty file with the owner and mode of another file. Returns false if the user has no permission to do that. */
+async function createLike(path: string, model: Stats | undefined): Promise<boolean> {
+  try {
+    await writeFile(path, '', { flag: 'wx', mode: model?.mode });
+    if (!model) return true;
+    const { uid, gid, mode } = await stat(path);
+    if (uid !== model.uid || gid !== model.gid) await chown(path, model.uid, model.gid);
+    if (mode !== model.mode) await chmod(path, model.mode);
+    return true;
+  } catch (error) {
+    if (['EACCES', 'EPERM', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
+    throw error;
   }
 }

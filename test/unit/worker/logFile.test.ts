@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, chown, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -93,4 +93,15 @@ test('saving needs permission to write the file, but not its folder', async (t) 
   await chmod(own, 0o500);
   await save(path, Readable.from(['later']));
   assert.equal(await readFile(path, 'utf8'), 'later');
+});
+
+const asRoot = { skip: process.geteuid?.() === 0 ? false : 'only root can create files for other users' };
+
+test('keeps the owner and group of an existing file', asRoot, async () => {
+  const path = join(folder, 'shared.log');
+  await writeFile(path, 'earlier');
+  await chown(path, 4_242, 4_243);
+  await save(path, Readable.from(['later']));
+  const { uid, gid } = await stat(path);
+  assert.deepEqual([uid, gid, await readFile(path, 'utf8')], [4_242, 4_243, 'later']);
 });

@@ -64,10 +64,8 @@ function consequence(target: PodTarget, all: readonly PodTarget[]): string {
   if (set.kind === 'StatefulSet') {
     if (isNodeFailed) {
       return vscode.l10n.t(
-        "Node {0} is not ready, so {1} might stay Terminating. StatefulSet {2} can't re-create the pod until it is gone. Data outside the volumes is lost.",
+        "Node {0} is not ready, so its pods might stay Terminating. They aren't re-created until the deletion completes. Data outside the volumes is lost.",
         node,
-        target.pod.ref.name,
-        set.name,
       );
     }
     return several

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../base/visible.ts';
 import type { Landing } from '../model/known.ts';
+import { isOutage } from '../model/placement.ts';
 import { reasonText } from '../wording/reasonText.ts';
 
 /** A list item: either a node or a heading for a group of nodes. */
@@ -10,16 +11,31 @@ export interface LandingItem {
   readonly description: string;
 }
 
-/** Lists the nodes that a DaemonSet excludes, each with its reason. Then lists the nodes on which the DaemonSet runs. */
-export function landingItems({ nodes, reaches, reached, excluded }: Landing): readonly LandingItem[] {
+/** Lists the nodes that a DaemonSet excludes or that aren't ready, each with its reason. Then lists the nodes on which it runs. */
+export function landingItems({
+  nodes,
+  reaches,
+  notReady = 0,
+  reached,
+  excluded,
+}: Landing): readonly LandingItem[] {
   const heading = (label: string): LandingItem => ({ heading: true, label, description: '' });
-  const others = excluded.items.flatMap((group) => {
-    const why = visible(group.reasons.map(reasonText).join('; '));
-    return group.nodes.items.map((label) => ({ heading: false, label: visible(label), description: why }));
-  });
+  const others = (areFailed: boolean): readonly LandingItem[] =>
+    excluded.items
+      .filter(({ reasons }) => isOutage(reasons) === areFailed)
+      .flatMap((group) => {
+        const why = visible(group.reasons.map(reasonText).join('; '));
+        return group.nodes.items.map((label) => ({
+          heading: false,
+          label: visible(label),
+          description: why,
+        }));
+      });
   const own = reached.items.map((label) => ({ heading: false, label: visible(label), description: '' }));
+  const rest = nodes - reaches - notReady;
   return [
-    ...(reaches < nodes ? [heading(l10n.t('{0} excluded', nodes - reaches)), ...others] : []),
+    ...(rest > 0 ? [heading(l10n.t('{0} excluded', rest)), ...others(false)] : []),
+    ...(notReady > 0 ? [heading(l10n.t('{0} not ready', notReady)), ...others(true)] : []),
     heading(l10n.t('{0} eligible', reaches)),
     ...own,
   ];

@@ -77,6 +77,11 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
   }
   const unready = found.flatMap(({ pod, isReady }) => (isReady ? [] : [pod]));
   const ready = found.flatMap(({ pod, isReady }) => (isReady ? [pod] : [])).reverse();
+  const failedNodes = new Set(
+    places.flatMap(({ pod, reasons }) =>
+      reasons.some(({ code }) => code === 'nodeNotReady') ? (pod?.node ?? []) : [],
+    ),
+  );
   await confirmChange(deps, {
     message: vscode.l10n.t('Restart the pods of {0} {1}?', set.kind, set.name),
     detail: [
@@ -91,6 +96,14 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
             vscode.l10n.t(
               "These pods aren't ready and will be deleted first: {0}.",
               unready.map(({ name }) => name).join(', '),
+            ),
+          ]
+        : []),
+      ...(failedNodes.size > 0
+        ? [
+            vscode.l10n.t(
+              "The restart waits for these nodes, which aren't ready: {0}.",
+              [...failedNodes].join(', '),
             ),
           ]
         : []),

@@ -68,7 +68,8 @@ export function lensesOf(
   const nodes = row?.kind === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
   const isChanged =
-    landing && nodes !== landing.reaches && nodes !== landing.reaches + (landing.notReady ?? 0);
+    landing &&
+    (nodes === undefined || nodes < landing.reaches || nodes > landing.reaches + (landing.notReady ?? 0));
   return [
     ...commandsFor(row)
       .filter((command) => isAllowed(command, live, target))

@@ -205,7 +205,7 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
     if (options.realNode !== undefined && !keeper.runs('real-node')) {
       throw new Error(`The real node didn't start:\n${keeper.tail('real-node')}`);
     }
-    // New nodes have this taint until the node lifecycle controller has started. It also adds the taint of cordoned nodes.
+    // New nodes have this taint until the node lifecycle controller has processed them.
     if (stdout.includes('node.kubernetes.io/not-ready')) return false;
     const wanted = options.nodes + (options.realNode === undefined ? 0 : 1);
     return stdout.split(' ').filter((status) => status === 'True').length >= wanted;

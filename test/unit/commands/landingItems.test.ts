@@ -34,3 +34,20 @@ test('lists excluded nodes with their reasons, then eligible nodes', () => {
     ],
   );
 });
+
+test('lists failed nodes apart from excluded nodes', () => {
+  const group = (key: string, name: string) => ({
+    reasons: [{ code: 'taint' as const, key, value: '', effect: 'NoSchedule' }],
+    nodes: { items: [name], complete: true },
+    count: 1,
+  });
+  const items = landingItems({
+    ...{ nodes: 3, reaches: 1, notReady: 1 },
+    reached: { items: ['a'], complete: true },
+    excluded: { items: [group('node.kubernetes.io/unreachable', 'b'), group('gpu', 'c')], complete: true },
+  });
+  assert.deepEqual(
+    items.map(({ label }) => label),
+    ['1 excluded', 'c', '1 not ready', 'b', '1 eligible', 'a'],
+  );
+});

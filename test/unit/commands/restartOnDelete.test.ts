@@ -6,6 +6,7 @@ import { fake } from '../../support/fakeVscode.ts';
 const { restartSet } = await import('../../../src/commands/restartSet.ts');
 
 const set = { context: 'ctx', namespace: 'shop', kind: 'StatefulSet', name: 'db', uid: 'set' };
+const failedNode = { code: 'nodeNotReady', isAvailable: true };
 
 /**
  * Restarts a set that uses the OnDelete update strategy. Returns the write requests, each with the pods' states at the time it was sent.
@@ -15,8 +16,8 @@ async function restart(...states: readonly string[]): Promise<readonly string[]>
   const sent: string[] = [];
   const places = (): object[] =>
     current.map((state, i) => ({
-      ...{ kind: 'slot', name: `db-${i}`, state, reasons: [] },
-      ...(state === 'waiting' ? {} : { pod: { ref: { ...set, name: `db-${i}` } } }),
+      ...{ kind: 'slot', name: `db-${i}`, state, reasons: state === 'notReady' ? [failedNode] : [] },
+      ...(state === 'waiting' ? {} : { pod: { ref: { ...set, name: `db-${i}` }, node: `n${i}` } }),
     }));
   const request = ({ method }: { method: string }, params: { pod: { name: string } }): Promise<unknown> => {
     if (method === requests.setSpec.method) return Promise.resolve({ updatesOnDelete: true });
@@ -65,4 +66,9 @@ test('restarts a pod in turn if it has become ready since the confirmation', asy
     'pod/replace db-1 (ready,ready)',
     'pod/replace db-0 (ready,ready)',
   ]);
+});
+
+test('warns that the restart waits for failed nodes', async () => {
+  await restart('failing', 'notReady');
+  assert.match(fake.texts('dialog')[0] ?? '', /The restart waits for these nodes, which aren't ready: n1\./);
 });

@@ -146,11 +146,15 @@ test("Delete Pod doesn't promise a new pod on a node that isn't ready", async ()
   fake.reset('Delete');
   await deletePod(deps().deps).run({ row: { ...slot(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } } });
   assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
-  const { row } = slot(0);
-  assert.ok(row.kind === 'slot');
-  fake.reset('Delete');
-  await deletePod(deps().deps).run({
-    row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } },
+  const rows = [slot(0), slot(1)].map(({ row }) => {
+    assert.ok(row.kind === 'slot');
+    return { row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } } };
   });
-  assert.match(fake.texts('dialog').join(), /Node n1 is not ready.*stay Terminating.*Data outside/s);
+  fake.reset('Delete');
+  await deletePod(deps().deps).run(rows[0], rows);
+  const said = fake.texts('dialog').join();
+  assert.deepEqual(said.match(/Node n1 is not ready|Data outside/g), [
+    'Node n1 is not ready',
+    'Data outside',
+  ]);
 });

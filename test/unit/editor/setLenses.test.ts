@@ -170,6 +170,7 @@ describe('lensesOf', () => {
     assert.deepEqual(shown(3), [...commands, '5/5 ready', 'Will run on 3 of 7 nodes']);
     // Failed nodes, with and without pods.
     assert.deepEqual(shown(3, 2), shown(5));
+    assert.deepEqual(shown(4, 2), shown(5));
     assert.deepEqual(shown(5, 2), shown(5));
     assert.equal(shown(2, 1).at(-1), 'Will run on 3 of 7 nodes (1 not ready)');
   });

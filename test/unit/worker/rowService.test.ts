@@ -284,6 +284,8 @@ describe('with 5,000 nodes and 50 DaemonSets', () => {
   test('a node that becomes unready recomputes only the sets with a pod on it', () => {
     screen.put('nodes', node('n1', { ready: false, taints: [{ key: 'maintenance', effect: 'NoSchedule' }] }));
     assert.deepEqual([...screen.computed()], [uid(3)]);
+    screen.put('nodes', node('n1'));
+    screen.computed();
   });
 
   test('the places of a set are computed once for all of its rows', () => {
@@ -296,9 +298,6 @@ describe('with 5,000 nodes and 50 DaemonSets', () => {
   });
 
   test('a change to a node recomputes only its row', () => {
-    // Recover first, because the history reads the pods of a node that recovers.
-    screen.put('nodes', node('n1'));
-    screen.computed();
     screen.service.children('nodes', '');
     screen.store.nodeReads = [];
     screen.put('nodes', node('n1', { taints: [{ key: 'maintenance', effect: 'NoSchedule' }] }));

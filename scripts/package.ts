@@ -15,7 +15,7 @@ const allowed = [
   /^(README|CHANGELOG)\.md$/,
   /^LICENSE$/,
   /^dist\/(extension|worker)(-[\w-]+)?\.c?js$/,
-  /^dist\/parser\.cjs$/,
+  /^dist\/(parser|connection)\.cjs$/,
   /^dist\/map\.(js|css)$/,
   /^dist\/ThirdPartyNotices\.txt$/,
   // Translations. The English texts are part of the code.
@@ -30,6 +30,7 @@ const required = [
   'LICENSE',
   'dist/extension.cjs',
   'dist/parser.cjs',
+  'dist/connection.cjs',
   'dist/worker.cjs',
   'dist/map.js',
   'dist/map.css',

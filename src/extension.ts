@@ -63,21 +63,21 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
       storage: context.globalStorageUri,
       extensionUri: context.extensionUri,
       views,
-      manifests: () => editor.manifests(),
-      showServerFindings: (...findings) => editor.server.show(...findings),
+      manifests: () => editor.features().manifests(),
+      showServerFindings: (...findings) => editor.features().server.show(...findings),
     }),
   );
   const activation = performance.now() - started;
   log.debug(`Activated in ${activation.toFixed(1)} ms`);
   if (context.extensionMode !== vscode.ExtensionMode.Test) return undefined;
-  return { worker, activation, lintLoaded: () => editor.lintLoaded };
+  return { worker, activation, lintLoaded: () => editor.features().lintLoaded };
 }
 
 /**
  * Starts a worker thread. Only the worker reads kubeconfigs and accesses clusters, so the workspace trust is checked here.
  * @throws UserError in Restricted Mode
  */
-async function spawn(log: vscode.LogOutputChannel): Promise<WorkerThread> {
+function spawn(log: vscode.LogOutputChannel): WorkerThread {
   requireTrust();
   const options = { workerData: { texts: vscode.l10n.bundle } };
   return startThread(new URL('./worker.cjs', import.meta.url), (message) => log.error(message), options);

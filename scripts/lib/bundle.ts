@@ -43,16 +43,26 @@ exports.Agent = require('./lib/dispatcher/agent');`,
   },
 };
 
-/** Loads the YAML parser on first use, because it would double the code at startup. Its callers can't wait for an `import()`. */
-const deferParser: Plugin = {
-  name: 'defer-parser',
+/**
+ * Large parts of the extension that are bundled separately and loaded on first use. Unlike with `import()`, their callers don't have to wait.
+ * They get their own copy of everything that they import.
+ */
+const deferred = {
+  parser: { entry: 'src/manifest/parse.ts', functions: ['parse', 'manifestOf'] },
+  connection: { entry: 'src/connection.ts', functions: ['connectTo'] },
+};
+
+const defer: Plugin = {
+  name: 'defer',
   setup(builder) {
-    builder.onResolve({ filter: /^\.\/parser\.cjs$/ }, () => ({ external: true }));
-    builder.onLoad({ filter: /[\\/]src[\\/]manifest[\\/]parse\.ts$/ }, () => ({
-      contents: `let parser;
-const deferred = (name) => (...args) => (parser ??= require('./parser.cjs'))[name](...args);
-export const parse = deferred('parse'), manifestOf = deferred('manifestOf');`,
-    }));
+    builder.onResolve({ filter: /^\.\/\w+\.cjs$/ }, () => ({ external: true }));
+    builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      const [name, part] = Object.entries(deferred).find(([, { entry }]) => join(root, entry) === path) ?? [];
+      const stubs = part?.functions.map(
+        (one) => `export const ${one} = (...args) => (part ??= require('./${name}.cjs')).${one}(...args);`,
+      );
+      return stubs && { contents: ['let part;', ...stubs].join('\n') };
+    });
   },
 };
 
@@ -89,8 +99,8 @@ function options(
   };
 }
 
-function parserOptions(production: boolean): BuildOptions {
-  const common = options('parser', 'src/manifest/parse.ts', production);
+function deferredOptions(name: keyof typeof deferred, production: boolean): BuildOptions {
+  const common = options(name, deferred[name].entry, production);
   return { ...common, format: 'cjs', splitting: false, banner: {}, outExtension: { '.js': '.cjs' } };
 }
 
@@ -137,7 +147,7 @@ function report(name: string, meta: Metafile): BundleReport {
 }
 
 /**
- * Bundles the extension, its parser, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
+ * Bundles the extension, its deferred parts, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
  * command-line linter isn't packaged. `production` minifies the code, omits source maps, and adds third-party licenses. `watch` rebuilds
  * after each change.
  */
@@ -149,11 +159,9 @@ export async function bundles(mode: {
   await rm(dist, { recursive: true, force: true });
   await mkdir(dist, { recursive: true });
   const all = {
-    extension: options('extension', 'src/extension.ts', mode.production, [
-      deferParser,
-      mergeStart('extension'),
-    ]),
-    parser: parserOptions(mode.production),
+    extension: options('extension', 'src/extension.ts', mode.production, [defer, mergeStart('extension')]),
+    parser: deferredOptions('parser', mode.production),
+    connection: deferredOptions('connection', mode.production),
     worker: options('worker', 'src/worker/main.ts', mode.production, [mergeStart('worker')]),
     cli: options('cli', 'src/cli.ts', mode.production),
     map: pageOptions(mode.production),

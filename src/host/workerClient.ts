@@ -33,7 +33,7 @@ export interface WorkerThread {
 }
 
 interface Deps {
-  spawn(): Promise<WorkerThread>;
+  spawn(): WorkerThread | Promise<WorkerThread>;
   settings(): WorkerSettings;
   log(level: 'trace' | 'debug' | 'info' | 'warn' | 'error', message: string): void;
 }

@@ -21,6 +21,7 @@ export class Agents {
   readonly #dialer: Dialer;
   readonly #isReachable: () => Promise<boolean>;
   readonly #abort = new AbortController();
+  readonly #pinged = new Set<Socket>();
   #pair: Pair | undefined;
 
   /** If a connection doesn't support pings and goes quiet, `isReachable` decides whether it is still alive. */
@@ -45,7 +46,7 @@ export class Agents {
   }
 
   #agent(tls: TlsMaterial, allowH2: boolean): Agent {
-    return new Agent({
+    const agent = new Agent({
       pipelining: 1,
       allowH2,
       h2Options: { pingInterval: PING_INTERVAL, connectionWindowSize: CONNECTION_WINDOW },
@@ -59,11 +60,16 @@ export class Agents {
         );
       },
     });
+    // To balance their load, API servers ask clients to use a new connection. Open streams continue, but pings stop.
+    return agent.on('disconnect', (_origin, _targets, error) => {
+      if (error.message.includes('GOAWAY')) this.#pinged.clear();
+    });
   }
 
-  /** HTTP/1.1 has no pings, so a quiet stream counts as alive while the server is reachable. */
+  /** Without pings, as in HTTP/1.1, a quiet stream counts as alive while the server is reachable. */
   #endWhenDead(socket: Socket): void {
-    const pings = socket instanceof TLSSocket && socket.alpnProtocol === 'h2';
-    destroyWhenSilent(socket, pings ? undefined : this.#isReachable);
+    if (socket instanceof TLSSocket && socket.alpnProtocol === 'h2') this.#pinged.add(socket);
+    socket.once('close', () => this.#pinged.delete(socket));
+    destroyWhenSilent(socket, async () => !this.#pinged.has(socket) && this.#isReachable());
   }
 }

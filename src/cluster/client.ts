@@ -355,9 +355,9 @@ export class Client implements Api {
   }
 }
 
-function parse(body: Buffer, { protobuf }: ApiRequest): unknown {
+function parse(body: Buffer, { protobuf, multiplexed }: ApiRequest): unknown {
   if (protobuf && isProtobuf(body)) return decodeList(body, protobuf);
-  return body.length === 0 ? undefined : JSON.parse(body.toString('utf8'));
+  return body.length === 0 && !multiplexed ? undefined : JSON.parse(body.toString('utf8'));
 }
 
 interface Scope {

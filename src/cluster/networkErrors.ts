@@ -19,6 +19,10 @@ const NETWORK = new Map<string, (server: string) => string>([
   ['ERR_STREAM_PREMATURE_CLOSE', connectionLost],
   ['ERR_HTTP2_STREAM_ERROR', connectionLost],
   ['ERR_HTTP2_SESSION_ERROR', connectionLost],
+  // The server reset an HTTP/2 stream before the headers.
+  ['UND_ERR_INFO', connectionLost],
+  // A compressed response was cut off.
+  ['Z_BUF_ERROR', connectionLost],
   ['UND_ERR_SOCKET', connectionLost],
   ['UND_ERR_CLOSED', connectionLost],
   ['UND_ERR_DESTROYED', connectionLost],

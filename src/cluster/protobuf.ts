@@ -68,10 +68,12 @@ export function isProtobuf(response: Buffer): boolean {
  */
 export function decodeList(response: Buffer, item: Message): Value {
   const reader = new Reader(response);
-  const raw = reader.read(slotsOf(LIST), [PREFIX.length, response.length])['raw'] as { items?: Range[] };
+  const raw = reader.read(slotsOf(LIST), [PREFIX.length, response.length])['raw'] as Value | undefined;
+  if (!raw) throw malformed();
+  const ranges = (raw['items'] ?? []) as readonly Range[];
   const slots = slotsOf(item);
   function* items(): Generator<Value> {
-    for (const range of raw.items ?? []) yield reader.read(slots, range);
+    for (const range of ranges) yield reader.read(slots, range);
   }
   return { ...raw, items: items() };
 }

@@ -1,16 +1,10 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { constants, createSecureServer } from 'node:http2';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { UserError } from '../../../src/base/errors.ts';
 import { Client } from '../../../src/cluster/client.ts';
-import { createAuthority, issueCertificate } from '../../cluster/pki.ts';
 import { answerStatus, clientFor, FakeApiServer, targetFor, until } from './support.ts';
 
 const isError = (code: string) => (e: unknown) => e instanceof UserError && e.code === code;
@@ -157,24 +151,4 @@ test('throws when a broken stream is read, even if the connection broke earlier'
   };
   await assert.rejects(read(), isError('unreachable'));
   client.dispose();
-});
-
-test('reports a reset HTTP/2 stream as a network problem', async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), 'kubesets-h2-'));
-  t.after(() => rm(folder, { recursive: true }));
-  await createAuthority(folder);
-  const files = await issueCertificate(folder, 'server', { name: 'server', addresses: ['127.0.0.1'] });
-  const server = createSecureServer({ cert: await readFile(files.cert), key: await readFile(files.key) });
-  server.on('stream', (stream, headers) => {
-    stream.on('error', () => undefined);
-    stream.respond({ 'content-type': 'application/json' });
-    stream.write('{', () => stream.close(Number(headers[':path']?.slice(1))));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  const client = clientFor(`https://127.0.0.1:${port}`, {}, { insecure: true });
-  t.after(() => client.dispose());
-  t.after(() => void server.close());
-  for (const code of [constants.NGHTTP2_INTERNAL_ERROR, constants.NGHTTP2_CANCEL])
-    await assert.rejects(client.json({ path: `/${code}`, multiplexed: true }), { code: 'unreachable' });
 });

@@ -6,7 +6,7 @@ import type { Log } from '../cluster/types.ts';
 import { forwardId, type Forwards } from '../forward/registry.ts';
 import type { EveryPlace, ForwardIdentity, ForwardPlace } from '../forward/types.ts';
 import { compareNames, parseOrdinal } from '../model/names.ts';
-import { place as placeOn } from '../model/placement.ts';
+import { isOutage, place as placeOn } from '../model/placement.ts';
 import type { ForwardSetRow } from '../model/rows.ts';
 import type { StartForward } from '../protocol/protocol.ts';
 import type { Session } from './session.ts';
@@ -233,7 +233,11 @@ function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryP
       isComplete: true,
     };
   }
-  const eligible = (store.nodes ?? []).filter((node) => placeOn(set.placement, node).shouldRun);
+  const eligible = (store.nodes ?? []).filter((node) => {
+    const { shouldRun, reasons } = placeOn(set.placement, node);
+    // A failed node keeps its port. Otherwise, another node could get it.
+    return shouldRun || isOutage(reasons);
+  });
   const nodes = new Set([
     ...eligible.map(({ meta }) => meta.name),
     ...pods.flatMap(({ targetNode }) => targetNode ?? []),

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SetForwards } from '../../../src/worker/setForwards.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
+import { daemonSet, node } from '../model/support.ts';
 
-test('starts the forwards of a set again after they have ended', async () => {
+/** Forwards ports to a set without pods, with fake forwards. */
+function forwardAll(set: { readonly kind: string }, nodes: readonly object[] = []) {
   const forwards = new Map<string, { isClosed: boolean; localPort: number }>();
-  const set = { kind: 'StatefulSet', meta: { uid: 'web' }, replicas: 2, start: 0 };
-  const session = { listed: () => true, store: { setNamed: () => set, podsOf: () => [] } };
+  const session = { listed: () => true, store: { setNamed: () => set, podsOf: () => [], nodes } };
   const deps = {
     sessions: { get: () => session, pin: () => ({ dispose: () => undefined }) },
     forwards: {
@@ -21,9 +22,24 @@ test('starts the forwards of a set again after they have ended', async () => {
     log: () => undefined,
   };
   const sets = new SetForwards(deps as never);
-  const place = { kind: 'set', setKind: 'StatefulSet', set: 'web' } as const;
+  const place = { kind: 'set', setKind: set.kind as 'StatefulSet', set: 'web' } as const;
   const identity = { context: 'c', namespace: 'shop', place, remotePort: 80 };
   const start = () => sets.start(session as never, { identity, localPort: 8080 }, false);
+  return { forwards, sets, start };
+}
+
+test('reserves a port for a failed node, but not for an excluded one', async () => {
+  const tainted = (name: string, key: string) => node(name, { taints: [{ key, effect: 'NoSchedule' }] });
+  const nodes = [node('n1'), tainted('n2', 'node.kubernetes.io/unreachable'), tainted('n3', 'gpu')];
+  const { forwards, sets, start } = forwardAll(daemonSet(), nodes);
+  await start();
+  assert.deepEqual([...forwards.keys()], ['8080', '8081']);
+  sets.dispose();
+});
+
+test('starts the forwards of a set again after they have ended', async () => {
+  const set = { kind: 'StatefulSet', meta: { uid: 'web' }, replicas: 2, start: 0 };
+  const { forwards, sets, start } = forwardAll(set);
   const id = await start();
   // The context pointed to another server for a while.
   for (const forward of forwards.values()) forward.isClosed = true;

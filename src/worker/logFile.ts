@@ -1,9 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { Stats } from 'node:fs';
+import { createReadStream, type Stats } from 'node:fs';
 import {
   appendFile,
-  chmod,
-  chown,
   mkdir,
   open,
   realpath,
@@ -14,7 +12,7 @@ import {
   writeFile,
   type FileHandle,
 } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../base/disposable.ts';
 import { UserError } from '../base/errors.ts';
@@ -155,7 +153,7 @@ function split(bytes: Buffer): readonly string[] {
 }
 
 /**
- * Writes the text to a file that the user has chosen. If writing fails, an existing file is unchanged, unless its folder is read-only.
+ * Writes the text to a file that the user has chosen. An existing file is unchanged until the text is complete, unless its folder is read-only.
  * @throws UserError with the reason
  */
 export async function save(path: string, parts: AsyncIterable<string>): Promise<void> {
@@ -179,27 +177,26 @@ async function replace(path: string, parts: AsyncIterable<string>): Promise<void
   if (existing && !existing.isFile()) return writeFile(path, parts);
   // Fail if the file is read-only, which `rename` ignores.
   if (existing) await appendFile(path, '');
-  const temporary = `${path}.${randomUUID().slice(0, 8)}.tmp`;
+  const temporary = join(dirname(path), `kube-sets-${randomUUID()}.tmp`);
+  const file = await open(temporary, 'wx', existing && 0o600).catch(undefinedIfDenied);
+  if (!file) return writeFile(path, parts);
   try {
-    if (!(await createLike(temporary, existing))) return await writeFile(path, parts);
-    await writeFile(temporary, parts);
-    await rename(temporary, path);
+    await writeFile(file, parts);
+    const isLike = !existing || (await makeLike(file, existing).catch(undefinedIfDenied));
+    await file.close();
+    await (isLike ? rename(temporary, path) : writeFile(path, createReadStream(temporary)));
   } finally {
+    await file.close();
     await rm(temporary, { force: true });
   }
 }
 
-/** Creates an empty file with the owner and mode of another file. Returns false if the user has no permission to do that. */
-async function createLike(path: string, model: Stats | undefined): Promise<boolean> {
-  try {
-    await writeFile(path, '', { flag: 'wx', mode: model?.mode });
-    if (!model) return true;
-    const { uid, gid, mode } = await stat(path);
-    if (uid !== model.uid || gid !== model.gid) await chown(path, model.uid, model.gid);
-    if (mode !== model.mode) await chmod(path, model.mode);
-    return true;
-  } catch (error) {
-    if (['EACCES', 'EPERM', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
-    throw error;
-  }
+async function makeLike(file: FileHandle, { uid, gid, mode }: Stats): Promise<true> {
+  await file.chown(uid, gid);
+  await file.chmod(mode);
+  return true;
+}
+
+function undefinedIfDenied(error: NodeJS.ErrnoException): undefined {
+  if (!['EACCES', 'EPERM', 'ENOTSUP'].includes(error.code ?? '')) throw error;
 }

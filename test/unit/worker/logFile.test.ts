@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmod, chown, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -56,22 +56,30 @@ test('a log file can still be read to its end after it was closed', async () => 
   assert.equal((first.value as readonly string[]).length + rest.flat().length, 60_000);
 });
 
+async function* failing(): AsyncGenerator<string> {
+  yield 'some lines\n';
+  await Promise.resolve();
+  throw new UserError({ code: 'invalid', message: 'Too slow.', remedy: 'Simplify it.' });
+}
+
+/** Permissions don't apply to root. `t.after` would switch back too late, because the `afterEach` hooks of other files run first. */
+function withoutRoot(): Disposable {
+  const isRoot = process.geteuid?.() === 0;
+  if (isRoot) process.seteuid?.(65_534);
+  return { [Symbol.dispose]: () => isRoot && process.seteuid?.(0) };
+}
+
 test('creates or replaces a file only if saving succeeds', async () => {
   const path = join(folder, 'saved.log');
-  const parts = async function* (): AsyncGenerator<string> {
-    yield 'some lines\n';
-    await Promise.resolve();
-    throw new UserError({ code: 'invalid', message: 'Too slow.', remedy: 'Simplify it.' });
-  };
-  await assert.rejects(save(path, parts()), {
+  await assert.rejects(save(path, failing()), {
     message: "Can't save the log: Too slow.",
     remedy: 'Simplify it.',
   });
-  assert.ok(!(await readdir(folder)).some((name) => name.startsWith('saved.log')));
+  assert.ok(!(await readdir(folder)).some((name) => /^saved|\.tmp$/.test(name)));
   await writeFile(path, 'earlier');
   await chmod(path, 0o660);
   const { mode } = await stat(path);
-  await assert.rejects(save(path, parts()));
+  await assert.rejects(save(path, failing()));
   assert.equal(await readFile(path, 'utf8'), 'earlier');
   await save(path, Readable.from(['later']));
   assert.equal(await readFile(path, 'utf8'), 'later');
@@ -79,10 +87,7 @@ test('creates or replaces a file only if saving succeeds', async () => {
 });
 
 test('saving needs permission to write the file, but not its folder', async (t) => {
-  // Permissions don't apply to root. `t.after` would switch back too late: the `afterEach` hooks of other files run first.
-  const isRoot = process.geteuid?.() === 0;
-  if (isRoot) process.seteuid?.(65_534);
-  using _user = { [Symbol.dispose]: () => isRoot && process.seteuid?.(0) };
+  using _user = withoutRoot();
   const own = await mkdtemp(join(tmpdir(), 'kubesets-save-'));
   t.after(() => chmod(own, 0o700).then(() => rm(own, { recursive: true })));
   const path = join(own, 'saved.log');
@@ -97,11 +102,17 @@ test('saving needs permission to write the file, but not its folder', async (t) 
 
 const asRoot = { skip: process.geteuid?.() === 0 ? false : 'only root can create files for other users' };
 
-test('keeps the owner and group of an existing file', asRoot, async () => {
-  const path = join(folder, 'shared.log');
+test("keeps the owner of another user's file, and its text if saving fails", asRoot, async (t) => {
+  const shared = await mkdtemp(join(tmpdir(), 'kubesets-save-'));
+  t.after(() => rm(shared, { recursive: true }));
+  const path = join(shared, 'x'.repeat(250));
   await writeFile(path, 'earlier');
-  await chown(path, 4_242, 4_243);
+  await chmod(shared, 0o777);
+  await chmod(path, 0o666);
+  using _user = withoutRoot();
+  await assert.rejects(save(path, failing()));
+  assert.equal(await readFile(path, 'utf8'), 'earlier');
   await save(path, Readable.from(['later']));
-  const { uid, gid } = await stat(path);
-  assert.deepEqual([uid, gid, await readFile(path, 'utf8')], [4_242, 4_243, 'later']);
+  assert.deepEqual([(await stat(path)).uid, await readFile(path, 'utf8')], [0, 'later']);
+  assert.equal((await readdir(shared)).length, 1);
 });

@@ -70,8 +70,11 @@ export class PodMap implements MapView {
     return removed.length === 0 && this.#timelines.size === count;
   }
 
+  /** Includes the states of earlier phases, so that the legend explains them. */
   counts(): ReadonlyMap<TileState, number> {
-    return countStates([...this.#timelines.values()].map(({ phases }) => phases.at(-1)?.state ?? 'unknown'));
+    const all = [...this.#timelines.values()];
+    const earlier = all.flatMap(({ phases }) => phases.map(({ state }) => [state, 0] as const));
+    return new Map([...earlier, ...countStates(all.map(({ phases }) => phases.at(-1)?.state ?? 'unknown'))]);
   }
 
   rows(): readonly TableRow[] {

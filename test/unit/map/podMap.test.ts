@@ -45,3 +45,8 @@ test('shows a minimum duration for a pod that was already missing', () => {
   const map = podMap(...new PodHistory().vacant('shop/db-0', 'missing', Date.now() - 3 * DAY));
   assert.equal(map.row('db-0')?.cells[1], 'Missing for at least 3d');
 });
+
+test('counts current states, and lists earlier ones for the legend', () => {
+  const map = podMap({ state: 'notReady', since: 0 }, { state: 'ready', since: 1 });
+  assert.deepEqual(Object.fromEntries(map.counts()), { notReady: 0, ready: 1 });
+});

@@ -31,7 +31,6 @@ test("shows only workloads and namespaces with pods that aren't ready", () => {
     ['failing', 'starting'],
   );
   const namespace = { kind: 'namespace', sets: 2 };
-  assert.deepEqual(shown({ ...namespace, key: 'a', notReady: 0 }, { ...namespace, key: 'b', notReady: 1 }), [
-    'b',
-  ]);
+  const namespaces = ['a', 'b', 'c'].map((key, notReady) => ({ ...namespace, key, notReady }));
+  assert.deepEqual(shown(...namespaces), ['c', 'b']);
 });

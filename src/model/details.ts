@@ -10,15 +10,18 @@ export interface Part<T> {
   readonly problem?: string;
 }
 
+type Resources = Readonly<Partial<Record<'requests' | 'limits', Readonly<Record<string, string>>>>>;
+
 export interface ContainerDetails {
   readonly name: string;
   readonly image: string;
+  readonly resources?: Resources;
   /** The container's status. Absent for containers in a pod template. */
   readonly facts?: ContainerFacts;
   readonly usage?: Usage;
 }
 
-/** A volume that isn't a claim. */
+/** A volume or a claim template. */
 export interface VolumeDetails {
   readonly name: string;
   /** The field that defines the source, such as `configMap`. */
@@ -72,9 +75,20 @@ interface RawVolume {
   readonly [source: string]: unknown;
 }
 
+interface RawContainer {
+  readonly name: string;
+  readonly image?: string;
+  readonly resources?: Resources;
+}
+
+interface RawClaim {
+  readonly metadata?: { readonly name?: string };
+  readonly spec?: { readonly storageClassName?: string; readonly resources?: Resources };
+}
+
 interface RawPodSpec {
-  readonly initContainers?: readonly { readonly name: string; readonly image?: string }[];
-  readonly containers?: readonly { readonly name: string; readonly image?: string }[];
+  readonly initContainers?: readonly RawContainer[];
+  readonly containers?: readonly RawContainer[];
   readonly volumes?: readonly RawVolume[];
   readonly subdomain?: string;
   readonly hostname?: string;
@@ -83,7 +97,10 @@ interface RawPodSpec {
 interface RawObject {
   readonly kind?: string;
   readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
-  readonly spec?: RawPodSpec & { readonly template?: RawObject };
+  readonly spec?: RawPodSpec & {
+    readonly template?: RawObject;
+    readonly volumeClaimTemplates?: readonly RawClaim[];
+  };
   readonly status?: { readonly podIPs?: readonly { readonly ip: string }[] };
 }
 
@@ -96,22 +113,32 @@ export function containerDetails(raw: unknown): readonly ContainerDetails[] {
   const object = raw as RawObject;
   const { containers = [], initContainers = [] } = podOf(object).spec ?? {};
   const facts = object.kind === 'Pod' ? trimPod(raw).containers : [];
-  return [...containers, ...initContainers].map(({ name, image = '' }) => {
+  return [...containers, ...initContainers].map(({ name, image = '', resources }) => {
     const found = facts.find((one) => one.name === name);
-    return { name, image, ...(found ? { facts: found } : {}) };
+    return { name, image, ...(resources ? { resources } : {}), ...(found ? { facts: found } : {}) };
   });
 }
 
-/** Returns a pod's volumes. Omits claims, and omits the service account token because every pod has one. */
+/**
+ * Returns the volumes of a pod or set. Omits the claims of a pod because they have rows, and the service account token because every pod
+ * has one.
+ */
 export function volumeDetails(raw: unknown): readonly VolumeDetails[] {
-  const volumes = podOf(raw as RawObject).spec?.volumes ?? [];
-  return volumes.flatMap(({ name, ...sources }) => {
+  const object = raw as RawObject;
+  const templates = (object.spec?.volumeClaimTemplates ?? []).map(({ metadata, spec }) => ({
+    name: metadata?.name ?? '',
+    source: 'volumeClaimTemplate',
+    from: [spec?.resources?.requests?.['storage'], spec?.storageClassName].filter(Boolean).join(' · '),
+  }));
+  const volumes = (podOf(object).spec?.volumes ?? []).flatMap(({ name, ...sources }) => {
     const [source = '', value] = Object.entries(sources)[0] ?? [];
-    if (source === 'persistentVolumeClaim' || name.startsWith('kube-api-access-')) return [];
+    const hasRow = source === 'persistentVolumeClaim' && object.kind === 'Pod';
+    if (hasRow || name.startsWith('kube-api-access-')) return [];
     const from = (value ?? {}) as Readonly<Record<string, unknown>>;
-    const named = ['name', 'secretName', 'path', 'driver', 'server'].map((field) => from[field]);
+    const named = ['name', 'secretName', 'claimName', 'path', 'driver', 'server'].map((field) => from[field]);
     return [{ name, source, from: String(named.find((one) => typeof one === 'string') ?? '') }];
   });
+  return [...templates, ...volumes];
 }
 
 interface RawNode {

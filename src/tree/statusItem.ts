@@ -39,7 +39,7 @@ export class StatusItem implements Disposable {
     this.#item.command = command;
     this.#item.tooltip = isOutdated
       ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.')
-      : vscode.l10n.t('Kube Sets: Select Context');
+      : tooltipOf(state);
     this.#item.accessibilityInformation = {
       label: [vscode.l10n.t('Kubernetes context {0}', place), ...notes].join(', '),
       role: 'button',
@@ -54,4 +54,10 @@ export class StatusItem implements Disposable {
     for (const subscription of this.#subscriptions) subscription.dispose();
     this.#item.dispose();
   }
+}
+
+function tooltipOf({ namespace, namespaces }: ConnectionState): string {
+  const command = vscode.l10n.t('Kube Sets: Select Context');
+  if (namespaces !== undefined || namespace === undefined) return command;
+  return `${command}\n${vscode.l10n.t('Showing all namespaces. The default namespace is {0}.', namespace)}`;
 }

@@ -104,11 +104,12 @@ function zoneLines({ zone }: Details): readonly string[] {
 }
 
 function containerLines(
-  { name, image, facts, usage }: ContainerDetails,
+  { name, image, resources, facts, usage }: ContainerDetails,
   ago: (time: number) => string,
   isOneOfSeveral: boolean,
 ): readonly Line[] {
-  const lines: Line[] = [[name, image]];
+  // The usage already includes requests and limits.
+  const lines: Line[] = [[name, image], ...(usage ? [] : resourceLines(resources))];
   if (!facts) return lines;
   const { message, restarts, lastExitCode, lastReason, lastFinished, lastMessage } = facts;
   const count = restarts === 0 ? '' : restarts === 1 ? l10n.t('1 restart') : l10n.t('{0} restarts', restarts);
@@ -119,6 +120,16 @@ function containerLines(
   const exit = l10n.t('Last exit: {0}, exit code {1}', lastReason ?? 'Error', lastExitCode);
   const when = lastFinished === undefined ? '' : ago(lastFinished);
   return [...lines, ['', [exit, when, lastMessage].filter(Boolean).join(' · ')]];
+}
+
+function resourceLines({ requests = {}, limits = {} }: ContainerDetails['resources'] = {}): readonly Line[] {
+  const [requested, limited] = [requests, limits].map((amounts) =>
+    Object.entries(amounts)
+      .map((entry) => entry.join(' '))
+      .join(', '),
+  );
+  const texts = [requested && l10n.t('Requests: {0}', requested), limited && l10n.t('Limits: {0}', limited)];
+  return requested || limited ? [['', texts.filter(Boolean).join(' · ')]] : [];
 }
 
 function rowLine(row: Row): Line {

@@ -22,6 +22,7 @@ export const fake = {
   clipboard: '',
   statusItem: {
     text: '',
+    tooltip: '',
     command: '',
     show: () => undefined,
     hide: () => undefined,

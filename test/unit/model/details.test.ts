@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { dnsNames, eventDetails, volumeDetails, type Details } from '../../../src/model/details.ts';
+import {
+  containerDetails,
+  dnsNames,
+  eventDetails,
+  volumeDetails,
+  type Details,
+} from '../../../src/model/details.ts';
 import type { Usage } from '../../../src/model/usage.ts';
 import { detailsText } from '../../../src/wording/detailsText.ts';
 
@@ -52,6 +58,25 @@ test('names the source of each volume, except for claims and the service account
     { name: 'tls', source: 'secret', from: 'web-tls' },
     { name: 'tmp', source: 'emptyDir', from: '' },
   ]);
+});
+
+test("lists a set's claim templates, shared claims, requests and limits", () => {
+  const resources = { requests: { cpu: '64', 'nvidia.com/gpu': '1' }, limits: { memory: '1Gi' } };
+  const volumes = [{ name: 'backup', persistentVolumeClaim: { claimName: 'nfs' } }];
+  const claim = { storageClassName: 'fast', resources: { requests: { storage: '5Gi' } } };
+  const set = {
+    spec: {
+      template: { spec: { containers: [{ name: 'main', image: 'db:1', resources }], volumes } },
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+    },
+  };
+  const text = detailsText({
+    row: { kind: 'node', name: 'n1', ready: true, taints: [] },
+    ...{ containers: containerDetails(set), volumes: volumeDetails(set) },
+    ...{ children: [], events: { items: [] }, dnsNames: { items: [] }, now },
+  } as unknown as Details);
+  assert.match(text, /db:1\n +Requests: cpu 64, nvidia.com\/gpu 1 · Limits: memory 1Gi\n/);
+  assert.match(text, /data +volumeClaimTemplate 5Gi · fast\n +backup +persistentVolumeClaim nfs\n/);
 });
 
 test('writes details as text, and keeps each text from the cluster on one line', () => {

@@ -15,6 +15,7 @@ test('shows the context, and offers to refresh after the kubeconfig has changed'
     return [fake.statusItem.text, fake.statusItem.command];
   };
   assert.deepEqual(shown({}), ['$(server-environment) kind · shop', 'kubesets.selectContext']);
+  assert.match(fake.statusItem.tooltip, /all namespaces.*default namespace is shop/);
   assert.deepEqual(shown({ isOutdated: true }), [
     '$(refresh) kind · shop (kubeconfig changed)',
     'kubesets.refresh',

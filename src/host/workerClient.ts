@@ -188,18 +188,15 @@ export class WorkerClient implements Disposable {
 
   #start(): Promise<WorkerThread> {
     if (this.#disposed) throw new UserError({ code: 'cancelled', message: 'Kube Sets is closing' });
-    this.#starting ??= this.#spawn();
+    this.#starting ??= this.#spawn().catch((error: unknown) => {
+      this.#starting = undefined;
+      throw error;
+    });
     return this.#starting;
   }
 
   async #spawn(): Promise<WorkerThread> {
-    let thread: WorkerThread;
-    try {
-      thread = await this.#deps.spawn();
-    } catch (error) {
-      this.#starting = undefined;
-      throw error;
-    }
+    const thread = await this.#deps.spawn();
     if (this.#disposed) {
       thread.terminate();
       throw new UserError({ code: 'cancelled', message: 'Kube Sets is closing' });

@@ -1,5 +1,3 @@
-import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
 import { Agent } from 'undici';
 import { cancelled } from '../base/errors.ts';
 import type { Dialer, TlsMaterial } from './dialer.ts';
@@ -21,10 +19,9 @@ export class Agents {
   readonly #dialer: Dialer;
   readonly #isReachable: () => Promise<boolean>;
   readonly #abort = new AbortController();
-  readonly #pinged = new Set<Socket>();
   #pair: Pair | undefined;
 
-  /** If a connection doesn't support pings and goes quiet, `isReachable` decides whether it is still alive. */
+  /** If a connection goes quiet, `isReachable` decides whether it is still alive. */
   constructor(dialer: Dialer, isReachable: () => Promise<boolean>) {
     this.#dialer = dialer;
     this.#isReachable = isReachable;
@@ -46,30 +43,20 @@ export class Agents {
   }
 
   #agent(tls: TlsMaterial, allowH2: boolean): Agent {
-    const agent = new Agent({
+    return new Agent({
       pipelining: 1,
       allowH2,
       h2Options: { pingInterval: PING_INTERVAL, connectionWindowSize: CONNECTION_WINDOW },
       connect: (_options, callback) => {
         this.#dialer.dial(tls, this.#abort.signal, allowH2 ? ['h2', 'http/1.1'] : undefined).then(
           (socket) => {
-            if (allowH2) this.#endWhenDead(socket);
+            // undici closes a connection whose ping isn't answered. But it sends no pings with HTTP/1.1, or after the server's GOAWAY.
+            if (allowH2) destroyWhenSilent(socket, this.#isReachable);
             callback(null, socket);
           },
           (error: unknown) => callback(error as Error, null),
         );
       },
     });
-    // To balance their load, API servers ask clients to use a new connection. Open streams continue, but pings stop.
-    return agent.on('disconnect', (_origin, _targets, error) => {
-      if (error.message.includes('GOAWAY')) this.#pinged.clear();
-    });
-  }
-
-  /** Without pings, as in HTTP/1.1, a quiet stream counts as alive while the server is reachable. */
-  #endWhenDead(socket: Socket): void {
-    if (socket instanceof TLSSocket && socket.alpnProtocol === 'h2') this.#pinged.add(socket);
-    socket.once('close', () => this.#pinged.delete(socket));
-    destroyWhenSilent(socket, async () => !this.#pinged.has(socket) && this.#isReachable());
   }
 }

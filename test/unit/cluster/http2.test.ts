@@ -1,32 +1,49 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { constants, createSecureServer, type ServerHttp2Stream } from 'node:http2';
-import type { AddressInfo } from 'node:net';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import type { Client } from '../../../src/cluster/client.ts';
+import type { UserError } from '../../../src/base/errors.ts';
 import { PROTOBUF } from '../../../src/cluster/protobuf.ts';
 import { PING_INTERVAL } from '../../../src/cluster/silence.ts';
 import { clientFor, testCertificate } from './support.ts';
 
 const { NGHTTP2_CANCEL: CANCEL, NGHTTP2_INTERNAL_ERROR: INTERNAL_ERROR } = constants;
 
-/** Returns a client for a fake HTTP/2 server. The server also answers `/version` over HTTP/1.1. */
-async function connect(t: TestContext, handle: (stream: ServerHttp2Stream) => void): Promise<Client> {
+/** Starts a fake HTTP/2 server that also answers `/version` over HTTP/1.1. `silence` drops all responses on the open connections. */
+async function serve(t: TestContext, handle: (stream: ServerHttp2Stream) => void) {
   const { cert, key } = await testCertificate();
   const server = createSecureServer({ cert, key, allowHTTP1: true }, (request, response) => {
     if (request.url === '/version') response.end('{}');
     else handle(request.stream.on('error', () => undefined));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
+  const upstreams: Socket[] = [];
+  const relay = createServer((socket) => {
+    const upstream = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    upstreams.push(upstream);
+    for (const side of [socket, upstream]) side.on('error', () => undefined);
+    socket.pipe(upstream).pipe(socket);
+  });
+  await once(relay.listen(0, '127.0.0.1'), 'listening');
+  const { port } = relay.address() as AddressInfo;
   const client = clientFor(`https://127.0.0.1:${port}`, {}, { insecure: true });
   t.after(() => {
     client.dispose();
+    for (const upstream of upstreams) upstream.destroy();
+    relay.close();
     server.close();
   });
-  return client;
+  return { client, silence: () => upstreams.forEach((upstream) => upstream.unpipe()) };
+}
+
+async function passIntervals(t: TestContext, count: number): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    await sleep(20);
+    t.mock.timers.tick(PING_INTERVAL);
+  }
 }
 
 const cut =
@@ -48,7 +65,7 @@ const resets = {
 
 for (const [when, reset] of Object.entries(resets)) {
   test(`reports a stream that is reset ${when} as a network problem`, async (t) => {
-    const client = await connect(t, reset);
+    const { client } = await serve(t, reset);
     await assert.rejects(client.json({ path: '/', protobuf: {}, multiplexed: true }), {
       code: 'unreachable',
     });
@@ -58,7 +75,7 @@ for (const [when, reset] of Object.entries(resets)) {
 test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const accepted = Promise.withResolvers<ServerHttp2Stream>();
-  const client = await connect(t, (stream) => {
+  const { client } = await serve(t, (stream) => {
     stream.respond(json);
     accepted.resolve(stream);
   });
@@ -66,10 +83,18 @@ test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
   const stream = await accepted.promise;
   stream.session?.goaway();
   await client.isReachable();
-  for (let i = 0; i < 8; i++) {
-    await sleep(20);
-    t.mock.timers.tick(PING_INTERVAL);
-  }
+  await passIntervals(t, 8);
   stream.write('event');
   assert.equal(String((await chunks.next()).value), 'event');
+});
+
+test('ends a watch whose connection is dead, even if the server is reachable', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const { client, silence } = await serve(t, (stream) => stream.respond(json));
+  const chunks = (await client.stream({ path: '/' }))[Symbol.asyncIterator]();
+  const next = chunks.next().catch((error: UserError) => error.code);
+  silence();
+  assert.ok(await client.isReachable());
+  await passIntervals(t, 4);
+  assert.equal(await Promise.race([next, sleep(2_000, 'open', { ref: false })]), 'unreachable');
 });

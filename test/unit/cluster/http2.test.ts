@@ -39,6 +39,16 @@ async function serve(t: TestContext, handle: (stream: ServerHttp2Stream) => void
   return { client, silence: () => upstreams.forEach((upstream) => upstream.unpipe()) };
 }
 
+async function watch(t: TestContext) {
+  const accepted = Promise.withResolvers<ServerHttp2Stream>();
+  const served = await serve(t, (stream) => {
+    stream.respond(json);
+    accepted.resolve(stream);
+  });
+  const chunks = (await served.client.stream({ path: '/' }))[Symbol.asyncIterator]();
+  return { ...served, chunks, stream: await accepted.promise };
+}
+
 async function passIntervals(t: TestContext, count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     await sleep(20);
@@ -72,15 +82,22 @@ for (const [when, reset] of Object.entries(resets)) {
   });
 }
 
+const aborts = {
+  stream: (stream: ServerHttp2Stream) => stream.destroy(new Error('Aborted')),
+  session: (stream: ServerHttp2Stream) => stream.session?.destroy(undefined, INTERNAL_ERROR),
+};
+
+for (const [what, abort] of Object.entries(aborts)) {
+  test(`reports a watch as lost if the server aborts its ${what}`, async (t) => {
+    const { chunks, stream } = await watch(t);
+    abort(stream);
+    await assert.rejects(chunks.next(), { code: 'unreachable' });
+  });
+}
+
 test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
-  const accepted = Promise.withResolvers<ServerHttp2Stream>();
-  const { client } = await serve(t, (stream) => {
-    stream.respond(json);
-    accepted.resolve(stream);
-  });
-  const chunks = (await client.stream({ path: '/' }))[Symbol.asyncIterator]();
-  const stream = await accepted.promise;
+  const { client, chunks, stream } = await watch(t);
   stream.session?.goaway();
   await client.isReachable();
   await passIntervals(t, 8);
@@ -90,8 +107,7 @@ test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
 
 test('ends a watch whose connection is dead, even if the server is reachable', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
-  const { client, silence } = await serve(t, (stream) => stream.respond(json));
-  const chunks = (await client.stream({ path: '/' }))[Symbol.asyncIterator]();
+  const { client, chunks, silence } = await watch(t);
   const next = chunks.next().catch((error: UserError) => error.code);
   silence();
   assert.ok(await client.isReachable());

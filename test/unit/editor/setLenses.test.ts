@@ -168,6 +168,7 @@ describe('lensesOf', () => {
       titles(1, { row: healthy, landing: { ...landing, reaches, notReady } });
     assert.deepEqual(shown(5), [...commands, '5/5 ready']);
     assert.deepEqual(shown(3), [...commands, '5/5 ready', 'Will run on 3 of 7 nodes']);
+    assert.equal(shown(6).at(-1), 'Will run on 6 of 7 nodes');
     // Failed nodes, with and without pods.
     assert.deepEqual(shown(3, 2), shown(5));
     assert.deepEqual(shown(4, 2), shown(5));

@@ -136,7 +136,8 @@ DNS names
 
 test('shows the resource usage of a pod, and of each container if it has several', () => {
   const usage = (used: number): Usage => ({ cpu: { used, request: 100 }, memory: { used, limit: 256 } });
-  const container = { image: 'web', facts: { state: 'running', ready: true, restarts: 0 } };
+  const resources = { requests: { cpu: '100m' } };
+  const container = { image: 'web', resources, facts: { state: 'running', ready: true, restarts: 0 } };
   const containers = ['main', 'proxy'].map((name, i) => ({ ...container, name, usage: usage(10 * (i + 1)) }));
   const ref = { context: 'test', namespace: 'shop', name: 'web-0', uid: 'pod' };
   const pod = { ref, status: 'Running', ready: 2, total: 2, restarts: 0, updated: true, created: now };
@@ -159,6 +160,7 @@ test('shows the resource usage of a pod, and of each container if it has several
     /\n {2}proxy +web\n.*\n +CPU 20m \(request 100m\) · Memory 20Mi \(limit 256Mi\)/,
   );
   assert.doesNotMatch(text(containers.slice(0, 1)), /CPU 10m/);
+  assert.doesNotMatch(text(containers), /Requests/);
 });
 
 test("shows the usage of each pod in a node's list, and containers that haven't started", () => {

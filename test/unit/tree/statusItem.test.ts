@@ -16,6 +16,8 @@ test('shows the context, and offers to refresh after the kubeconfig has changed'
   };
   assert.deepEqual(shown({}), ['$(server-environment) kind · shop', 'kubesets.selectContext']);
   assert.match(fake.statusItem.tooltip, /all namespaces.*default namespace is shop/);
+  shown({ namespaces: ['shop'] });
+  assert.doesNotMatch(fake.statusItem.tooltip, /all namespaces/);
   assert.deepEqual(shown({ isOutdated: true }), [
     '$(refresh) kind · shop (kubeconfig changed)',
     'kubesets.refresh',

@@ -32,6 +32,7 @@ export function comesFirst(row: Row, children?: readonly Row[]): boolean {
 export function problemRank(row: Row): number | undefined {
   switch (row.kind) {
     case 'namespace':
+      // The more workloads aren't ready, the worse the problem.
       return row.notReady > 0 ? 1 / row.notReady : undefined;
     case 'statefulset':
       return row.unready || row.ready < row.replicas ? stateRank(row.unready?.state) : undefined;

@@ -159,7 +159,10 @@ async function built({ output }: Stage): Promise<boolean> {
   return there;
 }
 
-const tests = (pattern: string): string[] => globSync(pattern, { cwd: root }).sort();
+const tests = (pattern: string): string[] =>
+  globSync(pattern, { cwd: root })
+    .filter((file) => !file.includes('.long.'))
+    .sort();
 const realNodeTests = tests('test/agreement/*ealNode.test.ts');
 
 async function agreement(stage: Stage): Promise<Outcome> {

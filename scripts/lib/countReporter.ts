@@ -3,7 +3,7 @@ import type { TestEvent } from 'node:test/reporters';
 /** A line of the report: a completed test, or the runner's own counts at the end. */
 export type Counted =
   | { readonly is: 'passed' | 'skipped' | 'file' }
-  | { readonly is: 'failed'; readonly name: string; readonly why: string; readonly file?: string }
+  | { readonly is: 'failed'; readonly name: string; readonly why: string }
   | { readonly is: 'end'; readonly passed: number; readonly tests: number };
 
 /** Returns whether a test stands for a whole file. node:test reports such a test if the file has no tests or fails to load. */
@@ -29,7 +29,6 @@ function counted(event: TestEvent): Counted | undefined {
     is: 'failed',
     name: data.name,
     why: cause instanceof Error ? cause.message : error.message,
-    ...(data.file === undefined ? {} : { file: data.file }),
   };
 }
 

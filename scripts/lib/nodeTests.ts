@@ -26,39 +26,19 @@ export interface NodeTestOptions {
   readonly progress?: (line: string) => void;
 }
 
-type Run = Required<Omit<Counts, 'flaky'>> & {
-  /** The files that had failures. The list is empty unless every failure can be traced to a file. */
-  readonly files: readonly string[];
-};
-
-/**
- * Runs test files. Paths are relative to the repository root. A file that fails is retried once, because a busy machine can cause timeouts.
- * Tests that pass the second time are reported as flaky.
- */
+/** Runs test files. Paths are relative to the repository root. */
 export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Outcome> {
   if (files.length === 0) return skip('it has no tests.', 'Write one.');
   const { slots } = options;
   if (slots === 'one process') {
-    const made = await runFiles(['--test', '--test-isolation=none', ...files], {}, options);
-    if (made.files.length === 0) return { is: 'ran', counts: made };
-    const again = await runFiles(['--test', '--test-isolation=none', ...made.files], {}, options);
-    const passed = {
-      ...made,
-      passed: made.passed + made.failed,
-      failed: 0,
-      failures: [],
-      flaky: made.failures,
-    };
-    return { is: 'ran', counts: again.failed === 0 ? passed : made };
+    return { is: 'ran', counts: await runFiles(['--test', '--test-isolation=none', ...files], {}, options) };
   }
   const waiting = slowestFirst(files);
   const counts: Counts[] = [];
   const work = async (env: NodeJS.ProcessEnv): Promise<void> => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
       const began = performance.now();
-      const first = await runFiles([file], env, options);
-      const again = first.failed > 0 ? await runFiles([file], env, options) : first;
-      const made = again.failed === 0 ? { ...again, flaky: first.failures } : first;
+      const made = await runFiles([file], env, options);
       counts.push(made);
       const seconds = (performance.now() - began) / 1000;
       if (made.failed === 0 && !options.grep) tookSeconds(file, seconds);
@@ -77,7 +57,7 @@ async function runFiles(
   what: readonly string[],
   env: NodeJS.ProcessEnv,
   options: NodeTestOptions,
-): Promise<Run> {
+): Promise<Counts> {
   const temp = await mkdtemp(join(tmpdir(), 'kube-sets-counts-'));
   const counts = join(temp, 'counts');
   const code = await runNode(
@@ -108,21 +88,19 @@ async function runFiles(
 }
 
 /** Returns the test counts. Adds a failure if results are missing, or if the process failed although all tests passed. */
-function judge(lines: readonly Counted[], code: number | undefined, file: string, output: Output): Run {
+function judge(lines: readonly Counted[], code: number | undefined, file: string, output: Output): Counts {
   const number = (is: Counted['is']): number => lines.filter((line) => line.is === is).length;
   const failed = lines.filter((line) => line.is === 'failed');
   const failures = failed.map(({ name, why }) => `${name}: ${why}`);
-  const files = failed.map((line) => line.file);
   const counts = {
     passed: number('passed'),
     failed: failures.length,
     skipped: number('skipped'),
     failures,
-    files: [...new Set(files.filter((name) => name !== undefined))],
   };
-  const wrong = (why: string): Run => {
+  const wrong = (why: string): Counts => {
     output.write(`${file}: ${why}\n`);
-    return { ...counts, failed: counts.failed + 1, failures: [...failures, `${file}: ${why}`], files: [] };
+    return { ...counts, failed: counts.failed + 1, failures: [...failures, `${file}: ${why}`] };
   };
   const ended = `the process ${code === undefined ? 'was stopped by a signal' : `exited with code ${code}`}`;
   const last = lines.find((line) => line.is === 'end');

@@ -4,8 +4,6 @@ export interface Counts {
   readonly skipped: number;
   /** The name and error of each failed test, repeated at the end of a run. */
   readonly failures?: readonly string[];
-  /** The name and error of each test that passed only on retry. */
-  readonly flaky?: readonly string[];
 }
 
 export function sum(all: readonly Counts[]): Counts {
@@ -16,7 +14,6 @@ export function sum(all: readonly Counts[]): Counts {
     failed: add('failed'),
     skipped: add('skipped'),
     failures: all.flatMap(({ failures }) => failures ?? []),
-    flaky: all.flatMap(({ flaky }) => flaky ?? []),
   };
 }
 
@@ -74,8 +71,6 @@ export function summary(
       total.skipped += outcome.counts.skipped;
       for (const failure of outcome.counts.failures ?? [])
         failures.push(`✖ ${name}: ${head(failure).replaceAll('\n', '\n    ')}`, '');
-      for (const failure of outcome.counts.flaky ?? [])
-        loud.push(`*** Passed only when run again: ${name}: ${head(failure).replaceAll('\n', '\n    ')}`);
     }
   }
   const closing = `${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`;

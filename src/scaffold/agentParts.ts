@@ -112,6 +112,16 @@ ${podLabels(place.name, undefined, 8)}    spec:
 `;
 }
 
+/**
+ * Returns a pattern for the log files of the agent's own container. The kubelet names them `<pod>_<namespace>_<container>-<ID>.log`.
+ * `wildcard` matches any text: `*` in a glob, `.*` in a regular expression.
+ */
+export function ownLogs({ name, namespace }: Place, container: string, wildcard = '*'): string {
+  // The API server shortens the prefix of a generated pod name to 58 characters.
+  const prefix = `${name}-`.slice(0, 58);
+  return `/var/log/containers/${prefix}${wildcard}_${namespace}_${container}-${wildcard}.log`;
+}
+
 /** Returns the beginning of a log agent's pod spec, up to `containers`. */
 export function logAgentPod(name: string, nodes: string): readonly Piece[] {
   return pieces`      serviceAccountName: ${nameScalar(name)}

@@ -35,6 +35,8 @@ ${parts.metadata(place)}data:
       - type: filestream
         id: container-logs
         paths: ["/var/log/containers/*.log"]
+        # Skips Filebeat's own log. Update this if you rename the DaemonSet or change its namespace.
+        prospector.scanner.exclude_files: ['${agent.ownLogs(place, 'filebeat', '.*')}']
         prospector.scanner.symlinks: true
         prospector.scanner.fingerprint.enabled: true
         file_identity.fingerprint: ~

@@ -39,6 +39,8 @@ ${parts.metadata(place)}data:
       inputs:
         - name: tail
           path: /var/log/containers/*.log
+          # Skips Fluent Bit's own log. Update this if you rename the DaemonSet or change its namespace.
+          exclude_path: ${agent.ownLogs(place, 'fluent-bit')}
           tag: kube.*
           multiline.parser: docker, cri
           # Stores the read position of each file.

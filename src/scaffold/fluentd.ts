@@ -19,7 +19,7 @@ export function fluentd(): System {
 }
 
 function daemonSet(place: Place, nodes: string): readonly Piece[] {
-  return pieces`${agent.daemonSetHead(place)}${agent.logAgentPod(place.name, nodes)}${container()}      volumes:
+  return pieces`${agent.daemonSetHead(place)}${agent.logAgentPod(place.name, nodes)}${container(place)}      volumes:
         - name: logs
           hostPath:
             path: /var/log
@@ -31,7 +31,7 @@ function daemonSet(place: Place, nodes: string): readonly Piece[] {
 `;
 }
 
-function container(): readonly Piece[] {
+function container(place: Place): readonly Piece[] {
   return pieces`      containers:
         - name: fluentd
           # For amd64. For arm64, use v1.19.3-debian-elasticsearch9-arm64-1.1.
@@ -64,7 +64,12 @@ function container(): readonly Piece[] {
               value: cri
             - name: FLUENT_CONTAINER_TAIL_PARSER_TIME_FORMAT
               value: "%Y-%m-%dT%H:%M:%S.%N%:z"
-            # Stores the read position of each file in /var/lib/fluentd. Must be relative to /var/log.
+            # Skips Fluentd's own log. Update this if you rename the DaemonSet or change its namespace.
+            - name: FLUENT_CONTAINER_TAIL_EXCLUDE_PATH
+              value: ${agent.ownLogs(place, 'fluentd')}
+            # Stores the read position of each file in /var/lib/fluentd. Both are required, relative to /var/log.
+            - name: FLUENT_POS_DIR
+              value: ../lib/fluentd
             - name: FLUENT_POS_EXTRA_DIR
               value: ../lib/fluentd
             # Limits the watch to the pods of this node.

@@ -8,8 +8,10 @@ export interface Agent {
   readonly reads: 'logs' | 'metrics';
   /** The ClusterRole rules that the agent requires. Undefined if they depend on its configuration. */
   readonly rights?: readonly Rights[];
-  /** The container directory where the agent stores position files by default. These files record how far it has read each log. */
+  /** The container directory where the agent stores position files. These files record how far it has read each log. */
   readonly state?: string;
+  /** The variables that must point to `state`, relative to /var/log. Without them, Fluentd stores its position files in /var/log. */
+  readonly positionVariables?: readonly string[];
   /** Whether the image only runs on Linux. */
   readonly linux: boolean;
 }
@@ -33,8 +35,15 @@ const cadvisor: Agent = { name: 'cadvisor', reads: 'metrics', linux: true };
 const agents: ReadonlyMap<string, Agent> = new Map([
   [
     'docker.io/fluent/fluentd-kubernetes-daemonset',
-    // The image stores its position files in /var/log unless FLUENT_POS_EXTRA_DIR is set. Its metadata filter watches pods.
-    { name: 'fluentd', reads: 'logs', rights: reading('namespaces', 'pods'), state: '/var/log', linux: true },
+    // The source `startupscript` uses FLUENT_POS_DIR, and all others use FLUENT_POS_EXTRA_DIR. The metadata filter watches pods.
+    {
+      name: 'fluentd',
+      reads: 'logs',
+      rights: reading('namespaces', 'pods'),
+      state: '/var/lib/fluentd',
+      positionVariables: ['FLUENT_POS_DIR', 'FLUENT_POS_EXTRA_DIR'],
+      linux: true,
+    },
   ],
   ['docker.io/fluent/fluentd', { name: 'fluentd', reads: 'logs', linux: false }],
   ['docker.io/fluent/fluent-bit', fluentBit],

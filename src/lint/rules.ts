@@ -12,6 +12,7 @@ import * as imageVariables from './rules/imageVariables.ts';
 import * as images from './rules/images.ts';
 import * as immutable from './rules/immutable.ts';
 import * as jobs from './rules/jobs.ts';
+import * as logPositions from './rules/logPositions.ts';
 import * as members from './rules/members.ts';
 import * as metadata from './rules/metadata.ts';
 import * as mongodb from './rules/mongodb.ts';
@@ -49,6 +50,7 @@ export const rules: readonly Rule[] = [
   images,
   immutable,
   jobs,
+  logPositions,
   members,
   metadata,
   mongodb,

@@ -14,83 +14,12 @@ import {
   type YamlNode,
 } from '../../manifest/nodes.ts';
 import type { ContainerView, SetView } from '../../manifest/objects.ts';
-import { type EditStep, inSteps } from '../../manifest/steps.ts';
-import { given, isTrue } from '../../schema/given.ts';
-import { type Agent, agentsOf, beforeContainers, isSystemAgent, isWithin } from '../agents.ts';
+import { inSteps } from '../../manifest/steps.ts';
+import { given } from '../../schema/given.ts';
+import { agentsOf, beforeContainers, isSystemAgent, isWithin } from '../agents.ts';
 import { problemAt, problemWithout } from '../problem.ts';
 import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
 import { appendTo, freeVolumeName } from '../volumes.ts';
-
-export const logPositionsLost: Rule = {
-  code: 'log-positions-lost',
-  severity: 'info',
-  basis: 'runtime',
-  kinds: ['DaemonSet'],
-  *check(context) {
-    const { set } = context;
-    if (!set) return;
-    for (const { container, agent } of agentsOf(set)) {
-      if (agent.reads !== 'logs' || container.image === undefined || canPersist(set, container)) continue;
-      const image = container.node.byKey.get('image')?.value ?? container.node;
-      yield {
-        range: tokenOf(image),
-        path: pathOf(image),
-        message: l10n.t('{0} loses its log positions when its pod is re-created.', agent.name),
-        fixes: () => stateFixes(context, set, container, agent),
-      };
-    }
-  },
-};
-
-/** Returns whether the container can write to a volume that outlives the pod. */
-function canPersist(set: SetView, container: ContainerView): boolean {
-  return container.mounts.some(({ node, name }) => {
-    if (isTrue(node, 'readOnly')) return false;
-    if (set.claimTemplates.some((one) => one.name === name?.value)) return true;
-    const volume = set.volumes.find((one) => one.name === name?.value)?.node;
-    const temporary = ['emptyDir', 'configMap', 'secret', 'projected', 'downwardAPI', 'image', 'ephemeral'];
-    return volume?.entries.some(({ key }) => key !== 'name' && !temporary.includes(key)) ?? false;
-  });
-}
-
-/** Adds a `hostPath` volume in which the agent can store its state. Returns no fix if the path is unknown or already in use. */
-function stateFixes(
-  { file, object }: RuleContext,
-  set: SetView,
-  container: ContainerView,
-  agent: Agent,
-): readonly Fix[] {
-  const fluentd = agent.state === '/var/log';
-  const state = fluentd ? '/var/lib/fluentd' : agent.state;
-  if (
-    state === undefined ||
-    !set.podSpec ||
-    container.mounts.some(({ node }) => isWithin(stringAt(node, 'mountPath') ?? '', state))
-  )
-    return [];
-  const name = freeVolumeName('state', set);
-  const volume: Json = { name, hostPath: { path: `/var/lib/${agent.name}`, type: 'DirectoryOrCreate' } };
-  const index = set.containers.indexOf(container);
-  const steps: EditStep[] = [
-    (text, root) => appendTo(text, root, ['spec', 'template', 'spec'], 'volumes', volume),
-    (text, root) => {
-      const now = mapsAt(root, 'spec', 'template', 'spec', 'containers')[index]?.map;
-      return now ? appendTo(text, now, [], 'volumeMounts', { name, mountPath: state }) : [];
-    },
-  ];
-  if (fluentd) {
-    steps.push((text, root) => {
-      const now = mapsAt(root, 'spec', 'template', 'spec', 'containers')[index]?.map;
-      // The image's configuration resolves this path relative to /var/log.
-      const variable = { name: 'FLUENT_POS_EXTRA_DIR', value: '../lib/fluentd' };
-      const existing = mapsAt(now, 'env').find(({ map }) => stringAt(map, 'name') === variable.name);
-      if (existing) return putIn(text, existing.map, ['value'], variable.value);
-      return now ? appendTo(text, now, [], 'env', variable) : [];
-    });
-  }
-  const title = l10n.t('Store log positions in /var/lib/{0} on the node', agent.name);
-  return [{ title, edits: inSteps(file.manifest.text, object, steps), preferred: true }];
-}
 
 export const nodeLogsNotMounted: Rule = {
   code: 'node-logs-not-mounted',

@@ -215,7 +215,7 @@ describe('log agents', () => {
     assert.deepEqual(of(code, setExample('StatefulSet', { image: 'fluent/fluent-bit:4.1.1' })), []);
   });
 
-  it('log-positions-lost: adds a volume and a variable for Fluentd', () => {
+  it('log-positions-lost: adds a volume and both variables for Fluentd', () => {
     const parts = { name: 'fluentd', image: 'fluent/fluentd-kubernetes-daemonset:v1.19-debian-forward-1' };
     const mount = '- name: log\n  mountPath: /var/log\n  readOnly: true\n';
     const volumes = '      volumes: # of the node\n      - name: log\n        hostPath: {path: /var/log}\n';
@@ -228,6 +228,8 @@ describe('log agents', () => {
 ${mount}- name: state
   mountPath: /var/lib/fluentd
 env:
+- name: FLUENT_POS_DIR
+  value: ../lib/fluentd
 - name: FLUENT_POS_EXTRA_DIR
   value: ../lib/fluentd
 `,
@@ -238,6 +240,70 @@ env:
           type: DirectoryOrCreate
 `,
     );
+  });
+
+  describe("log-positions-lost: Fluentd's variables", () => {
+    const code = 'log-positions-lost';
+    const both = ['FLUENT_POS_DIR', 'FLUENT_POS_EXTRA_DIR'] as const;
+    const variable = (name: string, value = '../lib/fluentd'): string =>
+      `- name: ${name}\n  value: ${value}\n`;
+    const fluentd = (env: string, { state = '/var/lib/fluentd', readOnly = true, more = '' } = {}): string =>
+      set({
+        image: 'fluent/fluentd-kubernetes-daemonset:v1.19-debian-forward-1',
+        container: `env:
+${variable('TZ', 'UTC')}${env}volumeMounts:
+- {name: log, mountPath: /var/log, readOnly: ${readOnly}}
+- {name: state, mountPath: ${state}}
+${more}`,
+        pod: 'volumes:\n- {name: log, hostPath: {path: /var/log}}\n- {name: state, hostPath: {path: /srv}}\n',
+      });
+    const messages = (text: string): readonly string[] =>
+      find(text)
+        .filter((finding) => finding.code === code)
+        .map(({ severity, message }) => `${severity} ${message}`);
+
+    it('reports a missing variable, and gives it the value of the other one', () => {
+      for (const [present, missing] of [both, [both[1], both[0]]] as const) {
+        for (const [state, value] of [
+          ['/var/lib/fluentd', '../lib/fluentd'],
+          ['/var/log/pos/', 'pos'],
+          ['/data', '../../data/pos'],
+        ] as const) {
+          const text = fluentd(variable(present, value), { state });
+          assert.deepEqual(messages(text), [
+            `warning Fluentd can't start: /var/log is read-only. Set ${missing} to a writable directory.`,
+          ]);
+          const result = after(code, /Store log positions/, text);
+          assert.equal(result, fluentd(variable(present, value) + variable(missing, value), { state }));
+          assert.deepEqual(messages(result), []);
+        }
+      }
+    });
+
+    it('sets both variables if only the volume exists', () => {
+      const result = after(code, /Store log positions/, fluentd(''));
+      assert.equal(result, fluentd(variable(both[0]) + variable(both[1])));
+    });
+
+    it('corrects a variable that points outside the volumes', () => {
+      const text = fluentd(variable(both[0]) + variable(both[1], '../../tmp'));
+      assert.deepEqual(messages(text), ['info fluentd loses its log positions when its pod is re-created.']);
+      assert.equal(after(code, /Store log positions/, text), fluentd(variable(both[0]) + variable(both[1])));
+    });
+
+    it('accepts a writable /var/log, unknown values and a custom configuration', () => {
+      const one = variable(both[1]);
+      for (const text of [
+        fluentd(one, { readOnly: false }),
+        fluentd(`${one}- {name: ${both[0]}, valueFrom: {configMapKeyRef: {name: a, key: b}}}\n`),
+        fluentd(one + variable(both[0], `$(${both[1]})`)),
+        fluentd(one, { more: 'envFrom:\n- configMapRef: {name: a}\n' }),
+        fluentd(one, { more: '- {name: config, mountPath: /fluentd/etc/}\n' }),
+        fluentd(one, { more: 'args: [-c, /etc/fluent.conf]\n' }),
+      ]) {
+        assert.deepEqual(messages(text), [], text);
+      }
+    });
   });
 
   it('node-logs-not-mounted: is a warning if only logs of Docker are mounted', () => {

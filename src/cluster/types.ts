@@ -223,6 +223,23 @@ export interface DeletePlan {
   readonly targetId?: string;
 }
 
+/** Pods that a change deletes or re-creates: the pods of the set `name`, or the pod `name` if `kind` is absent. */
+export interface AffectedPods {
+  readonly kind?: 'StatefulSet' | 'DaemonSet';
+  readonly namespace: string;
+  readonly name: string;
+  /** Limits the ordinals of a StatefulSet. Both bounds are inclusive. */
+  readonly lowest?: number;
+  readonly highest?: number;
+}
+
+export interface TerminatingClaims {
+  /** The names of the claims, as `namespace/name` if the pods are in several namespaces. */
+  readonly names: readonly string[];
+  /** Why the list may be incomplete. */
+  readonly error?: string;
+}
+
 export interface RevisionPod extends PodRef {
   /** The ControllerRevision that the pod runs. */
   readonly revision: string;

@@ -9,8 +9,15 @@ import {
   type ReplacePlan,
   type Where,
 } from '../protocol/protocol.ts';
-import { conflictLines, isScaleConflict, showFindings, throwIfFailed } from './applyOutcomes.ts';
+import {
+  affectedPods,
+  conflictLines,
+  isScaleConflict,
+  showFindings,
+  throwIfFailed,
+} from './applyOutcomes.ts';
 import { changeText } from './changeText.ts';
+import { checkClaims, type ClaimCheck } from './claimCheck.ts';
 import { confirm, confirmChange, confirmName } from './confirm.ts';
 import { showDiff } from './diffManifest.ts';
 import { replaceCommands, replacePermissions, replaceSet } from './growVolumes.ts';
@@ -71,9 +78,11 @@ export const applyManifest: MakeVerb = (deps) => ({
       );
       return;
     }
-    await agree(deps, where, manifests, { tried, force });
+    const claims = await checkClaims(deps, where, affectedPods(objects, tried, where.namespace));
+    await agree(deps, where, manifests, { tried, force, claims });
     assertUnedited(manifests);
     assertSameEffect(objects, tried, await dryRun(force));
+    await claims.assertUnchanged();
     const done = await applyUntilDone(deps, where, objects, force);
     showFindings(deps, manifests, done);
     throwIfFailed(objects, done, 'conflict');
@@ -289,7 +298,7 @@ async function agree(
   deps: VerbDeps,
   where: Where,
   manifests: readonly OpenManifest[],
-  { tried, force }: { readonly tried: readonly ApplyOutcome[]; readonly force: readonly boolean[] },
+  { tried, force, claims }: { tried: readonly ApplyOutcome[]; force: readonly boolean[]; claims: ClaimCheck },
 ): Promise<void> {
   const objects = manifests.flatMap((manifest) => manifest.objects);
   const words: Readonly<Record<string, string>> = {
@@ -300,7 +309,7 @@ async function agree(
   };
   const lines = objects.map((object, i) => {
     const outcome = tried[i];
-    const changes = outcome && 'changes' in outcome ? changeText(outcome.changes ?? []) : '';
+    const changes = outcome && 'changes' in outcome ? changeText(outcome.changes ?? [], claims.areKept) : '';
     return `${objectLabel(object)} — ${changes || (words[outcome?.is ?? ''] ?? '')}`;
   });
   const warnings = tried.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : []));
@@ -314,6 +323,7 @@ async function agree(
         ? vscode.l10n.t('Apply 1 object to {0}?', where.context)
         : vscode.l10n.t('Apply {0} objects to {1}?', objects.length, where.context),
     detail: [
+      ...claims.warning,
       lines,
       ...(named ? [] : [vscode.l10n.t('Objects without a namespace are applied to {0}.', where.namespace)]),
       ...(warnings.length > 0 ? [vscode.l10n.t('Warnings from the server: {0}', warnings.join('; '))] : []),

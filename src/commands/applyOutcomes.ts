@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import type { ApplyOutcome, ManifestObject } from '../protocol/protocol.ts';
+import type { AffectedPods, ApplyOutcome, ManifestObject } from '../protocol/protocol.ts';
 import type { OpenManifest } from './manifestDocument.ts';
 import { objectLabel } from './objectLabel.ts';
 import type { VerbDeps } from './verb.ts';
@@ -61,5 +61,24 @@ export function conflictLines(
           ),
         ]
       : [];
+  });
+}
+
+/** Returns the pods that applying deletes or may re-create. `outcomes` has the result of the dry run for each object. */
+export function affectedPods(
+  objects: readonly ManifestObject[],
+  outcomes: readonly ApplyOutcome[],
+  defaultNamespace: string,
+): readonly AffectedPods[] {
+  return objects.flatMap(({ kind, name, namespace = defaultNamespace }, i) => {
+    const outcome = outcomes[i];
+    if ((kind !== 'StatefulSet' && kind !== 'DaemonSet') || outcome?.is !== 'configured') return [];
+    const set = { kind, namespace, name } as const;
+    return (outcome.changes ?? []).flatMap((change) => {
+      if (change.is === 'replicas')
+        return change.removed.map(({ lowest, highest }) => ({ ...set, lowest, highest }));
+      // A lower partition or another strategy can resume a rollout.
+      return change.is === 'rollout' || change.path.startsWith('spec.updateStrategy') ? [set] : [];
+    });
   });
 }

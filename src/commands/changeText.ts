@@ -5,18 +5,23 @@ import type { ObjectChange } from '../protocol/protocol.ts';
 /** The maximum number of changes that are listed for an object. */
 const MOST = 4;
 
-/** Describes changes on one line: `replicas 5 → 2: web-4, web-3, web-2 will be deleted, but volume claims are kept`. */
-export function changeText(changes: readonly ObjectChange[]): string {
+/**
+ * Describes changes on one line: `replicas 5 → 2: web-4, web-3, web-2 will be deleted, but volume claims are kept`.
+ * Omits that promise if `keepsVolumes` is false.
+ */
+export function changeText(changes: readonly ObjectChange[], keepsVolumes = true): string {
   const fields = changes.filter((change) => change.is === 'field');
   const shown = new Set(fields.slice(0, MOST));
   const hidden = fields.length - shown.size;
   return [
-    ...changes.filter((change) => change.is !== 'field' || shown.has(change)).map(text),
+    ...changes
+      .filter((change) => change.is !== 'field' || shown.has(change))
+      .map((change) => text(change, keepsVolumes)),
     ...(hidden > 0 ? [hidden === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', hidden)] : []),
   ].join('; ');
 }
 
-function text(change: ObjectChange): string {
+function text(change: ObjectChange, keepsVolumes: boolean): string {
   switch (change.is) {
     case 'replicas': {
       const { from, to, removed, claims } = change;
@@ -26,7 +31,7 @@ function text(change: ObjectChange): string {
       const pods =
         claims === 'deleted'
           ? l10n.t('{0} will be deleted, including volume claims and data', names)
-          : claims === 'kept'
+          : claims === 'kept' && keepsVolumes
             ? l10n.t('{0} will be deleted, but volume claims are kept', names)
             : l10n.t('{0} will be deleted', names);
       return `${numbers && `${numbers}: `}${pods}`;

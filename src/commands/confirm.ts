@@ -4,6 +4,7 @@ import { notify, showDialog, showStatus, withStatus, type Dialog } from '../host
 import { askText, pick } from '../host/quickInput.ts';
 import type { TargetRef } from '../model/rows.ts';
 import { requests, type Permission } from '../protocol/protocol.ts';
+import type { ClaimCheck } from './claimCheck.ts';
 import { kubectlText, type KubectlCommand } from './kubectl.ts';
 import type { VerbDeps } from './verb.ts';
 
@@ -43,6 +44,8 @@ export interface ChangeAction {
 
 /** A change that the user can also validate on the server, or copy as kubectl commands. */
 export interface Change extends ChangeAction, Omit<Confirmation, 'actions' | 'needs' | 'harmless'> {
+  /** Required if the change deletes or re-creates pods. Its warning comes first, and Enter then doesn't confirm. */
+  readonly claims?: ClaimCheck | undefined;
   readonly others?: readonly ChangeAction[];
   /** Set to false to prevent the Enter key from confirming the change. */
   readonly isDefault?: boolean;
@@ -55,21 +58,17 @@ export interface Change extends ChangeAction, Omit<Confirmation, 'actions' | 'ne
 
 /** Makes a change after the user has confirmed it. @throws UserError (`cancelled`) if they don't */
 export async function confirmChange(deps: Deps, change: Change): Promise<void> {
-  const { target, namespace, others = [] } = change;
+  const { target, claims, others = [] } = change;
   const isProtected = await check(deps, change);
   const choices: readonly ChangeAction[] = [change, ...others];
   const tryIt = vscode.l10n.t('Dry Run');
   const copy = vscode.l10n.t('Copy as kubectl');
-  const context =
-    namespace === undefined
-      ? vscode.l10n.t('Context {0}', target.context)
-      : vscode.l10n.t('Context {0}, namespace {1}', target.context, namespace);
   const harmless = [tryIt, ...(choices.some(({ kubectl }) => kubectl.length > 0) ? [copy] : [])];
   const buttons = choices.map(({ action }) => action);
-  const actions = change.isDefault === false ? [...harmless, ...buttons] : [...buttons, ...harmless];
+  const actions = isDefault(change) ? [...buttons, ...harmless] : [...harmless, ...buttons];
   let passed: readonly string[] = [];
   for (;;) {
-    const detail = [...passed, ...change.detail, change.where ?? context];
+    const detail = [claims?.warning ?? [], passed, change.detail, location(change)].flat();
     const answer = await (change.hasDiff ? showAboveDiff : showDialog)({
       message: change.message,
       detail,
@@ -81,6 +80,7 @@ export async function confirmChange(deps: Deps, change: Change): Promise<void> {
     if (chosen) {
       if (chosen !== change) await check(deps, { target, ...chosen });
       if (isProtected) await confirmByName(change);
+      await claims?.assertUnchanged();
       await chosen.run(false);
       return;
     }
@@ -92,6 +92,17 @@ export async function confirmChange(deps: Deps, change: Change): Promise<void> {
         : vscode.l10n.t('Dry run: the API server accepts "{0}".', tried.action),
     ];
   }
+}
+
+function location({ where, target, namespace }: Change): string {
+  if (where !== undefined) return where;
+  return namespace === undefined
+    ? vscode.l10n.t('Context {0}', target.context)
+    : vscode.l10n.t('Context {0}, namespace {1}', target.context, namespace);
+}
+
+function isDefault(change: Change): boolean {
+  return change.isDefault !== false && change.claims?.areKept !== false;
 }
 
 /** Shows a dialog with a button that hides it temporarily. While open, the dialog covers the diff and prevents scrolling. */

@@ -5,6 +5,7 @@ import { pick } from '../host/quickInput.ts';
 import { targetRef } from '../model/refs.ts';
 import type { NodeRow } from '../model/rows.ts';
 import { requests, type Eviction } from '../protocol/protocol.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import { kubectlText } from './kubectl.ts';
 import { forEachTarget, rowsOf } from './selection.ts';
@@ -138,7 +139,13 @@ async function preview(
   );
   const unchecked = evictions.filter((one) => one.unchecked).map(label);
   const minorities = new Set(evictions.flatMap(minorityText));
+  const claims = await checkClaims(
+    { worker },
+    target,
+    evictions.map(({ namespace, name: pod }) => ({ namespace, name: pod })),
+  );
   return [
+    ...claims.warning,
     evictions.length === 1
       ? vscode.l10n.t('Draining it would evict 1 pod: {0}.', evictions.map(label).join())
       : vscode.l10n.t(

@@ -3,6 +3,7 @@ import { UserError } from '../base/errors.ts';
 import { withProgress } from '../host/notify.ts';
 import type { TargetRef } from '../model/rows.ts';
 import { requests, type DeletePlan, type ManifestObject } from '../protocol/protocol.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange, type ChangeAction } from './confirm.ts';
 import { deleteDialog } from './deleteDialog.ts';
 import { deletionCommands, deletionNeeds } from './planned.ts';
@@ -38,10 +39,22 @@ export async function deleteObjects(
       message: vscode.l10n.t('Nothing to delete: none of these objects exists in {0}.', plan.context),
     });
   }
+  const sets = plan.objects.flatMap(({ exists, object: { kind, namespace = '', name } }) =>
+    exists && (kind === 'StatefulSet' || kind === 'DaemonSet') ? [{ kind, namespace, name } as const] : [],
+  );
+  const claims = await checkClaims(deps, plan, sets);
+  const keepsSome = !claims.areKept && dialog.buttons.length > 1;
   await confirmChange(deps, {
     ...first,
     message: dialog.message,
-    detail: [...dialog.detail, ...(alternative ? [alternative.detail] : [])],
+    claims,
+    detail: [
+      ...(keepsSome
+        ? [vscode.l10n.t('"{0}" can\'t keep a claim that is already being deleted.', first.action)]
+        : []),
+      ...dialog.detail,
+      ...(alternative ? [alternative.detail] : []),
+    ],
     where: dialog.where,
     others: [...others, ...(alternative ? [alternative] : [])],
     name: plan.context,

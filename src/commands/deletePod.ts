@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { requests } from '../protocol/protocol.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import { deletions, podDeletions } from './rollout.ts';
 import { forEachTarget } from './selection.ts';
@@ -15,6 +16,7 @@ export const deletePod: MakeVerb = ({ worker, settings }) => ({
     const [first] = pods;
     if (!first) return;
     const one = pods.length === 1;
+    const claims = await checkClaims({ worker }, first, pods);
     await confirmChange(
       { worker, settings },
       {
@@ -23,8 +25,9 @@ export const deletePod: MakeVerb = ({ worker, settings }) => ({
           : vscode.l10n.t('Delete {0} pods?', pods.length),
         detail: [
           ...(one ? [] : [pods.map(({ namespace, name }) => `${namespace}/${name}`)]),
-          consequences(targets),
+          consequences(targets, claims.areKept),
         ],
+        claims,
         action: vscode.l10n.t('Delete'),
         name: one ? first.name : first.context,
         target: first,
@@ -42,13 +45,13 @@ export const deletePod: MakeVerb = ({ worker, settings }) => ({
   },
 });
 
-function consequences(targets: readonly PodTarget[]): readonly string[] {
-  const lines = new Set(targets.map((target) => consequence(target, targets)));
+function consequences(targets: readonly PodTarget[], keepsVolumes: boolean): readonly string[] {
+  const lines = new Set(targets.map((target) => consequence(target, targets, keepsVolumes)));
   lines.add(vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'));
   return [...lines].filter(Boolean);
 }
 
-function consequence(target: PodTarget, all: readonly PodTarget[]): string {
+function consequence(target: PodTarget, all: readonly PodTarget[], keepsVolumes: boolean): string {
   const { set } = target;
   if (!set) return '';
   const node = target.kind === 'place' ? target.node : (target.pod.node ?? '');
@@ -63,11 +66,13 @@ function consequence(target: PodTarget, all: readonly PodTarget[]): string {
   const isNodeFailed = target.reasons.some(({ code }) => code === 'nodeNotReady');
   if (set.kind === 'StatefulSet') {
     if (isNodeFailed) {
-      return vscode.l10n.t(
-        "Node {0} is not ready, so its pods might stay Terminating. They aren't re-created until the deletion completes. Data outside the volumes is lost.",
+      const stuck = vscode.l10n.t(
+        "Node {0} is not ready, so its pods might stay Terminating. They aren't re-created until the deletion completes.",
         node,
       );
+      return keepsVolumes ? `${stuck} ${vscode.l10n.t('Data outside the volumes is lost.')}` : stuck;
     }
+    if (!keepsVolumes) return vscode.l10n.t('StatefulSet {0} will re-create each deleted pod.', set.name);
     return several
       ? vscode.l10n.t(
           'StatefulSet {0} will re-create its deleted pods with the same names and volumes. Data outside the volumes is lost.',

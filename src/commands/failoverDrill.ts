@@ -6,6 +6,7 @@ import { formatDuration } from '../model/age.ts';
 import type { PodRef, SetRef } from '../model/rows.ts';
 import { requests, type Recovery } from '../protocol/protocol.ts';
 import { present } from '../wording/present.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import type { KubectlCommand } from './kubectl.ts';
 import { deletions } from './rollout.ts';
@@ -56,6 +57,7 @@ export const failoverDrill: MakeVerb = (deps) => ({
         ),
         vscode.l10n.t('Open connections will be closed.'),
       ],
+      claims: await checkClaims(deps, set, chosen.pods),
       action: vscode.l10n.t('Run Drill'),
       name: set.name,
       target: set,

@@ -3,11 +3,12 @@ import { cancelled } from '../base/errors.ts';
 import { showDialog } from '../host/notify.ts';
 import type { PodRef } from '../model/rows.ts';
 import { requests, type PodNode } from '../protocol/protocol.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import { podDeletions } from './rollout.ts';
 import { forEachTarget } from './selection.ts';
 import { podTargets, type PodTarget } from './target.ts';
-import type { MakeVerb } from './verb.ts';
+import type { MakeVerb, VerbDeps } from './verb.ts';
 
 /** *Force Delete Pod*: removes pods from the API server without waiting for their nodes. Suggests a normal deletion if a node is ready. */
 export const forceDeletePod: MakeVerb = (deps) => ({
@@ -21,7 +22,7 @@ export const forceDeletePod: MakeVerb = (deps) => ({
         return { target, pod, node: await worker.request(requests.podNode, { pod }) };
       }),
     );
-    const pods = (await isNormalChosen(all)) ? all.filter(({ node }) => node.is !== 'ready') : all;
+    const pods = (await isNormalChosen(deps, all)) ? all.filter(({ node }) => node.is !== 'ready') : all;
     if (pods.length < all.length) {
       const rows = all.flatMap(({ target, node }) => (node.is === 'ready' ? [{ row: target }] : []));
       await vscode.commands.executeCommand('kubesets.deletePod', rows[0], rows);
@@ -40,6 +41,7 @@ export const forceDeletePod: MakeVerb = (deps) => ({
         [...new Set(pods.map(({ node }) => nodeText(node)))],
         riskText(pods),
       ],
+      claims: await checkClaims(deps, pod, refs),
       action: vscode.l10n.t('Force Delete'),
       isDefault: false,
       name: one ? pod.name : pod.context,
@@ -67,10 +69,15 @@ interface PodOnNode {
 }
 
 /** If some pods are on ready nodes, asks whether to delete these pods normally. @throws `cancelled` */
-async function isNormalChosen(pods: readonly PodOnNode[]): Promise<boolean> {
+async function isNormalChosen(deps: VerbDeps, pods: readonly PodOnNode[]): Promise<boolean> {
   const normal = pods.filter(({ node }) => node.is === 'ready');
   const [first] = normal;
   if (!first) return false;
+  const claims = await checkClaims(
+    deps,
+    first.pod,
+    normal.map(({ pod }) => pod),
+  );
   const normally = vscode.l10n.t('Delete Normally');
   const force = vscode.l10n.t('Force Delete…');
   const answer = await showDialog({
@@ -86,10 +93,15 @@ async function isNormalChosen(pods: readonly PodOnNode[]): Promise<boolean> {
             normal.length,
           ),
     detail: [
+      ...claims.warning,
       ...(pods.length === 1 ? [] : [normal.map(({ pod }) => pod.name).join(', ')]),
-      vscode.l10n.t(
-        "A normal deletion lets the containers shut down and can't damage data. It may take up to the pod's grace period.",
-      ),
+      claims.areKept
+        ? vscode.l10n.t(
+            "A normal deletion lets the containers shut down and can't damage data. It may take up to the pod's grace period.",
+          )
+        : vscode.l10n.t(
+            "A normal deletion lets the containers shut down. It may take up to the pod's grace period.",
+          ),
     ],
     actions: [normally, force],
   });

@@ -4,7 +4,8 @@ import { pick } from '../host/quickInput.ts';
 import { parseOrdinal } from '../model/names.ts';
 import type { SetRef } from '../model/rows.ts';
 import { requests, type SetSpec } from '../protocol/protocol.ts';
-import { confirmChange } from './confirm.ts';
+import { checkClaims } from './claimCheck.ts';
+import { confirmChange, type Change } from './confirm.ts';
 import { setPermission, setTarget } from './target.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
 
@@ -24,10 +25,13 @@ export const holdRollout: MakeVerb = (deps) => ({
       });
     }
     const last = podName(set, spec, to - 1);
+    const claims = await checkClaims(deps, set, [set]);
     await change(deps, set, spec, to, {
       message: vscode.l10n.t('Hold the rollout of StatefulSet {0}?', set.name),
       action: vscode.l10n.t('Hold'),
-      detail:
+      claims,
+      detail: [
+        ...(claims.areKept ? [] : [vscode.l10n.t('Holding the rollout deletes no pods.')]),
         outdated === undefined
           ? vscode.l10n.t(
               "Changes to its pod template won't affect any pods until you choose Continue Rollout.",
@@ -39,6 +43,7 @@ export const holdRollout: MakeVerb = (deps) => ({
                 podName(set, spec, 0),
                 last,
               ),
+      ],
     });
   },
 });
@@ -71,21 +76,38 @@ export const continueRollout: MakeVerb = (deps) => ({
       held === 1
         ? all
         : await pick([one, all], { title, placeHolder: vscode.l10n.t('Select the pods to update') });
+    const claims = await checkClaims(deps, set, [
+      { ...set, lowest: spec.firstOrdinal + to, highest: spec.firstOrdinal + held - 1 },
+    ]);
     await change(deps, set, spec, to, {
       message: vscode.l10n.t('Continue the rollout of StatefulSet {0}?', set.name),
       action: vscode.l10n.t('Continue'),
-      detail:
-        to === held - 1
-          ? vscode.l10n.t('If {0} is outdated, it will be re-created with the same name and volumes.', next)
-          : vscode.l10n.t(
-              'Outdated pods from {0} to {1} will be re-created with the same names and volumes. At most {2} will be unavailable at a time.',
-              next,
-              podName(set, spec, to),
-              spec.maxUnavailable,
-            ),
+      claims,
+      detail: [continuationText(next, podName(set, spec, to), spec, claims.areKept)],
     });
   },
 });
+
+function continuationText(
+  from: string,
+  to: string,
+  { maxUnavailable }: SetSpec,
+  keepsVolumes: boolean,
+): string {
+  if (from === to) {
+    return keepsVolumes
+      ? vscode.l10n.t('If {0} is outdated, it will be re-created with the same name and volumes.', from)
+      : vscode.l10n.t('If {0} is outdated, it will be re-created.', from);
+  }
+  const range = keepsVolumes
+    ? vscode.l10n.t(
+        'Outdated pods from {0} to {1} will be re-created with the same names and volumes.',
+        from,
+        to,
+      )
+    : vscode.l10n.t('Outdated pods from {0} to {1} will be re-created.', from, to);
+  return `${range} ${vscode.l10n.t('At most {0} will be unavailable at a time.', maxUnavailable)}`;
+}
 
 interface Rollout {
   readonly set: SetRef;
@@ -120,13 +142,11 @@ function change(
   set: SetRef,
   { partition: from, generation }: SetSpec,
   to: number,
-  { message, action, detail }: { readonly message: string; readonly action: string; readonly detail: string },
+  question: Pick<Change, 'message' | 'action' | 'detail' | 'claims'>,
 ): Promise<void> {
   const patch = `spec: {updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: ${to}}}}`;
   return confirmChange(deps, {
-    message,
-    action,
-    detail: [detail],
+    ...question,
     name: set.name,
     target: set,
     namespace: set.namespace,

@@ -3,9 +3,10 @@ import { UserError } from '../base/errors.ts';
 import { isAvailable } from '../model/podState.ts';
 import type { PodRef, SetRef } from '../model/rows.ts';
 import { requests } from '../protocol/protocol.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from './failoverDrill.ts';
-import { deletions, rolloutPermissions, rolloutText } from './rollout.ts';
+import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ts';
 import { forEachTarget } from './selection.ts';
 import { setPath, setTargets } from './target.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
@@ -29,17 +30,23 @@ export const restartSet: MakeVerb = (deps) => ({
         remedy: vscode.l10n.t('Restart {0} separately.', manual.name),
       });
     }
+    const claims = await checkClaims(
+      deps,
+      first,
+      found.map(({ set, spec }) => rolloutPods(set, spec)),
+    );
     await confirmChange(deps, {
       message: one
         ? vscode.l10n.t('Restart the pods of {0} {1}?', first.kind, first.name)
         : vscode.l10n.t('Restart the pods of {0} workloads?', sets.length),
       detail: [
         ...found.flatMap(({ set, spec }) => {
-          const lines = rolloutText(set, spec);
+          const lines = rolloutText(set, spec, claims.areKept);
           return one ? lines : [`${set.kind} ${set.namespace}/${set.name}: ${lines.join(' ')}`];
         }),
         vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'),
       ],
+      claims,
       action: vscode.l10n.t('Restart'),
       name: one ? first.name : first.context,
       target: first,
@@ -109,6 +116,7 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
         : []),
       vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'),
     ],
+    claims: await checkClaims(deps, set, pods),
     action: vscode.l10n.t('Restart'),
     name: set.name,
     target: set,

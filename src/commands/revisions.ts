@@ -5,8 +5,9 @@ import { formatDuration } from '../model/age.ts';
 import type { SetRef } from '../model/rows.ts';
 import { requests, type Revision } from '../protocol/protocol.ts';
 import { changeText } from './changeText.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
-import { deletions, rolloutPermissions, rolloutText } from './rollout.ts';
+import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ts';
 import { listNames } from './selection.ts';
 import { setPath, setTarget } from './target.ts';
 import type { MakeVerb, VerbDeps } from './verb.ts';
@@ -40,14 +41,16 @@ export const rollBack: MakeVerb = (deps) => ({
     const spec = await deps.worker.request(requests.setSpec, { set });
     // Pods that already run the target revision aren't replaced.
     const unready = spec.unready.filter((pod) => pod.revision !== revision.name);
+    const claims = await checkClaims(deps, set, [rolloutPods(set, spec)]);
     await confirmChange(deps, {
       message: vscode.l10n.t('Roll back {0} {1} to revision {2}?', set.kind, set.name, revision.number),
       detail: [
         current.images.join() === revision.images.join()
           ? vscode.l10n.t('The images stay the same. The editor shows the other changes.')
           : vscode.l10n.t('Images: {0} → {1}', current.images.join(', '), revision.images.join(', ')),
-        ...rolloutText(set, spec, unready),
+        ...rolloutText(set, spec, claims.areKept, unready),
       ],
+      claims,
       action: vscode.l10n.t('Roll Back'),
       hasDiff: true,
       name: set.name,

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { PodRef, SetRef } from '../model/rows.ts';
-import type { Permission, SetSpec } from '../protocol/protocol.ts';
+import type { AffectedPods, Permission, SetSpec } from '../protocol/protocol.ts';
 import type { KubectlCommand } from './kubectl.ts';
 import { setPermission } from './target.ts';
 
@@ -20,10 +20,16 @@ export function deletions(pods: readonly PodRef[]): readonly KubectlCommand[] {
   return pods.map(({ namespace, name }) => ['-n', namespace, 'delete', `pod/${name}`]);
 }
 
+/** Returns the pods that a change of the pod template affects. */
+export function rolloutPods(set: SetRef, { firstOrdinal, partition }: SetSpec): AffectedPods {
+  return { ...set, lowest: firstOrdinal + partition };
+}
+
 /** Describes which pods are re-created after a change of the pod template, and in which order. */
 export function rolloutText(
   { kind, name }: SetRef,
   spec: SetSpec,
+  keepsVolumes: boolean,
   unready: SetSpec['unready'] = spec.unready,
 ): readonly string[] {
   const { pods, firstOrdinal, partition, maxUnavailable } = spec;
@@ -40,14 +46,7 @@ export function rolloutText(
   const last = firstOrdinal + pods - 1;
   const first = firstOrdinal + partition;
   if (first > last) return [vscode.l10n.t('No pods will be updated: the partition is {0}.', partition)];
-  const range =
-    first === last
-      ? vscode.l10n.t('{0} will be re-created with the same name and volumes.', `${name}-${last}`)
-      : vscode.l10n.t(
-          'The pods from {0} to {1} will be re-created with the same names and volumes.',
-          `${name}-${last}`,
-          `${name}-${first}`,
-        );
+  const range = recreationText(`${name}-${last}`, `${name}-${first}`, keepsVolumes);
   return [
     first === last ? range : `${range} ${pace}`,
     ...(partition > 0
@@ -68,4 +67,15 @@ export function rolloutText(
         ]
       : []),
   ];
+}
+
+function recreationText(from: string, to: string, keepsVolumes: boolean): string {
+  if (from === to) {
+    return keepsVolumes
+      ? vscode.l10n.t('{0} will be re-created with the same name and volumes.', from)
+      : vscode.l10n.t('{0} will be re-created.', from);
+  }
+  return keepsVolumes
+    ? vscode.l10n.t('The pods from {0} to {1} will be re-created with the same names and volumes.', from, to)
+    : vscode.l10n.t('The pods from {0} to {1} will be re-created.', from, to);
 }

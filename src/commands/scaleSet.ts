@@ -4,6 +4,7 @@ import { claimBase } from '../model/names.ts';
 import type { SetRef } from '../model/rows.ts';
 import { requests, type SetSpec } from '../protocol/protocol.ts';
 import { rangeText } from './changeText.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import { setPermission, setTarget } from './target.ts';
 import type { MakeVerb } from './verb.ts';
@@ -23,11 +24,14 @@ export const scaleSet: MakeVerb = ({ worker, settings }) => ({
     });
     const to = Number(text);
     if (to === from) return;
+    const removed = to < from ? [{ ...set, lowest: spec.firstOrdinal + to }] : [];
+    const claims = await checkClaims({ worker }, set, removed);
     await confirmChange(
       { worker, settings },
       {
         message: vscode.l10n.t('Scale StatefulSet {0} from {1} to {2}?', set.name, from, to),
-        detail: [...consequences(set, spec, to)],
+        detail: [...consequences(set, spec, to, claims.areKept)],
+        claims,
         action: vscode.l10n.t('Scale'),
         name: set.name,
         target: set,
@@ -41,7 +45,7 @@ export const scaleSet: MakeVerb = ({ worker, settings }) => ({
   },
 });
 
-function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string> {
+function* consequences(set: SetRef, spec: SetSpec, to: number, keepsVolumes: boolean): Generator<string> {
   const { pods: from, firstOrdinal: first } = spec;
   if (to > from) yield vscode.l10n.t('{0} more pods will be created.', to - from);
   else {
@@ -53,7 +57,7 @@ function* consequences(set: SetRef, spec: SetSpec, to: number): Generator<string
         ? vscode.l10n.t('They are deleted all at once (podManagementPolicy: Parallel).')
         : vscode.l10n.t('They are deleted one at a time, in this order.');
     }
-    if (spec.claimTemplates.length > 0) {
+    if (spec.claimTemplates.length > 0 && (spec.deletesClaims || keepsVolumes)) {
       const claims = spec.claimTemplates.map((name) => removed(claimBase(name, set.name))).join(', ');
       yield spec.deletesClaims
         ? vscode.l10n.t(

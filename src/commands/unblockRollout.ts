@@ -3,6 +3,7 @@ import { cancelled, UserError } from '../base/errors.ts';
 import { notify, showDialog } from '../host/notify.ts';
 import { requests } from '../protocol/protocol.ts';
 import { present } from '../wording/present.ts';
+import { checkClaims } from './claimCheck.ts';
 import { confirmChange } from './confirm.ts';
 import { rollBack } from './revisions.ts';
 import { deletions } from './rollout.ts';
@@ -47,14 +48,17 @@ export const unblockRollout: MakeVerb = (deps) => ({
       if (answer !== action) throw cancelled();
       return rollBack(deps).run(arg ?? { row: { kind: 'statefulset', set } });
     }
+    const claims = await checkClaims(deps, set, pods);
+    const effect = vscode.l10n.t(
+      "They run an outdated revision and aren't ready, so the StatefulSet waits for them. The deleted pods will be re-created with the correct revision.",
+    );
     return confirmChange(deps, {
       message: vscode.l10n.t('Delete pods of StatefulSet {0} that block its rollout?', set.name),
       detail: [
         causes,
-        vscode.l10n.t(
-          "They run an outdated revision and aren't ready, so the StatefulSet waits for them. The deleted pods will be re-created with the correct revision. They keep their names and volumes.",
-        ),
+        claims.areKept ? `${effect} ${vscode.l10n.t('They keep their names and volumes.')}` : effect,
       ],
+      claims,
       action: vscode.l10n.t('Delete'),
       name: set.name,
       target: set,

@@ -109,7 +109,9 @@ function moreLens(name: string, commands: readonly unknown[]): SetLens {
 function stateLens(row: StatefulSetRow | DaemonSetRow): SetLens {
   const { icon, tooltip } = present(row);
   const needsAttention =
-    row.unready?.isProblem === true || (row.kind === 'statefulset' && row.blocked?.starting === false);
+    row.unready?.isProblem === true ||
+    row.terminatingClaim !== undefined ||
+    (row.kind === 'statefulset' && row.blocked?.starting === false);
   return {
     title: needsAttention ? `$(${icon})\u00a0${readyText(row)}` : readyText(row),
     tooltip: [...tooltip, l10n.t('Context {0}', visible(row.set.context))].join('\n'),

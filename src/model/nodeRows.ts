@@ -4,7 +4,7 @@ import { compareNames, parseOrdinal } from './names.ts';
 import type { Node, Pod, SetObject } from './objects.ts';
 import { place } from './placement.ts';
 import { isUpdated } from './placeRows.ts';
-import { explainPod } from './podReasons.ts';
+import { explainPod, terminatingClaim } from './podReasons.ts';
 import { isNodeReady, podFacts, type StateFacts } from './podState.ts';
 import type { NodePodRow, NodeRow, ProblemRow } from './rows.ts';
 import { setRef, targetRef } from './refs.ts';
@@ -67,6 +67,7 @@ function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): 
     ...(set ? { set: setRef(set, view) } : {}),
     ...(ordinal === undefined ? {} : { ordinal }),
     ...facts,
+    ...terminatingClaim([{ pod }], view),
     pod: podFacts(pod, view, set ? isUpdated(set, pod) : true),
   };
 }

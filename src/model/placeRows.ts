@@ -1,6 +1,7 @@
 import type { Coverage, Place } from './coverage.ts';
 import { formatKey, type GroupName } from './keys.ts';
 import type { DaemonSet, Pod, SetObject, StatefulSet } from './objects.ts';
+import { terminatingClaim } from './podReasons.ts';
 import { podFacts } from './podState.ts';
 import { setRef } from './refs.ts';
 import {
@@ -126,6 +127,7 @@ function slotRow(set: StatefulSet, ref: SetRef, slot: Slot, sources: RowSources)
     state: slot.state,
     reasons: slot.reasons,
     ...podAndPorts(set, slot.pod, ref),
+    ...terminatingClaim([slot], sources.view),
     ...recreation(key, sources),
   };
 }
@@ -141,6 +143,7 @@ function placeRow(set: DaemonSet, ref: SetRef, place: Place, sources: RowSources
     state: place.state,
     reasons: place.reasons,
     ...podAndPorts(set, place.pod, ref),
+    ...terminatingClaim([place], sources.view),
     ...recreation(key, sources),
   };
 }

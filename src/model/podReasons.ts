@@ -177,3 +177,21 @@ function claimReason(pod: Pod, name: string, waitsForClaim: boolean, sources: Po
   }
   return [{ code: 'claim', name, phase, deleting, ...(message === undefined ? {} : { message }) }];
 }
+
+/**
+ * Finds a claim that is being deleted while one of the pods keeps it alive. Unscheduled pods don't protect their claims, and
+ * it's too late to warn about terminating pods.
+ */
+export function terminatingClaim(
+  members: readonly { readonly pod?: Pod | undefined }[],
+  sources: Pick<PodSources, 'claim'>,
+): { readonly terminatingClaim?: string } {
+  for (const { pod } of members) {
+    if (pod?.nodeName === undefined || pod.meta.deleting !== undefined) continue;
+    const name = pod.claims.find(
+      (claim) => sources.claim(pod.meta.namespace, claim)?.meta.deleting !== undefined,
+    );
+    if (name !== undefined) return { terminatingClaim: name };
+  }
+  return {};
+}

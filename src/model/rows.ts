@@ -142,6 +142,12 @@ interface MeasuredRow extends RowBase {
   readonly usage?: Usage;
 }
 
+/** The row of a set or a pod. */
+interface WorkloadRow extends MeasuredRow {
+  /** A claim that is being deleted while a pod of this row still uses it. */
+  readonly terminatingClaim?: string;
+}
+
 export interface NamespaceRow extends RowBase {
   readonly kind: 'namespace';
   readonly context: string;
@@ -164,7 +170,7 @@ export interface UnreadyPlace {
   readonly podUid?: string;
 }
 
-export interface StatefulSetRow extends MeasuredRow {
+export interface StatefulSetRow extends WorkloadRow {
   readonly kind: 'statefulset';
   readonly set: SetRef;
   readonly ready: number;
@@ -181,7 +187,7 @@ export interface StatefulSetRow extends MeasuredRow {
   readonly ports: readonly PortFacts[];
 }
 
-export interface DaemonSetRow extends MeasuredRow {
+export interface DaemonSetRow extends WorkloadRow {
   readonly kind: 'daemonset';
   readonly set: SetRef;
   readonly ready: number;
@@ -198,7 +204,7 @@ export interface DaemonSetRow extends MeasuredRow {
 }
 
 /** An ordinal of a StatefulSet, with or without a pod. */
-export interface SlotRow extends MeasuredRow {
+export interface SlotRow extends WorkloadRow {
   readonly kind: 'slot';
   readonly set: SetRef;
   readonly ordinal: number;
@@ -212,7 +218,7 @@ export interface SlotRow extends MeasuredRow {
 }
 
 /** A node of a DaemonSet, with or without a pod. */
-export interface PlaceRow extends MeasuredRow {
+export interface PlaceRow extends WorkloadRow {
   readonly kind: 'place';
   readonly set: SetRef;
   readonly node: string;
@@ -288,7 +294,7 @@ export interface NodeRow extends MeasuredRow, NodeRef {
 }
 
 /** A pod below its node in the Nodes view. */
-export interface NodePodRow extends MeasuredRow {
+export interface NodePodRow extends WorkloadRow {
   readonly kind: 'nodePod';
   readonly set?: SetRef;
   readonly ordinal?: number;

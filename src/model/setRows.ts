@@ -14,7 +14,7 @@ import {
   type UnreadyPlace,
 } from './rows.ts';
 import { isInRange, slots, type Slot, type Slots, type SlotSources } from './slots.ts';
-import { isProblem, type PodSources } from './podReasons.ts';
+import { isProblem, terminatingClaim, type PodSources } from './podReasons.ts';
 import { isNodeReady, type StateFacts } from './podState.ts';
 import type { RowSources, StoreView, TimedRow } from './storeView.ts';
 
@@ -181,6 +181,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
       : {}),
     deleting: set.meta.deleting !== undefined,
     ...unready(ordinals, ({ name }) => name, set.podManagementPolicy !== 'Parallel'),
+    ...terminatingClaim(ordinals.concat(found?.leftovers ?? []), sources.view),
     ports: set.ports,
   };
 }
@@ -208,6 +209,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
     rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
     deleting: set.meta.deleting !== undefined,
     ...unready(found?.places ?? [], ({ node }) => node, false),
+    ...terminatingClaim(found?.places ?? [], sources.view),
     ports: set.ports,
   };
 }

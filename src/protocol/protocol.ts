@@ -1,5 +1,6 @@
 import type { ErrorData } from '../base/errors.ts';
 import type {
+  AffectedPods,
   ApplyOutcome,
   Comparison,
   ContextInfo,
@@ -14,6 +15,7 @@ import type {
   ReplacePlan,
   Revision,
   SetSpec,
+  TerminatingClaims,
   VolumeTemplate,
   WatchState,
 } from '../cluster/types.ts';
@@ -42,6 +44,7 @@ import type { StartForward } from './forwards.ts';
 
 export type { StartForward };
 export type {
+  AffectedPods,
   ApplyOutcome,
   Comparison,
   DeletePlan,
@@ -54,6 +57,7 @@ export type {
   ReplacePlan,
   Revision,
   SetSpec,
+  TerminatingClaims,
   VolumeTemplate,
 };
 
@@ -297,6 +301,9 @@ export const requests = {
 
   /** Checks whether an operation can be offered. Returns whether the target's context is protected. @throws UserError (`forbidden`) */
   checkChange: request<{ target: TargetRef; needs: readonly Permission[] }, boolean>('change/check'),
+  terminatingClaims: request<{ target: TargetRef; pods: readonly AffectedPods[] }, TerminatingClaims>(
+    'pod/claims',
+  ),
   /** Returns false if the pod was kept because of `unlessReady`. */
   deletePod: request<{ pod: PodRef; force?: boolean; unlessReady?: boolean } & DryRun, boolean>('pod/delete'),
   /** Deletes a pod and waits until its successor is ready. */

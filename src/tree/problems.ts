@@ -20,9 +20,9 @@ export function comesFirst(row: Row, children?: readonly Row[]): boolean {
       return row.notReady > 0 && (children?.some((child) => comesFirst(child)) ?? true);
     case 'statefulset':
     case 'daemonset':
-      return row.unready?.isProblem ?? false;
+      return row.unready?.isProblem === true || row.terminatingClaim !== undefined;
     case 'place':
-      return isProblem(row);
+      return isProblem(row) || row.terminatingClaim !== undefined;
     default:
       return false;
   }
@@ -30,6 +30,10 @@ export function comesFirst(row: Row, children?: readonly Row[]): boolean {
 
 /** Returns a lower number for a worse problem, and undefined for rows without a problem. */
 export function problemRank(row: Row): number | undefined {
+  return 'terminatingClaim' in row ? 0 : readinessRank(row);
+}
+
+function readinessRank(row: Row): number | undefined {
   switch (row.kind) {
     case 'namespace':
       // The more workloads aren't ready, the worse the problem.

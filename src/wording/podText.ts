@@ -5,7 +5,15 @@ import type { StateFacts } from '../model/podState.ts';
 import type { NodePodRow, PlaceRow, PlaceState, Reason, SlotRow } from '../model/rows.ts';
 import { causeText } from './causeText.ts';
 import { reasonText, stateText } from './reasonText.ts';
-import { contextValue, join, restartsText, stateIcon, warningIcon, type RowText } from './rowText.ts';
+import {
+  contextValue,
+  join,
+  restartsText,
+  stateIcon,
+  warningIcon,
+  withClaimWarning,
+  type RowText,
+} from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 
 type PodRow = SlotRow | PlaceRow | NodePodRow;
@@ -19,8 +27,8 @@ export function podText(row: PodRow): RowText {
   const revision = pod && !pod.updated ? l10n.t('old revision') : '';
   const details = reasons.map(reasonText);
   const status = pod?.status ?? stateOf(row);
-  const isRepeated = details.some((text) => text.toLowerCase().includes(status.toLowerCase()));
-  return {
+  const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
+  const text = {
     noun: row.kind === 'place' ? l10n.t('Node') : l10n.t('Pod'),
     label: labelOf(row),
     description: join(placeText(row), containers, nearLimitText(row.usage), restarts, revision, recreated),
@@ -34,6 +42,7 @@ export function podText(row: PodRow): RowText {
       ...usageLines(row.usage),
     ].filter(Boolean),
   };
+  return withClaimWarning(text, row.terminatingClaim);
 }
 
 function labelOf(row: PodRow): string {

@@ -67,3 +67,20 @@ export function podsText(count: number): string {
   if (count === 0) return l10n.t('no pods');
   return count === 1 ? l10n.t('1 pod') : l10n.t('{0} pods', count);
 }
+
+/** Adds a warning to the row of a set or pod if one of its claims is being deleted. */
+export function withClaimWarning(text: RowText, claim: string | undefined): RowText {
+  if (claim === undefined) return text;
+  return {
+    ...text,
+    ...(text.icon === errorIcon.icon ? {} : warningIcon),
+    description: join(l10n.t('Claim being deleted, data at risk: {0}', claim), text.description),
+    tooltip: [
+      ...text.tooltip,
+      l10n.t(
+        'Volume claim {0} is being deleted. Its data will be lost when the pods that use it are deleted or re-created.',
+        claim,
+      ),
+    ],
+  };
+}

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { DaemonSetRow, StatefulSetRow, UnreadyPlace } from '../model/rows.ts';
 import { causeText } from './causeText.ts';
 import { reasonText, stateText } from './reasonText.ts';
-import { contextValue, errorIcon, join, warningIcon, type RowText } from './rowText.ts';
+import { contextValue, errorIcon, join, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 
 type SetRow = StatefulSetRow | DaemonSetRow;
@@ -17,7 +17,7 @@ export function setText(row: SetRow): RowText {
   const { set, unready } = row;
   const problem = unready?.isProblem ? unready : undefined;
   const progress = progressText(row);
-  return {
+  const text = {
     noun: set.kind,
     label: set.name,
     description: join(
@@ -38,6 +38,7 @@ export function setText(row: SetRow): RowText {
       ...usageLines(row.usage),
     ].filter(Boolean),
   };
+  return withClaimWarning(text, row.terminatingClaim);
 }
 
 function nearText({ usage }: SetRow): string {

@@ -21,6 +21,7 @@ import {
   scaleSet,
   setPartition,
 } from '../cluster/setOperations.ts';
+import { terminatingClaims } from '../cluster/terminatingClaims.ts';
 import { deletePod } from '../cluster/verbs.ts';
 import type { Env } from '../cluster/types.ts';
 import { targetRef } from '../model/refs.ts';
@@ -44,6 +45,9 @@ export function serveVerbs(
       await deletePod(api, pod, { signal, ...(force ? { gracePeriodSeconds: 0 } : {}) });
       return true;
     }),
+  );
+  answers.on(requests.terminatingClaims, async ({ target, pods }, signal) =>
+    terminatingClaims((await sessions.of(target)).client, pods, signal),
   );
   answers.on(requests.podNode, async ({ pod }, signal) =>
     nodeOfPod((await sessions.of(pod)).client, pod, signal),

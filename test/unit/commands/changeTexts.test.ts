@@ -20,7 +20,8 @@ async function run(
   more: object = {},
 ): Promise<string> {
   fake.reset(...answers);
-  const request = ({ method }: { method: string }): Promise<unknown> => Promise.resolve(results[method]);
+  const request = ({ method }: { method: string }): Promise<unknown> =>
+    Promise.resolve(method === requests.terminatingClaims.method ? { names: [] } : results[method]);
   const row =
     make === previewDrain ? { kind: 'node', context: 'ctx', name: 'n1' } : { kind: 'statefulset', set };
   const verb = make({ worker: { request }, settings: {}, ...more } as never);
@@ -109,7 +110,7 @@ test('Preview Drain lists disruption budgets that block the drain, and sets that
 
 test('the partition counts from the first ordinal', () => {
   const spec = { pods: 3, firstOrdinal: 5, partition: 1, maxUnavailable: '1', unready: [] };
-  assert.match(rolloutText(set as never, spec as never).join(), /ordinals below 6 /);
+  assert.match(rolloutText(set as never, spec as never, true).join(), /ordinals below 6 /);
 });
 
 test('Uncordon changes all selected nodes, or asks for a cordoned node', async () => {

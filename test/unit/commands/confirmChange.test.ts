@@ -26,6 +26,7 @@ async function run(answers: readonly string[], denied = '', found = plan): Promi
   const sent: unknown[] = [];
   const request = ({ method }: { method: string }, params: never): Promise<unknown> => {
     if (method === requests.planDelete.method) return Promise.resolve(found);
+    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
     if (method === requests.checkChange.method) {
       const { needs } = params as { needs: readonly Permission[] };
       return needs.some(({ resource }) => resource === denied)

@@ -17,6 +17,7 @@ async function run(
   ): Promise<unknown> => {
     if (method === requests.podNode.method) return Promise.resolve({ name: 'n1', is: nodes[pod.name] });
     if (method === requests.checkChange.method) return Promise.resolve(false);
+    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
     deleted.push(pod.name);
     return Promise.resolve({});
   };

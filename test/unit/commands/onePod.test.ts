@@ -17,7 +17,8 @@ async function dialogOf(
   answers: Readonly<Record<string, unknown>>,
 ): Promise<string> {
   fake.reset();
-  const request = ({ method }: { method: string }): Promise<unknown> => Promise.resolve(answers[method]);
+  const request = ({ method }: { method: string }): Promise<unknown> =>
+    Promise.resolve(method === requests.terminatingClaims.method ? { names: [] } : answers[method]);
   const verb = make({ worker: { request }, settings: {} } as never);
   await verb.run({ row }).catch((error: { code?: string }) => assert.equal(error.code, 'cancelled'));
   return fake.texts('dialog').join();

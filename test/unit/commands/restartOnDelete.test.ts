@@ -29,6 +29,7 @@ async function restart(...states: readonly string[]): Promise<readonly string[]>
       return Promise.resolve(result);
     }
     if (method === requests.checkChange.method) return Promise.resolve(false);
+    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
     const { name } = params.pod;
     if (current[Number(name.slice(3))] === 'starting') {
       current.fill('ready');

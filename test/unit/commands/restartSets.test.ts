@@ -12,6 +12,7 @@ async function restart(...onDelete: readonly boolean[]): Promise<readonly string
   const request = ({ method }: { method: string }, { set }: { set: { name: string } }): Promise<unknown> => {
     if (method === requests.setSpec.method)
       return Promise.resolve({ ...spec, updatesOnDelete: onDelete[Number(set.name.slice(3))] });
+    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
     if (method === requests.restartSet.method) restarted.push(set.name);
     return Promise.resolve(false);
   };

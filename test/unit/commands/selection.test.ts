@@ -47,6 +47,7 @@ function deps(answer: (params: never) => unknown = () => undefined) {
   const sent: { readonly method: string; readonly params: unknown }[] = [];
   const request = async ({ method }: { method: string }, params: unknown): Promise<unknown> => {
     if (method === requests.checkChange.method) return false;
+    if (method === requests.terminatingClaims.method) return { names: [] };
     sent.push({ method, params });
     return answer(params as never);
   };

@@ -3,9 +3,11 @@ import { UserError } from '../base/errors.ts';
 import { delay, systemClock, type Clock } from '../base/timers.ts';
 import { dryRun, type Api } from './api.ts';
 import { claimPath, claimsIn } from './claims.ts';
+import { claimUsers } from './claimUsers.ts';
 import type { Client } from './client.ts';
 import { isWorkload } from './deleteOrder.ts';
 import { objectPath } from './discovery.ts';
+import { Owners, type Doomed } from './findClaims.ts';
 import type { RawObject } from './list.ts';
 import type { Step } from './podsLeft.ts';
 import { podsLeft, selectorOf, deletionTimeout } from './podsLeft.ts';
@@ -31,7 +33,8 @@ export interface DeleteInOrderOptions {
  * Deletes the planned objects by UID. The `claims` option selects which of the plan's two lists to use.
  * Waits until each object and its pods are gone before deleting the next object.
  * With `keep`, first makes sure that deleting a StatefulSet won't delete its claims.
- * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced, or `cancelled`
+ * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced or a remaining
+ * pod uses a claim, `forbidden` if pods can't be listed to check that, or `cancelled`
  */
 export async function deleteInOrder(
   client: Client,
@@ -40,12 +43,16 @@ export async function deleteInOrder(
 ): Promise<void> {
   const steps = await stepsOf(client, plan, options);
   const { signal, clock = systemClock, claims } = options;
+  // Check before the first step, because deleting a claim's owner also deletes the claim.
+  const assertUnused = claimCheck(client, plan, options);
+  await assertUnused(steps);
   const sets = steps.filter((step) => step.kind === 'StatefulSet');
   if (claims === 'keep') for (const set of sets) await retainClaims(client, set, { clock, signal });
   for (const [done, step] of steps.entries()) {
     const report = (message: string): void => options.onProgress({ done, total: steps.length, message });
     report(step.what);
     if (step.kind === 'Namespace') await assertNoNewClaims(client, step.name, plan, signal);
+    if (done > 0) await assertUnused([step]);
     const live = await remove(client, step, signal);
     await untilGone(client, step, live, options, report);
   }
@@ -58,7 +65,44 @@ export async function tryDeletion(
   plan: DeletePlan,
   options: Pick<DeleteInOrderOptions, 'claims' | 'signal'>,
 ): Promise<void> {
-  for (const step of await stepsOf(client, plan, options)) await remove(dryRun(client), step, options.signal);
+  const steps = await stepsOf(client, plan, options);
+  await claimCheck(client, plan, options)(steps);
+  for (const step of steps) await remove(dryRun(client), step, options.signal);
+}
+
+/** Returns a function that throws if one of the steps deletes a claim that a pod uses, unless the plan also deletes that pod. */
+function claimCheck(
+  client: Client,
+  plan: DeletePlan,
+  { claims: choice, signal }: Pick<DeleteInOrderOptions, 'claims' | 'signal'>,
+): (steps: readonly Step[]) => Promise<void> {
+  const doomed = new Map<string, Doomed>();
+  for (const { object, uid } of plan.objects) {
+    if (uid !== undefined && plan.deletes[choice].includes(uid)) doomed.set(uid, { ...object, uid });
+  }
+  // Remember the pods that will be deleted. Their owners may be gone by the next check.
+  const leaving = new Set(doomed.keys());
+  return async (steps) => {
+    const claims = steps.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+    for (const [namespace, own] of Map.groupBy(claims, (claim) => claim.namespace ?? '')) {
+      const names = new Set(own.map(({ name }) => name));
+      const owners = new Owners({ client, doomed, signal }, namespace);
+      for (const pod of await claimUsers(client, namespace, signal ? { signal } : {})) {
+        const claim = pod.claims.find((name) => names.has(name));
+        if (claim === undefined || leaving.has(pod.uid)) continue;
+        if ((await owners.doomed(pod.owners)).length === 0) throw inUse(namespace, claim, pod.name);
+        leaving.add(pod.uid);
+      }
+    }
+  };
+}
+
+function inUse(namespace: string, claim: string, pod: string): UserError {
+  return new UserError({
+    code: 'conflict',
+    message: l10n.t("Volume claim {0}/{1} wasn't deleted: pod {2} uses it.", namespace, claim, pod),
+    remedy: l10n.t('Keep the claim, or delete the pod or its workload first.'),
+  });
 }
 
 async function stepsOf(

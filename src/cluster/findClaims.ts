@@ -92,12 +92,12 @@ async function listed(
 }
 
 /** Finds owners within a namespace. Lists each kind of owner only once. */
-class Owners {
-  readonly #search: Search;
+export class Owners {
+  readonly #search: Omit<Search, 'sets'>;
   readonly #namespace: string;
   readonly #lists = new Map<string, Promise<ReadonlyMap<string, readonly OwnerRef[]>>>();
 
-  constructor(search: Search, namespace: string) {
+  constructor(search: Omit<Search, 'sets'>, namespace: string) {
     this.#search = search;
     this.#namespace = namespace;
   }

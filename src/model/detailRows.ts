@@ -4,7 +4,7 @@ import type { Claim, ClaimTemplate, Pod, StatefulSet, Warning } from './objects.
 import { containerFailure, containerStatus, isUnhealthy } from './podState.ts';
 import { podRef } from './refs.ts';
 import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row, TargetRef, WarningRow } from './rows.ts';
-import { retainedClaims, slotsOf } from './setRows.ts';
+import { retainedClaims, slotsOf, unused } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
 import { isResolved, newestWarnings } from './warnings.ts';
 
@@ -97,7 +97,7 @@ function missingClaim(
 }
 
 export function retainedRows(parent: string, set: StatefulSet, sources: RowSources): readonly ClaimRow[] {
-  return slotsOf(set, sources).retained.map((claim) => retainedRow(parent, claim, sources));
+  return unused(slotsOf(set, sources).retained, sources).map((claim) => retainedRow(parent, claim, sources));
 }
 
 /** Returns the row *Retained volumes* for the claims of deleted sets. */

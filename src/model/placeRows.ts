@@ -14,7 +14,7 @@ import {
   type SetRef,
   type SlotRow,
 } from './rows.ts';
-import { coverageOf, setKey, slotsOf } from './setRows.ts';
+import { coverageOf, setKey, slotsOf, unused } from './setRows.ts';
 import type { Slot, Slots } from './slots.ts';
 import type { RowSources } from './storeView.ts';
 import { problemRow } from './detailRows.ts';
@@ -41,7 +41,7 @@ function slotChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
     : found.slots.map((slot) => slotRow(set, ref, slot, sources));
   return [
     ...places,
-    ...groupRow(ref, 'retainedVolumes', found.retained.length),
+    ...groupRow(ref, 'retainedVolumes', unused(found.retained, sources).length),
     ...groupRow(ref, 'leftoverPods', found.leftovers.length),
   ];
 }

@@ -99,13 +99,21 @@ export function namespaceRows(sources: RowSources, namespaces?: readonly string[
     }));
 }
 
-/** Returns the claims of deleted sets. Skips namespaces whose sets haven't been listed yet. */
+/** Returns the unused claims of deleted sets. Skips namespaces whose sets haven't been listed yet. */
 export function retainedClaims(
   sources: RowSources,
   namespaces: readonly string[] | undefined,
 ): readonly Claim[] {
   const claims = sources.view.retainedClaims(namespaces);
-  return claims.filter(({ meta }) => sources.hasSets?.(meta.namespace) ?? true);
+  return unused(
+    claims.filter(({ meta }) => sources.hasSets?.(meta.namespace) ?? true),
+    sources,
+  );
+}
+
+/** Returns the claims that no pod uses, according to the server. */
+export function unused(claims: readonly Claim[], sources: RowSources): readonly Claim[] {
+  return claims.filter((claim) => sources.isUnused?.(claim));
 }
 
 function isReady(set: SetObject): boolean {

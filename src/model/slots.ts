@@ -20,7 +20,7 @@ export interface Slots {
   readonly slots: readonly Slot[];
   /** The pods whose ordinals are outside the set's range, in ascending order. */
   readonly leftovers: readonly Slot[];
-  /** Unused claims whose ordinals are out of range. */
+  /** The claims whose ordinals are out of range, and that no pod of this set uses. Other pods may use them. */
   readonly retained: readonly Claim[];
 }
 

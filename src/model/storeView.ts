@@ -21,7 +21,7 @@ export interface StoreView extends TargetRef {
   claim(namespace: string, name: string): Claim | undefined;
   /** Returns the claims created from the set's templates, including those whose ordinals are out of range. */
   claimsOf(set: StatefulSet): readonly Claim[];
-  /** Returns the claims of deleted StatefulSets, unsorted. */
+  /** Returns the claims of deleted StatefulSets, unsorted. Pods may still use them: see {@link RowSources.isUnused}. */
   retainedClaims(namespaces?: readonly string[]): readonly Claim[];
   warningsOf(uid: string): readonly Warning[];
 }
@@ -53,4 +53,6 @@ export interface RowSources {
   problem?(what: string): ErrorData | undefined;
   /** Returns whether the StatefulSets of the namespace have been listed. */
   hasSets?(namespace: string): boolean;
+  /** Returns whether the server has confirmed that no pod uses the claim. A call also requests this confirmation. */
+  isUnused?(claim: Claim): boolean;
 }

@@ -37,7 +37,10 @@ const warnings = (kind: string): Resource => ({
   trim: trimWarning,
 });
 
-/** The watched resources. Pods are selected by the label `controller-revision-hash`, which only StatefulSet and DaemonSet pods have. */
+/** The label that selects the watched pods. StatefulSets and DaemonSets add it to their pods. */
+export const SET_POD_LABEL = 'controller-revision-hash';
+
+/** The watched resources. */
 export const resources: Readonly<Record<ResourceName, Resource>> = {
   statefulsets: {
     plural: 'statefulsets',
@@ -59,7 +62,7 @@ export const resources: Readonly<Record<ResourceName, Resource>> = {
     plural: 'pods',
     prefix: '/api/v1',
     namespaced: true,
-    query: { labelSelector: 'controller-revision-hash' },
+    query: { labelSelector: SET_POD_LABEL },
     essential: true,
     trim: trimPod,
     protobuf: POD,

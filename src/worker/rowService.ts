@@ -4,7 +4,7 @@ import { Coalescer, type Clock } from '../base/timers.ts';
 import type { Log } from '../cluster/types.ts';
 import { formatKey, parseKey } from '../model/keys.ts';
 import { parseOrdinal } from '../model/names.ts';
-import type { Pod } from '../model/objects.ts';
+import type { Claim, Pod } from '../model/objects.ts';
 import { needsEvents } from '../model/podReasons.ts';
 import { podState } from '../model/podState.ts';
 import { Recreations } from '../model/recreations.ts';
@@ -19,6 +19,7 @@ import { PodWarnings } from './podWarnings.ts';
 import type { ResourceName } from './resources.ts';
 import type { Session } from './session.ts';
 import type { Touched } from './touched.ts';
+import { UnusedClaims } from './unusedClaims.ts';
 
 /** The interval (ms) between pushes. */
 const INTERVAL = 50;
@@ -41,6 +42,8 @@ interface Shown {
   /** When the first of these rows becomes outdated (ms since 1970), for example because it shows an age. */
   readonly until: number;
   readonly unready: readonly Unready[];
+  /** The claims that these rows show or count if no pod uses them. */
+  readonly claims: readonly Claim[];
 }
 
 /**
@@ -61,6 +64,7 @@ export class RowService implements Disposable {
   readonly #push: Coalescer;
   readonly #alarm: Alarm;
   readonly #warnings: PodWarnings;
+  readonly #unused: UnusedClaims;
   readonly usage: PodUsage;
   readonly #hidden = new Set<TreeName>();
   /** Views whose rows must all be computed again. */
@@ -83,6 +87,12 @@ export class RowService implements Disposable {
     this.usage = this.#store.add(
       new PodUsage(session, clock, log, () => {
         for (const view of TREES) this.#stale.add(view);
+        this.#push.request();
+      }),
+    );
+    this.#unused = this.#store.add(
+      new UnusedClaims(session, clock, log, () => {
+        this.#stale.add('sets');
         this.#push.request();
       }),
     );
@@ -122,6 +132,7 @@ export class RowService implements Disposable {
     const shown = this.#shown[view].get(key);
     this.#shown[view].delete(key);
     for (const child of shown?.rows.keys() ?? []) this.forget(view, child);
+    if (shown && shown.claims.length > 0) this.#push.request();
   }
 
   /** Sets whether a view is visible. For hidden views, only the rows that the badge needs are computed. */
@@ -154,6 +165,7 @@ export class RowService implements Disposable {
       problem: (what) => this.#problem(what),
       unlisted: (what, namespace) => this.#session.unlisted(what as ResourceName, namespace),
       hasSets: (namespace) => this.#session.listed(['statefulsets'], namespace),
+      isUnused: (claim) => this.#unused.has(claim),
       setRows: this.#setRows,
       nodeRows: this.#nodeRows,
       ...(this.#places ? { places: this.#places } : {}),
@@ -170,9 +182,16 @@ export class RowService implements Disposable {
 
   #compute(view: TreeName, key: string): { readonly rows: readonly Row[]; readonly shown: Shown } {
     let until = Infinity;
+    const claims: Claim[] = [];
     const sources: RowSources = {
       ...this.sources,
       expectChange: (at) => (until = Math.min(until, at)),
+      isUnused: (claim) => {
+        // The answer also depends on the watched pods.
+        if (!this.#session.listed(['pods'], claim.meta.namespace)) return false;
+        claims.push(claim);
+        return this.#unused.has(claim);
+      },
     };
     const found = key === '' ? rootRows(view, sources, this.#session.namespaces) : childRows(key, sources);
     const rows = found.map((row) => this.usage.addTo(row));
@@ -180,6 +199,7 @@ export class RowService implements Disposable {
       rows: new Map(rows.map((row) => [row.key, this.#text(row)])),
       until,
       unready: rows.flatMap(unready),
+      claims,
     };
     this.#shown[view].set(key, shown);
     this.#alarm.request(until);
@@ -255,7 +275,7 @@ export class RowService implements Disposable {
   }
 
   /**
-   * Requests resource usage for pods, and events for pods that aren't ready.
+   * Requests resource usage for pods, the users of claims, and events for pods that aren't ready.
    * Events are needed only if the pod's row is expanded or nothing else explains the problem.
    */
   #requestDetails(): void {
@@ -266,6 +286,8 @@ export class RowService implements Disposable {
     });
     const uids = (pods: readonly Unready[]): ReadonlySet<string> => new Set(pods.map(({ uid }) => uid));
     this.#warnings.want(uids(wanted), uids(wanted.filter(({ urgent }) => urgent)));
+    const claims = [...this.#shown.sets.values()].flatMap((shown) => shown.claims);
+    this.#unused.want(claims, !this.#hidden.has('sets'));
     const measured = [...this.#shown.sets.keys()].some((key) => key !== '') && !this.#hidden.has('sets');
     this.usage.want(measured || (this.#shown.nodes.size > 0 && !this.#hidden.has('nodes')));
   }

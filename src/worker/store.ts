@@ -105,11 +105,12 @@ export class Store implements StoreView, Disposable {
     for (const warning of warnings) this.#warnings.add(involved, warning);
   }
 
+  /** Returns whether the namespaces have no sets. */
   isEmpty(namespaces: readonly string[] | undefined): boolean {
     for (const set of this.#sets.values()) {
       if (!namespaces || namespaces.includes(set.meta.namespace)) return false;
     }
-    return this.retainedClaims(namespaces).length === 0;
+    return true;
   }
 
   sets(namespaces?: readonly string[]): readonly SetObject[] {
@@ -169,7 +170,7 @@ export class Store implements StoreView, Disposable {
 
   /**
    * Returns the claims of deleted StatefulSets, and those from {@link keepClaims}. Claims of deleted StatefulSets are recognized by names
-   * like `data-web-0`. Claims of Deployments don't have such names.
+   * like `data-web-0`. Pods that aren't watched may still use them.
    */
   retainedClaims(namespaces?: readonly string[]): readonly Claim[] {
     const found = new Set<Claim>();
@@ -184,9 +185,13 @@ export class Store implements StoreView, Disposable {
       if (base === undefined || this.#setsByClaimBase.get(base).size === 0) found.add(claim);
     }
     return [...found].filter(
-      (claim) =>
-        (!namespaces || namespaces.includes(claim.meta.namespace)) && this.#podsMounting(claim).length === 0,
+      (claim) => (!namespaces || namespaces.includes(claim.meta.namespace)) && !this.isMounted(claim),
     );
+  }
+
+  /** Returns whether a watched pod uses the claim. */
+  isMounted(claim: Claim): boolean {
+    return this.#podsMounting(claim).length > 0;
   }
 
   warningsOf(uid: string): readonly Warning[] {

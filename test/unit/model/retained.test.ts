@@ -20,7 +20,7 @@ function storeOf(claims: readonly Claim[]): { store: Store; from: RowSources; ch
   const changes: Touched[] = [];
   store.onDidChange((touched) => changes.push(touched));
   store.apply('persistentvolumeclaims/*', 'persistentvolumeclaims', { type: 'replace', objects: claims });
-  return { store, from: { view: store, now: NOW }, changes };
+  return { store, from: { view: store, now: NOW, isUnused: () => true }, changes };
 }
 
 const names = (rows: readonly Row[]): readonly string[] => rows.map((row) => present(row).label);
@@ -60,9 +60,8 @@ describe('retained volumes', () => {
 
   test('includes a claim without a claim template if the user kept it', () => {
     const { store, from } = storeOf([claim('backup'), claim('uploads')]);
-    assert.equal(store.isEmpty(undefined), true);
+    assert.deepEqual(rootRows('sets', from, undefined), []);
     store.keepClaims(['claim-backup', 'claim-gone']);
-    assert.equal(store.isEmpty(undefined), false);
     assert.deepEqual(names(childRows(`retained/ctx/shop`, from)), ['backup']);
     assert.deepEqual(rootRows('sets', from, ['elsewhere']), []);
   });

@@ -183,5 +183,5 @@ export function rowSources(
   for (const [resource, list] of Object.entries(objects)) {
     store.apply(resource, resource as ResourceName, { type: 'replace', objects: list });
   }
-  return { view: store, now: NOW, ...more };
+  return { view: store, now: NOW, isUnused: () => true, ...more };
 }

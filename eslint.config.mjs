@@ -73,7 +73,7 @@ function boundaries(name) {
 // VS Code turns parts of the text that these functions show into icons, or into links that run commands. Only these files may call
 // them, because they remove icons and links from foreign text first.
 const shown = {
-  files: ['src/host/notify.ts', 'src/host/quickInput.ts', 'src/commands/multiStep.ts'],
+  files: ['src/host/notify.ts', 'src/host/quickInput.ts', 'src/host/multiStep.ts'],
   calls: [
     ...['showInformationMessage', 'showWarningMessage', 'showErrorMessage', 'withProgress'],
     ...['setStatusBarMessage', 'showInputBox', 'createInputBox', 'showQuickPick', 'createQuickPick'],

@@ -11,16 +11,16 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const needed = [22, 18];
 
 const targets = {
-  animation: 'scripts/animation.ts',
-  bench: 'test/bench/main.ts',
+  animation: 'dev/demo/animation.ts',
+  bench: 'dev/bench/main.ts',
   build: 'scripts/build.ts',
   chaos: 'test/chaos/main.ts',
-  cluster: 'test/cluster/main.ts',
+  cluster: 'dev/cluster/main.ts',
   'lint-manifests': 'src/cli.ts',
   package: 'scripts/package.ts',
   scaffolds: 'scripts/scaffolds.ts',
   score: 'scripts/scoreCorpus.ts',
-  start: 'scripts/start.ts',
+  start: 'dev/demo/start.ts',
   test: 'scripts/test.ts',
 };
 

@@ -1,10 +1,10 @@
-// Generates the Kubernetes field data in src/schema and src/language: `node scripts/kubernetesData.ts [1.38.0]`. Adds the given release to
-// src/schema/releases.json, replacing any earlier patch release of the same minor version. Uses Go to download the sources.
+// Generates the Kubernetes field data in src/manifests/schema and src/manifests/language: `node scripts/kubernetesData.ts [1.38.0]`. Adds the given release to
+// src/manifests/schema/releases.json, replacing any earlier patch release of the same minor version. Uses Go to download the sources.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import known from '../src/schema/releases.json' with { type: 'json' };
-import { kinds } from '../src/schema/kinds.ts';
+import known from '../src/manifests/schema/releases.json' with { type: 'json' };
+import { kinds } from '../src/manifests/schema/kinds.ts';
 
 interface Schema {
   readonly $ref?: string;
@@ -249,12 +249,12 @@ function write(path: string, data: unknown): void {
 const types = allTypes();
 const own = written(types);
 writeFileSync(
-  new URL('../src/schema/releases.json', import.meta.url),
+  new URL('../src/manifests/schema/releases.json', import.meta.url),
   `[${releases.map((release) => `"${release}"`).join(', ')}]\n`,
 );
-write('src/schema/tables.json', tablesOf(types));
-write('src/schema/gates.json', gatesOf(types, own));
-write('src/language/fieldDocs.json', docsOf(types, own));
+write('src/manifests/schema/tables.json', tablesOf(types));
+write('src/manifests/schema/gates.json', gatesOf(types, own));
+write('src/manifests/language/fieldDocs.json', docsOf(types, own));
 
 const workflow = new URL('../.github/workflows/ci.yml', import.meta.url);
 const newest = releases.at(-1)?.split('.', 2).join('.');

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
-import { catalogue } from '../src/scaffold/catalogue.ts';
-import type { Answers, System } from '../src/scaffold/system.ts';
-import { sharedCluster } from '../test/cluster/cluster.ts';
+import { catalogue } from '../src/manifests/scaffold/catalogue.ts';
+import type { Answers, System } from '../src/manifests/scaffold/system.ts';
+import { sharedCluster } from '../dev/cluster/cluster.ts';
 import { allAnswers, podAnswers } from '../test/support/answers.ts';
 import { ScaffoldChecks } from '../test/support/scaffoldChecks.ts';
 

@@ -2,8 +2,8 @@ import { existsSync, globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Cluster } from '../test/cluster/cluster.ts';
-import { realNodePackages, realNodeSupport } from '../test/cluster/realNode/support.ts';
+import type { Cluster } from '../dev/cluster/cluster.ts';
+import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
 import { endChildren, runNode } from './lib/child.ts';
 import { atEnd, end, endOnSignals } from './lib/endings.ts';
@@ -217,8 +217,8 @@ const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = 
     const incremental = remembers ? ['--incremental', '--tsBuildInfoFile', cached('types.json')] : [];
     const results = [
       await tool(output, 'typescript-7/bin/tsc', '-p', '.', ...incremental),
-      await tool(output, 'typescript-7/bin/tsc', '-p', 'src/map'),
-      await tool(output, 'typescript-7/bin/tsc', '-p', 'test/unit/map'),
+      await tool(output, 'typescript-7/bin/tsc', '-p', 'src/features/map/webview'),
+      await tool(output, 'typescript-7/bin/tsc', '-p', 'test/unit/features/map/webview'),
     ];
     return check(results.every(Boolean));
   },

@@ -9,11 +9,11 @@ import { help, parseOptions, severities, UsageError, type Options } from './cli/
 import { locate, type FileResult, type NamedFile } from './cli/result.ts';
 import { readRuleDocs, sarifLog } from './cli/sarif.ts';
 import { painted, plain, summary, textReport } from './cli/text.ts';
-import { lint } from './lint/lint.ts';
-import type { Severity } from './lint/rule.ts';
-import { rules } from './lint/rules.ts';
-import { yamlSyntax } from './lint/syntax.ts';
-import { parse } from './manifest/parse.ts';
+import { lint } from './manifests/lint/lint.ts';
+import type { Severity } from './manifests/lint/rule.ts';
+import { rules } from './manifests/lint/rules.ts';
+import { yamlSyntax } from './manifests/lint/syntax.ts';
+import { parse } from './manifests/yaml/parse.ts';
 
 /** Returns a file's path, or the paths of all YAML files in a folder and its subfolders. */
 function filesAt(path: string): string[] {

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { systemClock } from './base/timers.ts';
-import { registerVerbs } from './commands/register.ts';
-import { registerEditor } from './editor/register.ts';
+import { registerVerbs } from './host/registerCommands.ts';
+import { registerEditor } from './features/editor/register.ui.ts';
 import { Choices } from './host/choices.ts';
 import { LiveCluster } from './host/liveCluster.ts';
-import { Replacements } from './host/replacements.ts';
+import { Replacements } from './operations/volumes/replacements.ui.ts';
 import { Settings } from './host/settings.ts';
 import { requireTrust } from './host/trust.ts';
 import { WorkerClient, type WorkerThread } from './host/workerClient.ts';
-import { startThread } from './thread.ts';
-import { Views } from './tree/views.ts';
+import { startThread } from './rpc/thread.ts';
+import { Views } from './features/tree/views.ui.ts';
 
 /** For tests and benchmarks. */
 export interface Internals {

@@ -15,7 +15,7 @@ concurrency:
 
 env:
   CI: 'true'
-  # The newest release in src/schema/releases.json.
+  # The newest release in src/manifests/schema/releases.json.
   KUBERNETES_VERSION: '1.37'
 
 jobs:
@@ -46,12 +46,12 @@ jobs:
           cache: npm
           cache-dependency-path: |
             package-lock.json
-            test/vscode/package-lock.json
+            dev/vscode/package-lock.json
       - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
         if: runner.os != 'Windows'
         with:
-          go-version-file: test/cluster/metrics-server/go.mod
-          cache-dependency-path: test/cluster/**/go.sum
+          go-version-file: dev/cluster/metrics-server/go.mod
+          cache-dependency-path: dev/cluster/**/go.sum
       # Installs the databases for tests.
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
         if: runner.os != 'Windows'
@@ -62,7 +62,7 @@ jobs:
         if: runner.os != 'Windows'
         with:
           path: .cache/cluster
-          key: cluster-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('test/cluster/**/go.sum', 'test/cluster/**/go.mod', 'test/cluster/**/*.go', 'src/schema/releases.json') }}
+          key: cluster-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('dev/cluster/**/go.sum', 'dev/cluster/**/go.mod', 'dev/cluster/**/*.go', 'src/manifests/schema/releases.json') }}
       # Runs as root to create the real node's namespaces and mounts, and to install packages.
       - name: npm test
         if: runner.os == 'Linux'

@@ -48,8 +48,8 @@ exports.Agent = require('./lib/dispatcher/agent');`,
  * They get their own copy of everything that they import.
  */
 const deferred = {
-  parser: { entry: 'src/manifest/parse.ts', functions: ['parse', 'manifestOf'] },
-  connection: { entry: 'src/connection.ts', functions: ['connectTo'] },
+  parser: { entry: 'src/manifests/yaml/parse.ts', functions: ['parse', 'manifestOf'] },
+  connection: { entry: 'src/rpc/connection.ts', functions: ['connectTo'] },
 };
 
 const defer: Plugin = {
@@ -108,7 +108,10 @@ function deferredOptions(name: keyof typeof deferred, production: boolean): Buil
 function pageOptions(production: boolean): BuildOptions {
   return {
     absWorkingDir: root,
-    entryPoints: ['main.ts', 'map.css'].map((file) => ({ in: `src/map/${file}`, out: 'map' })),
+    entryPoints: ['main.ts', 'map.css'].map((file) => ({
+      in: `src/features/map/webview/${file}`,
+      out: 'map',
+    })),
     outdir: 'dist',
     bundle: true,
     format: 'esm',
@@ -162,7 +165,7 @@ export async function bundles(mode: {
     extension: options('extension', 'src/extension.ts', mode.production, [defer, mergeStart('extension')]),
     parser: deferredOptions('parser', mode.production),
     connection: deferredOptions('connection', mode.production),
-    worker: options('worker', 'src/worker/main.ts', mode.production, [mergeStart('worker')]),
+    worker: options('worker', 'src/worker.ts', mode.production, [mergeStart('worker')]),
     cli: options('cli', 'src/cli.ts', mode.production),
     map: pageOptions(mode.production),
   };

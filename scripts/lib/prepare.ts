@@ -1,11 +1,11 @@
 import { UserError } from '../../src/base/errors.ts';
-import { type Cluster, prepareRealNode, startCluster } from '../../test/cluster/cluster.ts';
-import { ensureBinaries } from '../../test/cluster/binaries.ts';
-import { hasMongo } from '../../test/cluster/mongo.ts';
-import { realNodeSupport } from '../../test/cluster/realNode/support.ts';
+import { type Cluster, prepareRealNode, startCluster } from '../../dev/cluster/cluster.ts';
+import { ensureBinaries } from '../../dev/cluster/binaries.ts';
+import { hasMongo } from '../../dev/cluster/mongo.ts';
+import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { findHost } from '../../test/integration/run.ts';
-import { hostSupport, installHost } from '../../test/vscode/host.ts';
-import { browserPath } from '../../test/vscode/window.ts';
+import { hostSupport, installHost } from '../../dev/vscode/host.ts';
+import { browserPath } from '../../dev/vscode/window.ts';
 import { atEnd } from './endings.ts';
 import { aptCommand, ensurePackages } from './systemPackages.ts';
 

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
-import type { Severity } from '../lint/rule.ts';
-import { newestVersion, parseVersion, versionText, type Version } from '../schema/versions.ts';
+import type { Severity } from '../manifests/lint/rule.ts';
+import { newestVersion, parseVersion, versionText, type Version } from '../manifests/schema/versions.ts';
 
 const formats = ['text', 'json', 'sarif'] as const;
 type Format = (typeof formats)[number];

@@ -1,6 +1,6 @@
 import { LineMap } from '../base/text.ts';
-import type { Finding } from '../lint/rule.ts';
-import type { ManifestFile } from '../workspace/file.ts';
+import type { Finding } from '../manifests/lint/rule.ts';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
 
 export interface NamedFile extends ManifestFile {
   /** The path as the user wrote it. */

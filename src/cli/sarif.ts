@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { Basis, Severity } from '../lint/rule.ts';
+import type { Basis, Severity } from '../manifests/lint/rule.ts';
 import type { FileResult, LocatedFinding, NamedFile } from './result.ts';
 
 interface RuleDocs {

@@ -1,5 +1,5 @@
 import { visible } from '../base/visible.ts';
-import type { Severity } from '../lint/rule.ts';
+import type { Severity } from '../manifests/lint/rule.ts';
 import type { FileResult, LocatedFinding } from './result.ts';
 
 const colors = { error: 31, warning: 33, info: 36, hint: 90, bold: 1, dim: 2 } as const;

@@ -2,8 +2,15 @@ import type { Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
-import type { KeyedKind, KindRef, KnownKeys, KnownLabel, Landing, Listing } from '../model/known.ts';
-import { knowledge, type ConnectionState, type Known, type Request } from '../protocol/protocol.ts';
+import type {
+  KeyedKind,
+  KindRef,
+  KnownKeys,
+  KnownLabel,
+  Landing,
+  Listing,
+} from '../state/objects/lookups.ts';
+import { knowledge, type ConnectionState, type Known, type Request } from '../rpc/protocol.ts';
 import type { WorkerClient } from './workerClient.ts';
 
 /** The cluster that this window is connected to. */

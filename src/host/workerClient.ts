@@ -3,9 +3,9 @@ import type { CancellationToken, MessageConnection } from 'vscode-jsonrpc';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError, type ErrorData } from '../base/errors.ts';
-import type { MapUpdate } from '../model/map.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../model/rows.ts';
-import { nameRequests, type ConnectByName, type StartedByName } from '../protocol/names.ts';
+import type { MapUpdate } from '../features/map/map.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../state/rows/rows.ts';
+import { nameRequests, type ConnectByName, type StartedByName } from '../features/forward/byName/protocol.ts';
 import {
   notifications,
   requests,
@@ -22,7 +22,7 @@ import {
   type StreamEnd,
   type ViewName,
   type WorkerSettings,
-} from '../protocol/protocol.ts';
+} from '../rpc/protocol.ts';
 
 export interface WorkerThread {
   /** The connection to the thread. Call `listen()` before using it. */

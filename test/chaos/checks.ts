@@ -1,6 +1,6 @@
-import type { Row } from '../../src/model/rows.ts';
-import { requests } from '../../src/protocol/protocol.ts';
-import type { Api } from '../cluster/api.ts';
+import type { Row } from '../../src/state/rows/rows.ts';
+import { requests } from '../../src/rpc/protocol.ts';
+import type { Api } from '../../dev/cluster/api.ts';
 import { TestWorker } from '../support/worker.ts';
 import { Screen } from './screen.ts';
 import { Transfer } from './transfers.ts';

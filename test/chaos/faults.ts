@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../src/protocol/protocol.ts';
+import { requests } from '../../src/rpc/protocol.ts';
 import type { Draw } from './draw.ts';
 import { runWithRetries } from './workload.ts';
 import { rules, user, type World } from './world.ts';

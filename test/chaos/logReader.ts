@@ -1,5 +1,5 @@
-import type { PodRef } from '../../src/model/rows.ts';
-import { requests } from '../../src/protocol/protocol.ts';
+import type { PodRef } from '../../src/state/rows/rows.ts';
+import { requests } from '../../src/rpc/protocol.ts';
 import { openLog } from '../support/logs.ts';
 import type { TestWorker } from '../support/worker.ts';
 

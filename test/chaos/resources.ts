@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../src/protocol/protocol.ts';
+import { requests } from '../../src/rpc/protocol.ts';
 import type { TestWorker } from '../support/worker.ts';
 import type { SleepyWorker } from './sleepyWorker.ts';
 import { limit, within } from './within.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { knowledge, requests } from '../../src/protocol/protocol.ts';
+import { knowledge, requests } from '../../src/rpc/protocol.ts';
 import { checks } from './checks.ts';
 import { Draw } from './draw.ts';
 import { drawFault, runFault } from './faults.ts';

@@ -1,5 +1,5 @@
-import type { Row } from '../../src/model/rows.ts';
-import type { ViewName } from '../../src/protocol/protocol.ts';
+import type { Row } from '../../src/state/rows/rows.ts';
+import type { ViewName } from '../../src/rpc/protocol.ts';
 import type { TestWorker } from '../support/worker.ts';
 
 /** A tree view with all rows expanded, updated by the worker's notifications like the real one. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiError, type Api } from '../cluster/api.ts';
-import { notReadyLabel } from '../cluster/kwok.ts';
-import { nodeObject } from '../cluster/nodes.ts';
+import { ApiError, type Api } from '../../dev/cluster/api.ts';
+import { notReadyLabel } from '../../dev/cluster/kwok.ts';
+import { nodeObject } from '../../dev/cluster/nodes.ts';
 import type { Draw } from './draw.ts';
 
 export const namespaces = ['chaos-a', 'chaos-b', 'chaos-c'] as const;

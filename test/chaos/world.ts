@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SlotRow } from '../../src/model/rows.ts';
-import { Api } from '../cluster/api.ts';
-import { startCluster, type Cluster } from '../cluster/cluster.ts';
-import { pkiFolder } from '../cluster/components.ts';
+import type { SlotRow } from '../../src/state/rows/rows.ts';
+import { Api } from '../../dev/cluster/api.ts';
+import { startCluster, type Cluster } from '../../dev/cluster/cluster.ts';
+import { pkiFolder } from '../../dev/cluster/components.ts';
 import { eventually, TestWorker } from '../support/worker.ts';
 import { LogReader } from './logReader.ts';
 import { FaultyNetwork } from './network.ts';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { downloadAndUnzipVSCode, runTests, TestRunFailedError } from '@vscode/test-electron';
 import type { Counts } from '../../scripts/lib/outcome.ts';
-import { hostSupport, profile } from '../vscode/host.ts';
-import { browserPath } from '../vscode/window.ts';
+import { hostSupport, profile } from '../../dev/vscode/host.ts';
+import { browserPath } from '../../dev/vscode/window.ts';
 import { bundleSuites } from './bundle.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -48,7 +48,7 @@ export async function findHost(): Promise<Host> {
   }
   return {
     is: 'vscode',
-    executable: join(root, 'test/vscode/launcher.js'),
+    executable: join(root, 'dev/vscode/launcher.js'),
     what: `VS Code as a server, because ${why}`,
   };
 }

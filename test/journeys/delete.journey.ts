@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { dump } from 'js-yaml';
-import { claim, service, statefulSet } from '../agreement/deleteSupport.ts';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
+import { claim, service, statefulSet } from '../agreement/operations/deleteSupport.ts';
+import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { journey } from './window.ts';
 

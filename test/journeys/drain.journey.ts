@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { statefulSet } from '../agreement/deleteSupport.ts';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
+import { statefulSet } from '../agreement/operations/deleteSupport.ts';
+import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { journey } from './window.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import type { FrameLocator } from 'playwright-core';
-import { startCluster, testNamespace } from '../cluster/cluster.ts';
-import { delays } from '../cluster/kwok.ts';
-import { nodeObject } from '../cluster/nodes.ts';
+import { startCluster, testNamespace } from '../../dev/cluster/cluster.ts';
+import { delays } from '../../dev/cluster/kwok.ts';
+import { nodeObject } from '../../dev/cluster/nodes.ts';
 import { eventually } from './driver.ts';
 import { daemonSet, statefulSet } from './sets.ts';
 import { journey, type JourneyWindow } from './window.ts';

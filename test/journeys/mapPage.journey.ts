@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MapChange, MapContent, Tile } from '../../src/model/map.ts';
+import type { MapChange, MapContent, Tile } from '../../src/features/map/map.ts';
 import { openMapPage } from '../support/mapBrowser.ts';
 import { eventually } from './driver.ts';
 import { noWindow } from './window.ts';

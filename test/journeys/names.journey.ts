@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
+import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './window.ts';

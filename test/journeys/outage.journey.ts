@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { startCluster, testNamespace } from '../cluster/cluster.ts';
+import { startCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { echoServer } from '../support/echo.ts';
 import { ask } from './ask.ts';
 import { eventually } from './driver.ts';

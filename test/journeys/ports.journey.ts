@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
+import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { echoServer } from '../support/echo.ts';
 import { ask } from './ask.ts';
 import { eventually } from './driver.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
-import { unreadyLabel } from '../cluster/kwok.ts';
+import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
+import { unreadyLabel } from '../../dev/cluster/kwok.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
 import { eventually } from './driver.ts';
 import { journey } from './window.ts';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { catalogue } from '../../src/scaffold/catalogue.ts';
-import { startCluster } from '../cluster/cluster.ts';
-import { findInstaller } from '../cluster/condaForge.ts';
-import { hasMongo } from '../cluster/mongo.ts';
-import { realNodeSupport } from '../cluster/realNode/support.ts';
+import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
+import { startCluster } from '../../dev/cluster/cluster.ts';
+import { findInstaller } from '../../dev/cluster/condaForge.ts';
+import { hasMongo } from '../../dev/cluster/mongo.ts';
+import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { eventually } from './driver.ts';
 import { journey, type JourneyWindow } from './window.ts';
 

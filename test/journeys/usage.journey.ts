@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { startCluster } from '../cluster/cluster.ts';
-import { startMetricsServer } from '../cluster/metricsServer.ts';
-import { measuredSet } from '../cluster/simulatedUsage.ts';
+import { startCluster } from '../../dev/cluster/cluster.ts';
+import { startMetricsServer } from '../../dev/cluster/metricsServer.ts';
+import { measuredSet } from '../../dev/cluster/simulatedUsage.ts';
 import { eventually } from './driver.ts';
 import { journey } from './window.ts';
 

@@ -2,8 +2,8 @@ import { cp, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { hostSupport } from '../vscode/host.ts';
-import { browserPath, openWindow as openVsCode } from '../vscode/window.ts';
+import { hostSupport } from '../../dev/vscode/host.ts';
+import { browserPath, openWindow as openVsCode } from '../../dev/vscode/window.ts';
 import { Driver } from './driver.ts';
 
 const root = join(import.meta.dirname, '../..');

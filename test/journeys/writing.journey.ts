@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { catalogue } from '../../src/scaffold/catalogue.ts';
-import { sharedCluster, testNamespace } from '../cluster/cluster.ts';
+import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
+import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { journey, type JourneyWindow } from './window.ts';
 

@@ -1,4 +1,4 @@
-import type { Answers, System } from '../../src/scaffold/system.ts';
+import type { Answers, System } from '../../src/manifests/scaffold/system.ts';
 
 /** Questions whose answers don't affect pods, apart from the name of a Secret. */
 const besidePods = ['layout', 'password'];

@@ -1,4 +1,4 @@
-import { delays, unreadyLabel } from '../cluster/kwok.ts';
+import { delays, unreadyLabel } from '../../dev/cluster/kwok.ts';
 
 /** A StatefulSet or DaemonSet named `web` whose pod is missing or not ready. */
 export interface Broken {

@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster } from '../../dev/cluster/cluster.ts';
 
 export interface Claim {
   readonly metadata: { readonly name: string; readonly uid: string };

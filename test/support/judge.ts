@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 import { load } from 'js-yaml';
-import { parse } from '../../src/manifest/parse.ts';
-import { knownKind } from '../../src/schema/kinds.ts';
-import { newestVersion, parseVersion, type Version } from '../../src/schema/versions.ts';
+import { parse } from '../../src/manifests/yaml/parse.ts';
+import { knownKind } from '../../src/manifests/schema/kinds.ts';
+import { newestVersion, parseVersion, type Version } from '../../src/manifests/schema/versions.ts';
 
 /** The result of validating one document with a real API server. */
 export interface Verdict {

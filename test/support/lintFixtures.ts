@@ -1,10 +1,10 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { applyEdits, LineMap } from '../../src/base/text.ts';
-import { fixAll, preferredEdits } from '../../src/editor/fixAll.ts';
-import { lint } from '../../src/lint/lint.ts';
-import type { Finding } from '../../src/lint/rule.ts';
-import { parse } from '../../src/manifest/parse.ts';
+import { fixAll, preferredEdits } from '../../src/features/editor/diagnostics/fixAll.ts';
+import { lint } from '../../src/manifests/lint/lint.ts';
+import type { Finding } from '../../src/manifests/lint/rule.ts';
+import { parse } from '../../src/manifests/yaml/parse.ts';
 
 /** The folder with the tutorial's manifests, each with a typical beginner mistake. */
 export const folder = join(import.meta.dirname, '../fixtures/manifests');

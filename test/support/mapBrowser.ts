@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { chromium, type Browser, type Page } from 'playwright-core';
-import { mapPage } from '../../src/commands/mapPage.ts';
-import type { MapMessage, MapStart } from '../../src/model/map.ts';
-import { browserPath } from '../vscode/window.ts';
+import { mapPage } from '../../src/features/map/mapPage.ts';
+import type { MapMessage, MapStart } from '../../src/features/map/map.ts';
+import { browserPath } from '../../dev/vscode/window.ts';
 
 const root = join(import.meta.dirname, '../..');
 const origin = 'https://map.test';

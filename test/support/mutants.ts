@@ -1,5 +1,5 @@
 import { applyEdits, type TextEdit } from '../../src/base/text.ts';
-import { insertItem, insertKey, removeItem, removeKey } from '../../src/manifest/edits.ts';
+import { insertItem, insertKey, removeItem, removeKey } from '../../src/manifests/yaml/edits.ts';
 import {
   entryOf,
   pathOf,
@@ -8,10 +8,10 @@ import {
   type Json,
   type MapNode,
   type YamlNode,
-} from '../../src/manifest/nodes.ts';
-import { parse, type KubeObject } from '../../src/manifest/parse.ts';
-import { fieldsOf, type Field } from '../../src/schema/fields.ts';
-import { typedOf, type Typed } from '../../src/schema/typed.ts';
+} from '../../src/manifests/yaml/nodes.ts';
+import { parse, type KubeObject } from '../../src/manifests/yaml/parse.ts';
+import { fieldsOf, type Field } from '../../src/manifests/schema/fields.ts';
+import { typedOf, type Typed } from '../../src/manifests/schema/typed.ts';
 
 /** A manifest with one change. The API server decides whether it is still valid. */
 export interface Mutant {

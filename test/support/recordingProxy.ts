@@ -5,8 +5,8 @@ import { Agent, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { changes } from '../../src/cluster/api.ts';
-import type { Target } from '../../src/cluster/types.ts';
+import { changes } from '../../src/kube/api/api.ts';
+import type { Target } from '../../src/kube/auth/types.ts';
 
 /** A write request, as the API server received it. */
 export interface Change {

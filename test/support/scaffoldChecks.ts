@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lint } from '../../src/lint/lint.ts';
-import { parse } from '../../src/manifest/parse.ts';
-import { scaffold } from '../../src/scaffold/scaffold.ts';
-import type { Answers, System } from '../../src/scaffold/system.ts';
-import { knownKind } from '../../src/schema/kinds.ts';
-import { Api } from '../cluster/api.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { pkiFolder } from '../cluster/components.ts';
+import { lint } from '../../src/manifests/lint/lint.ts';
+import { parse } from '../../src/manifests/yaml/parse.ts';
+import { scaffold } from '../../src/manifests/scaffold/scaffold.ts';
+import type { Answers, System } from '../../src/manifests/scaffold/system.ts';
+import { knownKind } from '../../src/manifests/schema/kinds.ts';
+import { Api } from '../../dev/cluster/api.ts';
+import type { Cluster } from '../../dev/cluster/cluster.ts';
+import { pkiFolder } from '../../dev/cluster/components.ts';
 import { resourcePath } from './judge.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));

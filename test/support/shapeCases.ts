@@ -1,11 +1,11 @@
-import { isHidden } from '../../src/lint/pods.ts';
-import { stepsOf, type Path } from '../../src/manifest/nodes.ts';
-import { parse } from '../../src/manifest/parse.ts';
-import { enums } from '../../src/schema/enums.ts';
-import { fieldsOf, type Field } from '../../src/schema/fields.ts';
-import { ranges } from '../../src/schema/ranges.ts';
-import { requiredFields } from '../../src/schema/required.ts';
-import { typedOf } from '../../src/schema/typed.ts';
+import { isHidden } from '../../src/manifests/lint/pods.ts';
+import { stepsOf, type Path } from '../../src/manifests/yaml/nodes.ts';
+import { parse } from '../../src/manifests/yaml/parse.ts';
+import { enums } from '../../src/manifests/schema/enums.ts';
+import { fieldsOf, type Field } from '../../src/manifests/schema/fields.ts';
+import { ranges } from '../../src/manifests/schema/ranges.ts';
+import { requiredFields } from '../../src/manifests/schema/required.ts';
+import { typedOf } from '../../src/manifests/schema/typed.ts';
 
 /** A document with one changed field. The API server provides the expected result. */
 export interface ShapeCase {

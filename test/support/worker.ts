@@ -1,13 +1,13 @@
 import { WorkerClient, type WorkerThread } from '../../src/host/workerClient.ts';
-import type { Row } from '../../src/model/rows.ts';
+import type { Row } from '../../src/state/rows/rows.ts';
 import {
   requests,
   type ConnectionState,
   type RowChange,
   type ViewName,
   type WorkerSettings,
-} from '../../src/protocol/protocol.ts';
-import { startThread } from '../../src/thread.ts';
+} from '../../src/rpc/protocol.ts';
+import { startThread } from '../../src/rpc/thread.ts';
 
 /** The real worker thread with its client, but without the editor. */
 export class TestWorker {
@@ -32,7 +32,7 @@ export class TestWorker {
     this.client = new WorkerClient({
       spawn: async () => {
         this.#thread = await start(
-          new URL('../../src/worker/main.ts', import.meta.url),
+          new URL('../../src/worker.ts', import.meta.url),
           (message) => this.log.push(`error ${message}`),
           { env: { ...process.env, ...env } },
         );

@@ -9,9 +9,9 @@ import { readRuleDocs as readExamples } from '../../scripts/lib/ruleDocs.ts';
 import { locate } from '../../src/cli/result.ts';
 import { readRuleDocs, sarifLog } from '../../src/cli/sarif.ts';
 import { painted, plain, textReport } from '../../src/cli/text.ts';
-import { lint } from '../../src/lint/lint.ts';
-import { rules } from '../../src/lint/rules.ts';
-import { parse } from '../../src/manifest/parse.ts';
+import { lint } from '../../src/manifests/lint/lint.ts';
+import { rules } from '../../src/manifests/lint/rules.ts';
+import { parse } from '../../src/manifests/yaml/parse.ts';
 
 const script = fileURLToPath(new URL('../../src/cli.ts', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kubesets-lint-'));

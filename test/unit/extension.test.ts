@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import type { ExtensionContext } from 'vscode';
 import type * as Extension from '../../src/extension.ts';
-import { requests } from '../../src/protocol/protocol.ts';
+import { requests } from '../../src/rpc/protocol.ts';
 
 /** A fake for any value. Its properties, return values and instances are the fake itself. Iterating over it yields nothing. */
 const anything: unknown = new Proxy(function () {}, {

@@ -45,8 +45,8 @@ test('only the dialer opens connections, and only port forwards listen on ports'
     /\b(?:\w*[cC]onnect|\w*[rR]equest|createServer|createConnection|SocksClient|fetch|Dispatcher)\b/;
   const files = imports.filter(({ names, from }) => network.test(from) && opening.test(names));
   assert.deepEqual([...new Set(files.map(({ file }) => file))].sort(), [
-    'src/cluster/dialer.ts',
-    'src/forward/listener.ts',
+    'src/kube/http/dialer.ts',
+    'src/features/forward/listener.worker.ts',
   ]);
   for (const file of globSync('src/**/*.ts', { cwd: root }))
     assert.doesNotMatch(
@@ -58,7 +58,8 @@ test('only the dialer opens connections, and only port forwards listen on ports'
 
 test('the worker writes only logs', () => {
   const used = imports.filter(
-    ({ file, from }) => /^(?:node:)?fs(?:\/promises)?$/.test(from) && file !== 'src/worker/logFile.ts',
+    ({ file, from }) =>
+      /^(?:node:)?fs(?:\/promises)?$/.test(from) && file !== 'src/features/logs/logFile.worker.ts',
   );
   assert.ok(used.length > 0);
   for (const { file, names } of used)

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { root } from '../../scripts/lib/paths.ts';
-import { thingsToTry } from '../../scripts/lib/tutorial.ts';
-import { catalogue } from '../../src/scaffold/catalogue.ts';
+import { thingsToTry } from '../../dev/demo/tutorial.ts';
+import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
 
 const titles = JSON.parse(readFileSync(join(root, 'package.nls.json'), 'utf8')) as Record<string, string>;
 

@@ -83,9 +83,9 @@ describe('activation', () => {
     const inputs = (files: Iterable<string>): string[] =>
       [...files].flatMap((file) => Object.keys(meta.outputs[file]?.inputs ?? {}));
     assert.deepEqual(
-      inputs(atStart).filter((input) => input.startsWith('src/lint/')),
+      inputs(atStart).filter((input) => input.startsWith('src/manifests/lint/')),
       [],
     );
-    assert.ok(inputs(Object.keys(meta.outputs)).includes('src/lint/lint.ts'));
+    assert.ok(inputs(Object.keys(meta.outputs)).includes('src/manifests/lint/lint.ts'));
   });
 });

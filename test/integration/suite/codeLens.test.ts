@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
 import { diffScheme } from '../../../src/host/contributions.ts';
-import { DiffDocuments } from '../../../src/commands/diffDocuments.ts';
+import { DiffDocuments } from '../../../src/operations/apply/diffDocuments.ui.ts';
 import { openText } from '../../support/openText.ts';
 
 const manifest = `apiVersion: v1

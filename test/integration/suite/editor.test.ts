@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import { ServerDiagnostics } from '../../../src/editor/serverDiagnostics.ts';
-import { parse } from '../../../src/manifest/parse.ts';
-import { catalogue } from '../../../src/scaffold/catalogue.ts';
-import { scaffold } from '../../../src/scaffold/scaffold.ts';
+import { ServerDiagnostics } from '../../../src/features/editor/diagnostics/serverDiagnostics.ui.ts';
+import { parse } from '../../../src/manifests/yaml/parse.ts';
+import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
+import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { podAnswers } from '../../support/answers.ts';
 import { openText } from '../../support/openText.ts';
 

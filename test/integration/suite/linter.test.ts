@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { after, afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import { largestManifest } from '../../../src/editor/documents.ts';
+import { largestManifest } from '../../../src/features/editor/documents.ui.ts';
 import { openText } from '../../support/openText.ts';
 
 const good = `apiVersion: apps/v1

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import { showInstallGuide } from '../../../src/commands/installGuide.ts';
-import { openUnsaved, saveFiles, targetFolder } from '../../../src/commands/scaffoldFolder.ts';
+import { showInstallGuide } from '../../../src/features/scaffold/installGuide.ui.ts';
+import { openUnsaved, saveFiles, targetFolder } from '../../../src/features/scaffold/scaffoldFolder.ui.ts';
 import { UserError } from '../../../src/base/errors.ts';
-import { catalogue } from '../../../src/scaffold/catalogue.ts';
-import { installGuides } from '../../../src/scaffold/installGuides.ts';
-import { scaffoldFiles, type ScaffoldFiles } from '../../../src/scaffold/scaffold.ts';
+import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
+import { installGuides } from '../../../src/manifests/scaffold/installGuides.ts';
+import { scaffoldFiles, type ScaffoldFiles } from '../../../src/manifests/scaffold/scaffold.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 

@@ -4,8 +4,8 @@ import { Emitter } from '../../../src/base/emitter.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import { LiveCluster } from '../../../src/host/liveCluster.ts';
 import type { WorkerClient } from '../../../src/host/workerClient.ts';
-import type { ConnectionState } from '../../../src/protocol/protocol.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import type { ConnectionState } from '../../../src/rpc/protocol.ts';
+import { FakeClock } from '../features/forward/fakeClock.ts';
 
 const state = (some: Partial<ConnectionState> = {}): ConnectionState => ({
   context: 'c',

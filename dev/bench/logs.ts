@@ -1,0 +1,228 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { SetRef } from '../../src/state/rows/rows.ts';
+import { requests } from '../../src/rpc/protocol.ts';
+import { ensureBinaries } from '../cluster/binaries.ts';
+import { startCluster, type Cluster } from '../cluster/cluster.ts';
+import { openWindow } from '../../test/journeys/window.ts';
+import { loggingPods, openLog } from '../../test/support/logs.ts';
+import { eventually, TestWorker } from '../../test/support/worker.ts';
+import { percentile, round } from './statistics.ts';
+import type { BenchResult } from './types.ts';
+
+const PODS = 50;
+/** The number of lines in each pod's log before it is opened. */
+const EARLIER = 10_000;
+/** The number of times that each tool reads these lines. */
+const ROUNDS = 3;
+/** The number of new lines that are written one by one. */
+const SINGLE = 20;
+const SECONDS = 10;
+/** The number of lines that each pod writes per second. */
+const RATE = 200;
+const PEER = 'kubectl logs';
+
+interface Reader extends AsyncDisposable {
+  /** Waits until this many lines have arrived and the latest one contains `last`. Resolves with the time of arrival. */
+  received(lines: number, last: string): Promise<number>;
+  /** The time between writing and receiving each new line, in ms. */
+  readonly delays: readonly number[];
+}
+
+/**
+ * Measures how fast the logs of 50 pods are read, and how soon new lines arrive when the pods write 10,000 lines per second. `kubectl logs
+ * --prefix` reads the same logs, but doesn't merge them by time.
+ */
+export async function run(): Promise<BenchResult[]> {
+  const cluster = await startCluster({ nodes: 4 });
+  const folder = await mkdtemp(join(tmpdir(), 'kubesets-bench-logs-'));
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
+  try {
+    await cluster.must(['create', 'namespace', 'bench']);
+    const pods = await loggingPods(cluster, 'bench', folder, PODS);
+    const earlier = Array.from({ length: EARLIER }, (_, i) => `line ${i} ${'.'.repeat(80)}`);
+    for (let i = 0; i < PODS; i++) await pods.write(i, ...earlier);
+    let lastLine = 'the last of the earlier lines';
+    for (let i = 0; i < PODS; i++) await pods.write(i, lastLine);
+    let lines = PODS * (EARLIER + 1);
+    await cluster.must(['-n', 'bench', 'rollout', 'status', 'sts/web', '--timeout=60s']);
+    const { kubectl } = await ensureBinaries(() => undefined);
+    const readers = { ours: () => readOurs(worker, folder), peer: () => readWithKubectl(kubectl, cluster) };
+    const results = {
+      ours: { speeds: [] as number[], single: [] as readonly number[], many: [] as readonly number[] },
+      peer: { speeds: [] as number[], single: [] as readonly number[], many: [] as readonly number[] },
+    };
+    for (let round = 1; round <= ROUNDS; round++) {
+      for (const who of ['ours', 'peer'] as const) {
+        const started = performance.now();
+        await using reader = await readers[who]();
+        const ended = await reader.received(lines, lastLine);
+        results[who].speeds.push(lines / ((ended - started) / 1_000));
+        if (round < ROUNDS) continue;
+        const caughtUp = reader.delays.length;
+        for (let i = 0; i < SINGLE; i++) {
+          await pods.write(i, `at ${Date.now()} `);
+          await sleep(700);
+        }
+        const single = reader.delays.length;
+        await write(pods);
+        lastLine = `the last line for ${who}`;
+        await pods.write(0, lastLine);
+        lines += SINGLE + PODS * SECONDS * RATE + 1;
+        await reader.received(lines, lastLine);
+        results[who].single = reader.delays.slice(caughtUp, single);
+        results[who].many = reader.delays.slice(single);
+      }
+    }
+    const { ours, peer } = results;
+    const compare = (name: string, unit: string, a: number, b: number, note: string): BenchResult => ({
+      name: `logs: ${name}`,
+      unit,
+      ours: round(a),
+      peer: round(b),
+      peerName: PEER,
+      ratio: round(a / b),
+      note,
+    });
+    return [
+      compare(
+        'reading 50 pods',
+        'lines/s',
+        percentile(ours.speeds, 0.5),
+        percentile(peer.speeds, 0.5),
+        `${EARLIER} lines of each pod; median of ${ROUNDS} rounds in turn`,
+      ),
+      compare(
+        'a new line, p50',
+        'ms',
+        percentile(ours.single, 0.5),
+        percentile(peer.single, 0.5),
+        'in a quiet log',
+      ),
+      ...[0.5, 0.99].map((share) =>
+        compare(
+          `one of many new lines, p${share * 100}`,
+          'ms',
+          percentile(ours.many, share),
+          percentile(peer.many, share),
+          `${PODS * RATE} lines per second; ours are merged by time and sent at most twice per second`,
+        ),
+      ),
+      {
+        name: 'logs: frame of the editor, p95',
+        unit: 'ms',
+        ours: round(percentile(await frames(cluster, () => write(pods)), 0.95)),
+        note: `in a window that shows the log, at ${PODS * RATE} lines per second; the browser draws a frame every 16.7 ms at most`,
+      },
+    ];
+  } finally {
+    worker.dispose();
+    await cluster.stop();
+    await rm(folder, { recursive: true });
+  }
+}
+
+/** Opens the log in a real window, and runs `during`. Returns the times between frames. */
+async function frames(cluster: Cluster, during: () => Promise<void>): Promise<readonly number[]> {
+  const window = await openWindow({ name: 'bench-logs', env: { KUBECONFIG: cluster.kubeconfig } });
+  try {
+    await window.openView('Kube Sets');
+    await window.menu('web', 'Show Pod Logs');
+    await window.page.locator('.tabs-container .tab.active', { hasText: 'web.pods.log' }).waitFor();
+    await sleep(5_000);
+    const times = window.page.evaluate<number[]>(`new Promise((resolve) => {
+      const times = [];
+      const end = performance.now() + ${SECONDS * 1_000};
+      let last = performance.now();
+      const next = (now) => {
+        times.push(now - last);
+        last = now;
+        if (now < end) requestAnimationFrame(next);
+        else resolve(times);
+      };
+      requestAnimationFrame(next);
+    })`);
+    await during();
+    await window.screenshot('log');
+    return await times;
+  } finally {
+    await window.close();
+  }
+}
+
+async function write(pods: Awaited<ReturnType<typeof loggingPods>>): Promise<void> {
+  const started = performance.now();
+  const rounds = SECONDS * 4;
+  for (let i = 1; i <= rounds; i++) {
+    const lines = Array.from({ length: RATE / 4 }, () => `at ${Date.now()} ${'.'.repeat(80)}`);
+    await Promise.all(Array.from({ length: PODS }, (_, pod) => pods.write(pod, ...lines)));
+    await sleep(Math.max(0, started + i * 250 - performance.now()));
+  }
+}
+
+function timesOf(text: string): readonly number[] {
+  return [...text.matchAll(/ at (\d{13}) /g)].map(([, at]) => Number(at));
+}
+
+async function readOurs(worker: TestWorker, folder: string): Promise<Reader> {
+  await worker.client.show('sets', true);
+  const set = await eventually('the set has a row', async () => {
+    const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
+    return row && 'set' in row ? (row.set as SetRef) : undefined;
+  });
+  const delays: number[] = [];
+  const lastLines: string[] = [];
+  let latest = 0;
+  worker.client.onStreamData(({ text }) => {
+    lastLines.push(...(text.match(/the last .*/g) ?? []));
+    // After a burst, the editor gets some lines a second time. Count them only once.
+    const times = timesOf(text).filter((at) => at > latest);
+    latest = times.at(-1) ?? latest;
+    delays.push(...times.map((at) => Date.now() - at));
+  });
+  await worker.client.request(requests.openLog, openLog({ set, containers: [] }, { range: { since: 0 } }));
+  return {
+    delays,
+    async received(lines, last) {
+      // The editor gets only the latest lines, so count the lines of the saved log.
+      await eventually(last, () => lastLines.includes(last), 60_000);
+      const path = join(folder, 'saved.log');
+      return eventually(`${lines} lines`, async () => {
+        const now = performance.now();
+        await worker.client.request(requests.saveLog, { id: 'log', path });
+        return (await readFile(path, 'utf8')).split('\n').length > lines && now;
+      });
+    },
+    [Symbol.asyncDispose]: () => worker.client.request(requests.closeStream, { id: 'log' }),
+  };
+}
+
+async function readWithKubectl(kubectl: string, { kubeconfig }: Cluster): Promise<Reader> {
+  const selection = ['--selector=app=web', '--tail=-1', `--max-log-requests=${PODS}`];
+  const child = spawn(
+    kubectl,
+    ['--kubeconfig', kubeconfig, '-n', 'bench', 'logs', '--follow', '--prefix', '--timestamps', ...selection],
+    { stdio: ['ignore', 'pipe', 'inherit'] },
+  );
+  const reader = { lines: 0, delays: [] as number[] };
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    reader.lines += text.split('\n').length - 1;
+    reader.delays.push(...timesOf(text).map((at) => Date.now() - at));
+  });
+  await once(child, 'spawn');
+  return {
+    delays: reader.delays,
+    async received(lines) {
+      await eventually(`${lines} lines`, () => reader.lines >= lines, 60_000);
+      return performance.now();
+    },
+    async [Symbol.asyncDispose]() {
+      child.kill();
+      await once(child, 'exit');
+    },
+  };
+}

@@ -1,0 +1,347 @@
+import { once } from 'node:events';
+import { stat, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import type { Locator } from 'playwright-core';
+import { startCluster, type Cluster } from '../cluster/cluster.ts';
+import { eventually } from '../../test/journeys/driver.ts';
+import { daemonSet, statefulSet } from '../../test/journeys/sets.ts';
+import { noWindow, openWindow, type JourneyWindow } from '../../test/journeys/window.ts';
+import { endChildren, runChild, runNode } from '../../scripts/lib/child.ts';
+import { atEnd, end, endOnSignals } from '../../scripts/lib/endings.ts';
+import { root } from '../../scripts/lib/paths.ts';
+import { ensurePackages } from '../../scripts/lib/systemPackages.ts';
+
+// `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated cluster. Each frame is captured
+// when the window is ready, so the result doesn't depend on the speed of the machine.
+
+const images = join(root, 'docs/images');
+const budget = 3 * 1024 * 1024;
+
+/** Adds a caption and a mouse pointer to the page. Screenshots don't contain the real pointer. */
+const overlay = `(() => {
+  const add = (parent, style) => {
+    const element = parent.appendChild(document.createElement('div'));
+    Object.assign(element.style, style);
+    return element;
+  };
+  const pointer = add(document.body, { position: 'fixed', zIndex: 1e6, pointerEvents: 'none', filter: 'drop-shadow(0 0 1px #000)' });
+  const shape = 'polygon(0 0, 0 80%, 20% 62%, 36% 100%, 50% 94%, 35% 57%, 62% 57%)';
+  add(pointer, { width: '20px', height: '20px', background: '#fff', clipPath: shape });
+  addEventListener('mousemove', ({ clientX, clientY }) =>
+    Object.assign(pointer.style, { left: clientX + 'px', top: clientY + 'px' }), true);
+  const caption = add(document.body, {
+    position: 'fixed', zIndex: 1e6, pointerEvents: 'none', right: '24px', bottom: '40px', padding: '10px 18px',
+    borderRadius: '8px', background: '#16324f', color: '#fff', font: '600 20px sans-serif', boxShadow: '0 2px 8px #0008' });
+  caption.id = 'caption';
+})()`;
+
+const missing = process.platform === 'linux' ? await ensurePackages(['ffmpeg', 'chromium']) : [];
+const why = noWindow() ?? (missing.includes('ffmpeg') ? 'Install ffmpeg.' : undefined);
+if (why) throw new Error(why);
+
+async function record(): Promise<void> {
+  if ((await runNode([join(root, 'scripts/build.ts')], { cwd: root })) !== 0)
+    throw new Error('The build failed.');
+  const cluster = await startCluster({ nodes: 4, databases: true });
+  atEnd(() => cluster.stop());
+  const window = await openWindow({
+    name: 'animation',
+    env: { KUBECONFIG: cluster.kubeconfig },
+    settings: {
+      'workbench.colorTheme': 'Default Dark Modern',
+      'editor.minimap.enabled': false,
+      'terminal.integrated.defaultProfile.linux': 'plain',
+      'terminal.integrated.profiles.linux': {
+        plain: { path: 'bash', args: ['--norc', '--noprofile'], env: { PS1: '$ ' } },
+      },
+      'terminal.integrated.shellIntegration.enabled': false,
+    },
+  });
+  atEnd(() => window.close());
+  try {
+    await animate(window);
+    await takePictures(window, cluster);
+  } catch (error) {
+    console.error(`Pictures and logs: ${await window.capture()}`);
+    throw error;
+  }
+}
+
+async function animate(window: JourneyWindow): Promise<void> {
+  const { page } = window;
+  await page.setViewportSize({ width: 1000, height: 620 });
+  await page.evaluate(overlay);
+
+  const frames: string[] = [];
+  const show = async (seconds: number): Promise<void> => {
+    const file = await window.screenshot('frame');
+    frames.push(`file '${file}'\nduration ${seconds}`);
+  };
+  const caption = (text: string): Promise<unknown> =>
+    page.evaluate(
+      `Object.assign(document.getElementById('caption'), { textContent: ${JSON.stringify(text)}, hidden: ${text === ''} })`,
+    );
+  const click = async (target: Locator, seconds: number): Promise<void> => {
+    await target.hover();
+    await show(seconds);
+    await target.click();
+  };
+  const menu = async (label: string, entry: string): Promise<void> => {
+    const item = window.menuItem(entry);
+    await eventually(async () => {
+      await window.row(label).click({ button: 'right' });
+      await item.waitFor({ timeout: 10_000 });
+    });
+    await click(item, 1.2);
+  };
+  const button = (name: string): Locator => page.locator('.monaco-dialog-box').getByRole('button', { name });
+
+  await window.openView('Kube Sets');
+  await window.view('Sets').locator('.welcome-view-content').waitFor();
+  await caption('Scaffold a database');
+  await page.keyboard.press('F1');
+  for (const text of ['>Scaff', '>Scaffold StatefulSet']) {
+    await window.input.fill(text);
+    await window.choices.filter({ hasText: 'Scaffold StatefulSet' }).first().waitFor();
+    await show(0.6);
+  }
+  await window.accept();
+  await window.choices.filter({ hasText: 'MongoDB' }).first().waitFor();
+  await page.locator('.quick-input-widget').screenshot({ path: join(images, 'scaffold.png') });
+  await click(window.choices.filter({ hasText: 'MongoDB' }).first(), 1.2);
+  for (let n = 2; n <= 7; n++) {
+    await page.locator('.quick-input-title', { hasText: `(${n}/` }).waitFor();
+    if (n === 4) await window.choose('3 independent databases');
+    else await window.accept();
+  }
+  await page.locator('.tabs-container .tab.active', { hasText: 'mongodb.yaml' }).waitFor();
+  await page.waitForTimeout(2000);
+  await page.keyboard.press('Escape');
+  await window.cursorAt('kind: StatefulSet');
+  await show(1.6);
+
+  await caption('Apply it');
+  await window.palette('Apply Manifest');
+  await click(button('Apply'), 1.8);
+  await window.expand('mongodb', 1);
+  await window.expand('mongodb', 2);
+  for (const pod of ['mongodb-0', 'mongodb-1', 'mongodb-2']) {
+    await show(0.6);
+    await window.until(pod, /^Ready/, 120_000);
+  }
+  await show(1);
+
+  await caption('Forward a port');
+  await menu('mongodb-0', 'Port Forward');
+  const forward = 'mongodb-0:27017 → localhost:27017';
+  await window.row(forward, 'Port Forwards').waitFor();
+  await show(1.2);
+
+  await caption('Use the database');
+  await window.menu(forward, 'Copy Connection String', 'Port Forwards');
+  const uri = await eventually(async () => {
+    const text = await page.evaluate<string>('navigator.clipboard.readText()');
+    if (!text.startsWith('mongodb://')) throw new Error(`The clipboard contains ${text}`);
+    return text;
+  });
+  await writeFile(join(window.folder, 'orders.mjs'), client(uri));
+  await window.palette('Terminal: Create New Terminal');
+  const run = async (line: string, answers: number): Promise<void> => {
+    await window.terminal(line);
+    await eventually(async () => {
+      const found = (await window.terminalText()).match(/^100 orders/gm) ?? [];
+      if (found.length !== answers) throw new Error(`${found.length} answers`);
+    });
+  };
+  await page.locator('.terminal-wrapper.active .xterm-rows', { hasText: '$' }).waitFor();
+  await run('node orders.mjs add 100', 1);
+  await show(1.8);
+
+  await caption('Delete the pod');
+  await menu('mongodb-0', 'Delete Pod');
+  await click(button('Delete'), 2);
+  await show(0.6);
+  await window.until('mongodb-0', /re-created|back/, 120_000);
+  await show(1.2);
+
+  await caption('The data is still there');
+  await run('node orders.mjs', 2);
+  await show(4);
+  await caption('');
+  await encode(frames);
+}
+
+/** Takes the pictures for the README's feature table. Uses the MongoDB that was installed for the animation. */
+async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<void> {
+  const { page } = window;
+  const rows = async (file: string, first: string, last: string): Promise<void> => {
+    const top = await window.row(first).boundingBox();
+    const bottom = await window.row(last).boundingBox();
+    if (!top || !bottom) throw new Error(`${first} or ${last} isn't visible`);
+    const clip = { ...top, height: bottom.y + bottom.height - top.y };
+    await page.mouse.move(990, 10);
+    await page.screenshot({ path: join(images, file), clip });
+  };
+
+  await window.palette('View: Hide Panel');
+  await window.palette('Delete Manifest Objects in Order');
+  const dialog = page.locator('.monaco-dialog-box');
+  await dialog.waitFor();
+  await page.waitForTimeout(500);
+  await dialog.screenshot({ path: join(images, 'delete.png') });
+  await page.keyboard.press('Escape');
+
+  await writeFile(join(window.folder, 'web.yaml'), misspelled);
+  // Widen the window. Otherwise, VS Code shifts the hover to the left.
+  await page.setViewportSize({ width: 1400, height: 620 });
+  await window.openFile('web.yaml');
+  await window.cursorAt('replica:');
+  await page.locator('.squiggly-error').first().waitFor();
+  await window.palette('>Show or Focus Hover');
+  await page.locator('.monaco-hover:visible').first().waitFor();
+  await page.waitForTimeout(500);
+  const editor = await page.locator('.editor-instance').first().boundingBox();
+  if (!editor) throw new Error("The editor isn't visible");
+  await page.screenshot({
+    path: join(images, 'check.png'),
+    clip: { ...editor, width: Math.min(editor.width, 620), height: 240 },
+  });
+
+  await window.row('mongodb').locator('.monaco-tl-twistie').click();
+  const create = (...objects: readonly object[]): Promise<string> =>
+    cluster.must(['-n', 'shop', 'create', '-f', '-'], {
+      input: objects.map((o) => JSON.stringify(o)).join('\n---\n'),
+    });
+  await cluster.must(['create', 'namespace', 'shop']);
+  await create(
+    daemonSet('agent'),
+    broken('cart', { priorityClassName: 'high' }),
+    broken('search', {}, '100'),
+    statefulSet('web', 2),
+  );
+  await window.until('cart', /PriorityClass/);
+  await window.until('search', /Insufficient cpu/);
+  await window.until('web', /2\/2/);
+  for (const set of ['web', 'search', 'cart']) await window.expand(set);
+  await window.until('web-1', /^Ready/);
+  await rows('causes.png', 'cart', 'web-1');
+  await window.expand('agent');
+  const excluded = await eventually(async () => {
+    const label = (await window.labels()).find((text) => /^(?:excluded|not eligible)/i.test(text));
+    if (label === undefined) throw new Error('No excluded nodes');
+    return label;
+  });
+  await window.expand(excluded);
+  await window.row('database-1').waitFor();
+  await rows('nodes.png', 'agent', 'database-1');
+  await takeNamesPicture(window, cluster);
+}
+
+/** Takes a picture of a terminal that connects to a pod by its name. */
+async function takeNamesPicture(window: JourneyWindow, cluster: Cluster): Promise<void> {
+  const { page } = window;
+  const server = createServer((_request, response) => response.end('Hello from web-1\n'));
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port: targetPort } = server.address() as AddressInfo;
+  await cluster.mapPort({ namespace: 'shop', port: 80, targetPort });
+  const spec = { clusterIP: 'None', selector: { app: 'web' } };
+  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web', namespace: 'shop' }, spec };
+  await cluster.apply(service);
+  await window.menu('web', 'Connect by Name');
+  const forwards = 'Port Forwards';
+  const label = await eventually(async () => {
+    const found = (await window.labels(forwards)).find((text) => text.startsWith('Names in '));
+    if (found === undefined) throw new Error('Not connected');
+    return found;
+  });
+  await window.inline(label, 'Open Terminal with Cluster Names', forwards);
+  await page.locator('.terminal-wrapper.active .xterm-rows', { hasText: '$' }).waitFor();
+  await window.terminal('clear');
+  await window.terminal('curl http://web-1.web.shop.svc.cluster.local');
+  await page.locator('.terminal-wrapper.active .xterm-rows', { hasText: 'Hello from' }).waitFor();
+  const terminal = await page.locator('.terminal-wrapper.active').boundingBox();
+  if (!terminal) throw new Error("The terminal isn't visible");
+  await page.mouse.move(990, 10);
+  await page.waitForTimeout(500);
+  const clip = { ...terminal, width: Math.min(terminal.width, 560), height: 72 };
+  await page.screenshot({ path: join(images, 'names.png'), clip });
+  server.close();
+}
+
+const misspelled = `apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: web
+spec:
+  serviceName: web
+  replica: 3
+  selector:
+    matchLabels:
+      app: web
+  template:
+    metadata:
+      labels:
+        app: web
+    spec:
+      containers:
+        - name: web
+          image: nginx:1.29
+`;
+
+/** A StatefulSet whose pod can't start. */
+function broken(name: string, pod: object, cpu = '100m'): object {
+  const set = statefulSet(name, 1) as { spec: { template: { spec: { containers: readonly object[] } } } };
+  const { template } = set.spec;
+  const containers = template.spec.containers.map((main) => ({ ...main, resources: { requests: { cpu } } }));
+  template.spec = { ...template.spec, ...pod, containers };
+  return set;
+}
+
+function client(uri: string): string {
+  return `import { createRequire } from 'node:module';
+const { MongoClient } = createRequire(${JSON.stringify(join(root, 'package.json'))})('mongodb');
+const client = new MongoClient(${JSON.stringify(uri)});
+const orders = client.db('shop').collection('orders');
+const [, , verb, count] = process.argv;
+if (verb === 'add') await orders.insertMany(Array.from({ length: Number(count) }, (_, n) => ({ n })));
+console.log(await orders.countDocuments(), 'orders');
+await client.close();
+`;
+}
+
+async function encode(frames: readonly string[]): Promise<void> {
+  const list = join(root, 'test/artifacts/animation/frames.txt');
+  // ffmpeg ignores the duration of the last entry, so the last picture is listed twice.
+  await writeFile(list, [...frames, frames.at(-1)?.split('\n')[0]].join('\n'));
+  const file = join(images, 'demo.gif');
+  const filter =
+    'split[a][b];[a]palettegen=stats_mode=full[p];[b][p]paletteuse=dither=none:diff_mode=rectangle';
+  const input = ['-y', '-v', 'error', '-f', 'concat', '-safe', '0', '-i', list];
+  const code = await runChild('ffmpeg', [
+    ...input,
+    '-filter_complex',
+    filter,
+    '-fps_mode',
+    'vfr',
+    '-final_delay',
+    '1',
+    file,
+  ]);
+  if (code !== 0) throw new Error('ffmpeg failed.');
+  const { size } = await stat(file);
+  console.error(`${file}: ${Math.round(size / 1024)} KB`);
+  if (size > budget) throw new Error('The animation is larger than 3 MB.');
+}
+
+endOnSignals(endChildren);
+
+try {
+  await record();
+  await end(0);
+} catch (error) {
+  console.error(error);
+  await end(1);
+}

@@ -1,0 +1,95 @@
+import { copyFile, rename, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { UserError } from '../../src/base/errors.ts';
+import { ensureBinaries, quickVersion, type Log } from '../cluster/binaries.ts';
+import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
+import { startCluster } from '../cluster/cluster.ts';
+import { hasMongo } from '../cluster/mongo.ts';
+import { atEnd } from '../../scripts/lib/endings.ts';
+
+export interface DemoCluster {
+  /**
+   * The path of a kubeconfig that can be used immediately. While the cluster is starting, the kubeconfig points to a placeholder server
+   * that reports progress.
+   */
+  readonly kubeconfig: string;
+  readonly ready: Promise<Cluster>;
+}
+
+/**
+ * Starts the demo cluster in the background once `begin` resolves. Use `begin` to let other work finish first, because building Kubernetes
+ * slows down the whole machine.
+ */
+export async function startDemoCluster(
+  temp: string,
+  options: ClusterOptions,
+  begin: Promise<unknown> = Promise.resolve(),
+): Promise<DemoCluster> {
+  let progress = 'Preparing the demo cluster…';
+  const server = createServer((_request, response) => {
+    const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code: 503, message: progress };
+    response.writeHead(503, { 'content-type': 'application/json', connection: 'close' });
+    response.end(JSON.stringify(status));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  const kubeconfig = join(temp, 'kubeconfig');
+  await writeFile(kubeconfig, JSON.stringify(kubeconfigFor(`http://127.0.0.1:${port}`)));
+  const log = (line: string): void => {
+    progress = line.trim();
+    console.error(`  ${line}`);
+  };
+  const ready = begin
+    .then(async () => {
+      const [version, databases] = await Promise.all([prepareKubernetes(log), hasMongo(log)]);
+      log('Starting the demo cluster…');
+      return startCluster({ ...options, ...version, databases, log });
+    })
+    .then(
+      async (cluster) => {
+        atEnd(() => cluster.stop());
+        await copyFile(cluster.kubeconfig, `${kubeconfig}.new`);
+        await rename(`${kubeconfig}.new`, kubeconfig);
+        server.close();
+        return cluster;
+      },
+      (error: unknown) => {
+        const { message, remedy = '' } =
+          error instanceof UserError ? error : new UserError({ code: 'bug', message: String(error) });
+        progress = `The demo cluster couldn't be started. ${message} ${remedy}`;
+        throw error;
+      },
+    );
+  atEnd(() => void server.close());
+  // Prevents an unhandled rejection if the start fails before the caller waits for the cluster.
+  ready.catch(() => undefined);
+  return { kubeconfig, ready };
+}
+
+/** Installs Kubernetes from conda-forge if that saves time. Returns the installed version, or `{}` to use the default version. */
+async function prepareKubernetes(log: Log): Promise<Pick<ClusterOptions, 'kubernetes'>> {
+  const kubernetes = await quickVersion();
+  if (kubernetes === undefined) return {};
+  try {
+    await ensureBinaries(log, false, kubernetes);
+    return { kubernetes };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    log(error.message);
+    return {};
+  }
+}
+
+function kubeconfigFor(server: string): object {
+  const name = 'kube-sets';
+  return {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name, cluster: { server } }],
+    users: [{ name, user: {} }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  };
+}

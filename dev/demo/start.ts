@@ -1,0 +1,131 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { UserError } from '../../src/base/errors.ts';
+import { needsBuild, quickVersion } from '../cluster/binaries.ts';
+import { realNodePackages } from '../cluster/realNode/support.ts';
+import { hostSupport, installHost, linkExtension, profile, startServer } from '../vscode/host.ts';
+import { endChildren, runChild, runNode } from '../../scripts/lib/child.ts';
+import { startDemoCluster, type DemoCluster } from './demoCluster.ts';
+import { atEnd, end, endOnSignals, isEnding } from '../../scripts/lib/endings.ts';
+import { ownKubeconfig } from './ownCluster.ts';
+import { fasterCluster } from './otherClusters.ts';
+import { BufferedOutput, screen } from '../../scripts/lib/output.ts';
+import { root } from '../../scripts/lib/paths.ts';
+import { step } from '../../scripts/lib/steps.ts';
+import { ensurePackages } from '../../scripts/lib/systemPackages.ts';
+import { thingsToTry, tutorialFolder } from './tutorial.ts';
+
+// `npm start`: opens VS Code with the extension and a local cluster, until Ctrl-C.
+
+const { values } = parseArgs({
+  options: {
+    kubeconfig: { type: 'string' },
+    context: { type: 'string' },
+    nodes: { type: 'string', default: '6' },
+    'real-node': { type: 'boolean', default: false },
+    web: { type: 'boolean', default: false },
+    port: { type: 'string', default: '0' },
+  },
+});
+
+const say = (line: string): void => console.error(`  ${line}`);
+
+async function startDemo(temp: string, opened: Promise<unknown>): Promise<DemoCluster> {
+  const realNode = values['real-node'];
+  if (realNode && process.platform === 'linux') await ensurePackages(realNodePackages);
+  const options = { nodes: Number(values.nodes), realNode };
+  if (!(await needsBuild(await quickVersion()))) return startDemoCluster(temp, options);
+  fasterCluster().forEach(say);
+  // Open the window first, because a build would delay it.
+  return startDemoCluster(temp, options, opened);
+}
+
+/** Returns whether `code` opens a desktop window. In the terminal of a remote window, `code` is another program. */
+function hasDesktop(): boolean {
+  if (values.web || process.env['VSCODE_IPC_HOOK_CLI'] !== undefined) return false;
+  return spawnSync('code', ['--version'], { shell: process.platform === 'win32' }).status === 0;
+}
+
+async function openDesktop(folder: string, env: NodeJS.ProcessEnv): Promise<string> {
+  const args = ['--new-window', `--extensionDevelopmentPath=${root}`, folder];
+  const code = await runChild('code', args, { env, shell: process.platform === 'win32' });
+  if (code !== 0) throw new Error(`\`code\` exited with ${code ?? 'a signal'}.`);
+  return 'VS Code opens in a new window.';
+}
+
+async function openWeb(folder: string, env: NodeJS.ProcessEnv, temp: string): Promise<string> {
+  await installHost(say);
+  await linkExtension(root, join(temp, 'extensions'));
+  const userDataDir = await profile(join(temp, 'user'), { 'workbench.startupEditor': 'readme' });
+  const server = await startServer({
+    temp,
+    env,
+    port: Number(values.port),
+    args: [
+      ...['--user-data-dir', userDataDir, '--extensions-dir', join(temp, 'extensions')],
+      '--disable-workspace-trust',
+    ],
+  });
+  atEnd(() => server.stop());
+  void server.exited.then(() => end(1));
+  const query = new URLSearchParams({ tkn: server.token, folder });
+  return `Open this address in a browser on this machine:\n\n  http://${server.authority}/?${query.toString()}`;
+}
+
+async function start(): Promise<void> {
+  const temp = await mkdtemp(join(tmpdir(), 'kube-sets-start-'));
+  atEnd(() => rm(temp, { recursive: true, force: true, maxRetries: 5 }));
+  const desktop = hasDesktop();
+  const support = hostSupport();
+  if (!desktop && !support.ok) {
+    const remedy =
+      'Install VS Code and its `code` command (in VS Code: "Shell Command: Install code command").';
+    throw new UserError({
+      code: 'not-found',
+      message: `The \`code\` command isn't on the PATH. ${support.why}`,
+      remedy,
+    });
+  }
+  await step('Extension built', async () => {
+    const output = new BufferedOutput();
+    if ((await runNode([join(root, 'scripts/build.ts')], { cwd: root, output })) === 0) return;
+    output.moveTo(screen);
+    throw new Error('The build failed.');
+  });
+  const opened = Promise.withResolvers<void>();
+  const demo = values.kubeconfig === undefined ? await startDemo(temp, opened.promise) : undefined;
+  const kubeconfig = demo?.kubeconfig ?? (await ownKubeconfig(values.kubeconfig ?? '', values.context, temp));
+  const folder = await tutorialFolder();
+  const env = { KUBECONFIG: kubeconfig };
+  const where = await step('VS Code', () =>
+    desktop ? openDesktop(folder, env) : openWeb(folder, env, temp),
+  );
+  opened.resolve();
+  console.log(`\n${where}\n\nThings to try:`);
+  thingsToTry.forEach((thing, i) => console.log(`  ${i + 1}. ${thing}`));
+  console.log(
+    `\nTo use the cluster in a shell: export KUBECONFIG=${kubeconfig}\nPress Ctrl-C to stop everything.`,
+  );
+  // Without the cluster, VS Code is still useful for writing manifests.
+  await demo?.ready.then(() => console.log('\nThe demo cluster is ready.'), report);
+}
+
+function report(error: unknown): void {
+  if (isEnding()) return;
+  if (error instanceof UserError)
+    console.error([`\n${error.message}`, error.remedy].filter(Boolean).join('\n'));
+  else console.error(error);
+}
+
+endOnSignals(endChildren);
+const staying = setInterval(() => {}, 60_000);
+try {
+  await start();
+} catch (error) {
+  clearInterval(staying);
+  report(error);
+  await end(1);
+}

@@ -1,5 +1,0 @@
-import type { ManifestObject } from '../protocol/protocol.ts';
-
-export function objectLabel({ kind, namespace, name }: ManifestObject): string {
-  return namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
-}

@@ -1,0 +1,28 @@
+import * as vscode from 'vscode';
+import { pick } from '../../host/quickInput.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { MakeVerb } from '../../host/command.ts';
+
+/** *Select Context* changes the context of this window, not the kubeconfig. */
+export const selectContext: MakeVerb = ({ worker, choices, views }) => ({
+  id: 'kubesets.selectContext',
+  async run() {
+    const contexts = await worker.request(requests.contexts);
+    const chosen = choices.context;
+    const items = contexts.map((context) => ({
+      label: context.name,
+      description:
+        context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
+      detail: `${context.server} · ${context.user}`,
+      context,
+    }));
+    const answer = await pick(items, {
+      title: vscode.l10n.t('Select Context'),
+      placeHolder: vscode.l10n.t("For this window only. The kubeconfig doesn't change."),
+    });
+    // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context` doesn't change the selection.
+    await choices.setContext(answer.context.name);
+    await worker.configure();
+    views.reset();
+  },
+});

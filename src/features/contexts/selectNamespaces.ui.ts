@@ -1,0 +1,59 @@
+import * as vscode from 'vscode';
+import { UserError } from '../../base/errors.ts';
+import { askText, pickSome } from '../../host/quickInput.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { MakeVerb } from '../../host/command.ts';
+
+/** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
+export const selectNamespaces: MakeVerb = ({ worker, choices, views }) => ({
+  id: 'kubesets.selectNamespaces',
+  async run() {
+    const known = await worker.request(requests.namespaces).catch((error: unknown) => {
+      if (error instanceof UserError && error.code === 'forbidden') return undefined;
+      throw error;
+    });
+    const current = choices.namespaces;
+    const names = known ? await choose(known, current) : await typed(current);
+    await choices.setNamespaces(names.length > 0 ? names : undefined);
+    await worker.configure();
+    views.reset();
+  },
+});
+
+/** Returns the selected namespaces, or an empty list for all. */
+async function choose(
+  known: readonly string[],
+  current: readonly string[] | undefined,
+): Promise<readonly string[]> {
+  const chosen = await pickSome(
+    [...new Set([...known, ...(current ?? [])])].map((label) => ({
+      label,
+      picked: current?.includes(label) ?? false,
+    })),
+    { label: vscode.l10n.t('All namespaces'), description: vscode.l10n.t('Including new ones') },
+    { title: vscode.l10n.t('Select Namespaces'), placeHolder: vscode.l10n.t('For this window only') },
+  );
+  return chosen.map(({ label }) => label);
+}
+
+async function typed(current: readonly string[] | undefined): Promise<readonly string[]> {
+  const text = await askText({
+    title: vscode.l10n.t('Select Namespaces'),
+    prompt: vscode.l10n.t(
+      "You don't have permission to list namespaces. Enter names separated by commas. If you enter nothing, the context's namespace is used.",
+    ),
+    value: current?.join(', ') ?? '',
+    problemOf: (value) =>
+      split(value).every((name) => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name))
+        ? undefined
+        : vscode.l10n.t('Invalid namespace. Use lowercase letters, digits and "-", at most 63 characters.'),
+  });
+  return split(text);
+}
+
+function split(text: string): string[] {
+  return text
+    .split(',')
+    .map((name) => name.trim())
+    .filter(Boolean);
+}

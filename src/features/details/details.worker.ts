@@ -1,0 +1,249 @@
+import * as l10n from '@vscode/l10n';
+import { dump } from 'js-yaml';
+import { next } from '../../base/emitter.ts';
+import { UserError } from '../../base/errors.ts';
+import { delay, type Clock } from '../../base/timers.ts';
+import type { Api } from '../../kube/api/api.ts';
+import { listFirst, type Page, type RawObject } from '../../kube/api/list.ts';
+import { getObject } from '../../kube/api/objects.ts';
+import {
+  containerDetails,
+  nodeDetails,
+  dnsNames,
+  eventDetails,
+  podIps,
+  volumeDetails,
+  type ContainerDetails,
+  type Details,
+  type Part,
+} from './details.ts';
+import { formatKey, parseKey } from '../../state/rows/keys.ts';
+import { ZONE } from '../../state/objects/names.ts';
+import { childRows, rowOf } from '../../state/rows/rowTree.ts';
+import type { NodeRow, Row } from '../../state/rows/rows.ts';
+import type { RowSources } from '../../state/rows/storeView.ts';
+import type { Usage } from '../../state/objects/usage.ts';
+import { requests, type RowRef } from '../../rpc/protocol.ts';
+import type { Answers } from '../../rpc/requestRouter.ts';
+import { setResources } from '../../state/session/findSet.ts';
+import type { RowService } from '../../state/session/rowService.ts';
+import type { Session } from '../../state/session/session.ts';
+import { CLUSTER_SCOPE, type Sessions } from '../../state/session/sessions.ts';
+
+interface Deps {
+  readonly sessions: Sessions;
+  readonly clock: Clock;
+  readonly rows: (session: Session) => RowService;
+}
+
+/** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
+const LEASE = 20_000;
+/** The maximum number of events or Services that are read. */
+const MOST = 500;
+/** How long (ms) to wait for metrics. If they arrive later, the next update shows them. */
+const METRICS_WAIT = 300;
+
+/** Answers requests for the details of a pod, set or node. Reads no Secrets. */
+export function serveDetails(answers: Answers, deps: Deps): void {
+  answers.on(requests.details, async (wanted, signal) => {
+    const session = await open(deps, wanted, signal);
+    const { sources, usage } = deps.rows(session);
+    const row = findRow(wanted.key, sources);
+    if (!row) assertListed(session, wanted);
+    if (!row) return { ...nothing, now: sources.now };
+    const metrics = Promise.race([usage.refresh(), delay(deps.clock, METRICS_WAIT)]);
+    const [details] = await Promise.all([readDetails(session.client, row, sources, signal), metrics]);
+    const containers = usage.ofContainers('reasons' in row ? (row.pod?.ref.uid ?? '') : '');
+    return {
+      ...details,
+      row: usage.addTo(row),
+      children: details.children.map((child) => usage.addTo(child)),
+      containers: details.containers.map((one) => ({ ...one, ...usageIn(containers, one) })),
+    };
+  });
+  answers.on(requests.yaml, async (wanted, signal) => {
+    const session = await open(deps, wanted, signal);
+    const object = objectOf(findRow(wanted.key, deps.rows(session).sources));
+    if (!object) assertListed(session, wanted);
+    const raw = object && (await getObject(session.client, object.path, signal));
+    if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });
+    const { managedFields: _, ...metadata } = raw.metadata ?? {};
+    return dump({ ...raw, metadata }, { lineWidth: -1, noRefs: true });
+  });
+}
+
+function usageIn(
+  containers: ReadonlyMap<string, Usage>,
+  { name }: ContainerDetails,
+): Pick<ContainerDetails, 'usage'> {
+  const usage = containers.get(name);
+  return usage ? { usage } : {};
+}
+
+const nothing = {
+  row: null,
+  children: [],
+  containers: [],
+  volumes: [],
+  events: { items: [] },
+  dnsNames: { items: [] },
+};
+
+/** Returns the running session of a row. A user's request may open a login page, but an automatic refresh may not. */
+async function open({ sessions, clock }: Deps, wanted: RowRef, signal: AbortSignal): Promise<Session> {
+  const { target, namespace, isRefresh } = wanted;
+  const session = isRefresh ? sessions.get(target) : await sessions.of(target);
+  if (!session) throw disconnected(target.context);
+  const pin = sessions.pin(session, namespace ?? CLUSTER_SCOPE);
+  try {
+    while (!hasLoaded(session, namespace)) await next(session.onDidChange, signal);
+  } finally {
+    clock.after(LEASE, () => pin.dispose());
+  }
+  return session;
+}
+
+/**
+ * Returns whether the store has the objects for a row. Only nodes have no namespace.
+ * @throws UserError if the objects can't be listed
+ */
+function hasLoaded(session: Session, namespace: string | undefined): boolean {
+  if (session.state.watch.is === 'idle') throw disconnected(session.store.context);
+  const needed =
+    namespace === undefined
+      ? (['nodes'] as const)
+      : ([...setResources, 'pods'] as const).filter((name) => !session.denied(name, namespace));
+  const missing = needed.filter((name) => session.unlisted(name, namespace));
+  const failure = missing.map((name) => session.failure(name, namespace)).find(Boolean);
+  if (failure) throw new UserError(failure);
+  return missing.length === 0 && (namespace !== undefined || !session.isLoading(['pods']));
+}
+
+/** @throws UserError if an object may be missing only because the user isn't allowed to list it */
+function assertListed(session: Session, { namespace }: RowRef): void {
+  if (namespace === undefined) return;
+  for (const name of [...setResources, 'pods'] as const) {
+    const denied = session.denied(name, namespace);
+    if (denied) throw new UserError(denied);
+  }
+}
+
+function disconnected(context: string): UserError {
+  return new UserError({ code: 'conflict', message: l10n.t('Context {0} is disconnected.', context) });
+}
+
+function findRow(key: string, sources: RowSources): Row | undefined {
+  const kind = parseKey(key)?.kind;
+  return rowOf(kind === 'node' || kind === 'nodePod' ? 'nodes' : 'sets', key, sources, undefined);
+}
+
+interface ObjectPath {
+  readonly path: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly uid: string;
+  /** Events about nodes are in the namespace `default`. */
+  readonly namespace: string;
+}
+
+function objectOf(row: Row | undefined): ObjectPath | undefined {
+  switch (row?.kind) {
+    case 'statefulset':
+    case 'daemonset': {
+      const { kind, namespace, name, uid } = row.set;
+      return { kind, namespace, name, uid, path: pathOf('apis/apps/v1', `${row.kind}s`, name, namespace) };
+    }
+    case 'slot':
+    case 'place':
+    case 'nodePod': {
+      if (!row.pod) return undefined;
+      const { namespace, name, uid } = row.pod.ref;
+      return { kind: 'Pod', namespace, name, uid, path: pathOf('api/v1', 'pods', name, namespace) };
+    }
+    case 'node':
+      return {
+        kind: 'Node',
+        namespace: 'default',
+        name: row.name,
+        uid: row.uid,
+        path: pathOf('api/v1', 'nodes', row.name),
+      };
+    default:
+      return undefined;
+  }
+}
+
+function pathOf(api: string, plural: string, name: string, namespace?: string): string {
+  const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  return `/${api}${scope}/${plural}/${encodeURIComponent(name)}`;
+}
+
+async function readDetails(
+  client: Api,
+  row: Row,
+  sources: RowSources,
+  signal: AbortSignal,
+): Promise<Details> {
+  const object = objectOf(row);
+  // If the pod is missing, the set's events explain why.
+  const about = object ?? ('set' in row && row.set ? row.set : undefined);
+  const list = async (plural: string, fieldSelector?: string): Promise<Part<RawObject>> => {
+    const path = `/api/v1/namespaces/${encodeURIComponent(about?.namespace ?? '')}/${plural}`;
+    const trim = (raw: unknown): RawObject => raw as RawObject;
+    return part(plural, listFirst({ client, path, query: { fieldSelector }, trim, signal }, MOST));
+  };
+  const [raw, events, services] = await Promise.all([
+    object && getObject(client, object.path, signal),
+    about
+      ? list('events', `involvedObject.kind=${about.kind},involvedObject.name=${about.name}`)
+      : { items: [] },
+    object && object.kind !== 'Node' ? list('services') : { items: [] },
+  ]);
+  const node = nodeOf(row, sources);
+  return {
+    row,
+    children: childRows(row.key, sources),
+    ...objectDetails(row, raw),
+    ...(node ? { node } : {}),
+    ...zoneOf(node ?? row, sources),
+    events: { ...events, items: eventDetails(events.items, about?.uid) },
+    dnsNames: { ...services, items: raw ? dnsNames(raw, services.items) : [] },
+    now: sources.now,
+  };
+}
+
+function objectDetails(
+  row: Row,
+  raw: RawObject | undefined,
+): Pick<Details, 'containers' | 'volumes' | 'ips' | 'created' | 'conditions'> {
+  if (raw && row.kind !== 'node')
+    return { containers: containerDetails(raw), volumes: volumeDetails(raw), ips: podIps(raw) };
+  return { containers: [], volumes: [], ...(raw && nodeDetails(raw)) };
+}
+
+function zoneOf(row: Row, { view }: RowSources): Pick<Details, 'zone'> {
+  const zone = row.kind === 'node' ? view.node(row.name)?.meta.labels[ZONE] : undefined;
+  return zone ? { zone } : {};
+}
+
+function nodeOf(row: Row, sources: RowSources): NodeRow | undefined {
+  const name = 'reasons' in row ? row.pod?.node : undefined;
+  if (name === undefined) return undefined;
+  const node = findRow(formatKey({ kind: 'node', context: sources.view.context, name }), sources);
+  return node?.kind === 'node' ? node : undefined;
+}
+
+/** Returns the items. Sets `problem` if there are too many, or if the user lacks permission. */
+async function part<T>(plural: string, page: Promise<Page<T>>): Promise<Part<T>> {
+  try {
+    const { objects: items, complete } = await page;
+    if (complete) return { items };
+    return {
+      items,
+      problem: l10n.t('Only the first {0} {1} were read. Use kubectl to see all of them.', MOST, plural),
+    };
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'forbidden') throw error;
+    return { items: [], problem: error.message };
+  }
+}

@@ -1,0 +1,95 @@
+import * as vscode from 'vscode';
+import { yamlScheme } from '../../host/contributions.ts';
+import { formatKey } from '../../state/rows/keys.ts';
+import { targetRef } from '../../state/objects/refs.ts';
+import type { Row, SetRef } from '../../state/rows/rows.ts';
+import { requests, type RowRef } from '../../rpc/protocol.ts';
+import { detailsText } from './detailsText.ts';
+import { LiveDocuments } from './liveDocuments.ui.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { setTarget } from '../../host/pickers.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+
+export const showDetails: MakeVerb = ({ worker }) => {
+  const documents = new LiveDocuments('kubesets-details');
+  return {
+    id: 'kubesets.showDetails',
+    async run(...args) {
+      await forEachTarget(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
+        documents.open(`${object.name}.kube-details`, object.key, async (isRefresh) =>
+          detailsText(
+            await worker.request(requests.details, { ...object.ref, isRefresh }),
+            object.ref.target.context,
+          ),
+        ),
+      );
+    },
+  };
+};
+
+/** *Show YAML*: the object as the API server returns it, without managed fields. */
+export const showYaml: MakeVerb = ({ worker }) => {
+  const documents = new LiveDocuments(yamlScheme);
+  return {
+    id: 'kubesets.showYaml',
+    async run(...args) {
+      await forEachTarget(await objects(worker, args, vscode.l10n.t('Show YAML')), nameOf, (object) =>
+        documents.open(`${object.name}.yaml`, object.key, (isRefresh) =>
+          worker.request(requests.yaml, { ...object.ref, isRefresh }),
+        ),
+      );
+    },
+  };
+};
+
+interface ShownObject {
+  readonly name: string;
+  readonly key: string;
+  readonly ref: Omit<RowRef, 'isRefresh'>;
+}
+
+const nameOf = ({ name }: ShownObject): string => name;
+
+async function objects(
+  worker: VerbDeps['worker'],
+  [clicked, selected]: readonly unknown[],
+  title: string,
+): Promise<readonly ShownObject[]> {
+  const rows = rowsOf(clicked, selected).flatMap((row) => shownObject(row) ?? []);
+  return rows.length > 0 ? rows : [ofSet(await setTarget(worker, clicked, title))];
+}
+
+function shownObject(row: Row): ShownObject | undefined {
+  switch (row.kind) {
+    case 'statefulset':
+    case 'daemonset':
+      return ofSet(row.set);
+    case 'slot':
+      return shown(row.name, row.key, row.set);
+    case 'place':
+      return shown(row.pod?.ref.name ?? row.node, row.key, row.set);
+    case 'nodePod': {
+      const { set, ordinal, pod } = row;
+      if (!set) return shown(pod.ref.name, row.key, pod.ref);
+      // Unlike the row's key, this key still identifies the pod after it is re-created.
+      const { context, uid } = set;
+      const key =
+        ordinal === undefined
+          ? formatKey({ kind: 'place', context, uid, node: pod.node ?? '' })
+          : formatKey({ kind: 'slot', context, uid, ordinal });
+      return shown(pod.ref.name, key, set);
+    }
+    case 'node':
+      return { name: row.name, key: row.key, ref: { target: targetRef(row), key: row.key } };
+    default:
+      return undefined;
+  }
+}
+
+function ofSet(set: SetRef): ShownObject {
+  return shown(set.name, formatKey({ kind: 'set', context: set.context, uid: set.uid }), set);
+}
+
+function shown(name: string, key: string, place: Omit<SetRef, 'kind'>): ShownObject {
+  return { name, key, ref: { target: targetRef(place), namespace: place.namespace, key } };
+}

@@ -1,0 +1,58 @@
+import * as vscode from 'vscode';
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import type { LiveCluster } from '../../../host/liveCluster.ts';
+import type { WorkerClient } from '../../../host/workerClient.ts';
+import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
+import type { Documents } from '../documents.ui.ts';
+import type { SetLenses } from './lensCode.ui.ts';
+import { setIn } from './setCommands.ts';
+
+interface CodeLensDeps {
+  readonly documents: Documents;
+  readonly worker: WorkerClient;
+  readonly cluster: LiveCluster;
+}
+
+const setting = 'kubesets.codeLens';
+
+function isEnabled({ uri }: vscode.TextDocument): boolean {
+  return vscode.workspace.getConfiguration(setting, uri).get<boolean>('enabled', true);
+}
+
+interface CodeLenses extends Disposable {
+  rowOf(set: NamedSet): FollowedSet['row'];
+}
+
+/** Shows CodeLenses in files with StatefulSets and DaemonSets. Loads the CodeLens code when the first such file is shown. */
+export function registerCodeLenses({ documents, worker, cluster }: CodeLensDeps): CodeLenses {
+  const store = new DisposableStore();
+  const changed = store.add(new vscode.EventEmitter<void>());
+  let loading: Promise<SetLenses> | undefined;
+  let loaded: SetLenses | undefined;
+  const load = async (): Promise<SetLenses> => {
+    const code = await import('./lensCode.ui.ts');
+    loaded = new code.SetLenses({ documents, worker, cluster, isEnabled, changed: () => changed.fire() });
+    return store.add(loaded);
+  };
+  store.add(
+    vscode.workspace.onDidChangeConfiguration((e) => {
+      if (!e.affectsConfiguration(setting)) return;
+      void loading?.then((lenses) => lenses.follow());
+      changed.fire();
+    }),
+  );
+  store.add(
+    vscode.languages.registerCodeLensProvider(
+      { language: 'yaml' },
+      {
+        onDidChangeCodeLenses: changed.event,
+        async provideCodeLenses(document, token) {
+          const manifest = isEnabled(document) ? documents.get(document) : undefined;
+          if (!manifest?.documents.some(({ objects }) => objects.some(setIn))) return [];
+          return [...(await (await (loading ??= load())).lenses(document, token))];
+        },
+      },
+    ),
+  );
+  return { rowOf: (set) => loaded?.rowOf(set), dispose: () => store.dispose() };
+}

@@ -1,0 +1,82 @@
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import { Coalescer, type Clock } from '../../../base/timers.ts';
+import { setRow } from '../../../state/rows/setRows.ts';
+import type { RowSources } from '../../../state/rows/storeView.ts';
+import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
+import { Alarm } from '../../../base/deadlineTimer.ts';
+import type { Session } from '../../../state/session/session.ts';
+import type { Sessions } from '../../../state/session/sessions.ts';
+
+/** The interval (ms) between messages. */
+const INTERVAL = 100;
+
+export interface FollowedSetsDeps {
+  readonly sessions: Sessions;
+  sources(session: Session): RowSources;
+  readonly clock: Clock;
+  send(sets: readonly FollowedSet[]): void;
+}
+
+/**
+ * Tracks the sets defined in visible manifests, and sends their rows whenever a row changes.
+ * Works only while the window's session is connected, and doesn't keep that session running.
+ */
+export class FollowedSets implements Disposable {
+  readonly #deps: FollowedSetsDeps;
+  readonly #store = new DisposableStore();
+  readonly #update: Coalescer;
+  readonly #alarm: Alarm;
+  #sets: readonly NamedSet[] = [];
+  #sent = '[]';
+  #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
+
+  constructor(deps: FollowedSetsDeps) {
+    this.#deps = deps;
+    this.#update = this.#store.add(new Coalescer(deps.clock, INTERVAL, () => this.#send()));
+    this.#alarm = this.#store.add(new Alarm(deps.clock, () => this.#update.request()));
+    const ask = (): void => {
+      if (this.#sets.length > 0) this.#update.request();
+    };
+    this.#store.add(deps.sessions.onDidChange(ask));
+    this.#store.add(deps.sessions.onDidReplace(ask));
+    this.#store.add({ dispose: () => this.#watched?.subscription.dispose() });
+  }
+
+  follow(sets: readonly NamedSet[]): void {
+    this.#sets = sets;
+    this.#sent = '';
+    this.#update.request();
+  }
+
+  #send(): void {
+    const session = this.#sets.length > 0 ? this.#deps.sessions.current : undefined;
+    this.#watch(session);
+    const found = this.#sets.map((set) => this.#find(set, session));
+    const text = JSON.stringify(found);
+    if (text === this.#sent) return;
+    this.#sent = text;
+    this.#deps.send(found);
+  }
+
+  #find(wanted: NamedSet, session: Session | undefined): FollowedSet {
+    // Don't show outdated rows.
+    if (session?.state.watch.is !== 'live') return { set: wanted };
+    const namespace = wanted.namespace ?? this.#deps.sessions.defaultNamespace(session);
+    if (session.namespaces && !session.namespaces.includes(namespace)) return { set: wanted };
+    const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
+    if (!set) return { set: wanted };
+    const expectChange = (at: number): void => this.#alarm.request(at);
+    return { set: wanted, row: setRow(set, { ...this.#deps.sources(session), expectChange }) };
+  }
+
+  #watch(session: Session | undefined): void {
+    if (this.#watched?.session === session) return;
+    this.#watched?.subscription.dispose();
+    const subscription = session?.store.onDidChange(() => this.#update.request());
+    this.#watched = session && subscription ? { session, subscription } : undefined;
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+}

@@ -1,0 +1,105 @@
+import * as vscode from 'vscode';
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import type { LiveCluster } from '../../../host/liveCluster.ts';
+import type { WorkerClient } from '../../../host/workerClient.ts';
+import type { KubeObject } from '../../../manifests/yaml/parse.ts';
+import type { Landing } from '../../../state/objects/lookups.ts';
+import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
+import type { Documents } from '../documents.ui.ts';
+import { podSpecOf, type SetLens } from './placementLens.ts';
+import { actionsFor } from './setActions.ui.ts';
+import { fileLenses, lensesOf, setsIn } from './setLenses.ui.ts';
+import { verbsOf } from './setCommands.ts';
+
+/** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
+const TIMEOUT = 300;
+
+export interface SetLensesDeps {
+  readonly documents: Documents;
+  readonly worker: Pick<WorkerClient, 'follow' | 'onFollowed' | 'onDidDie'>;
+  readonly cluster: Pick<LiveCluster, 'live' | 'landing' | 'onDidChange'>;
+  isEnabled(document: vscode.TextDocument): boolean;
+  changed(): void;
+}
+
+/**
+ * Provides CodeLenses for files, StatefulSets and DaemonSets. Never starts the worker, so the state of a set appears only if the worker is
+ * already running.
+ */
+export class SetLenses implements Disposable {
+  readonly #deps: SetLensesDeps;
+  readonly #store = new DisposableStore();
+  #following = '[]';
+  #rows = new Map<string, FollowedSet['row']>();
+
+  constructor(deps: SetLensesDeps) {
+    this.#deps = deps;
+    this.#store.add(vscode.window.onDidChangeVisibleTextEditors(() => this.follow()));
+    this.#store.add(deps.worker.onFollowed((sets) => this.#update(sets)));
+    this.#store.add(deps.cluster.onDidChange(() => deps.changed()));
+    this.#store.add(deps.worker.onDidDie(() => this.#update([])));
+  }
+
+  async lenses(
+    document: vscode.TextDocument,
+    token: vscode.CancellationToken,
+  ): Promise<readonly vscode.CodeLens[]> {
+    this.follow();
+    const manifest = this.#deps.documents.get(document);
+    const sets = manifest ? setsIn(manifest) : [];
+    const landings = await Promise.all(sets.map(({ object }) => this.#landing(object)));
+    if (token.isCancellationRequested) return [];
+    if (sets.length === 0) return [];
+    const { live } = this.#deps.cluster;
+    return [
+      ...fileLenses(document.uri, live).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
+      ...sets.flatMap((set, i) => {
+        const at = document.positionAt(set.offset);
+        const row = this.rowOf(set.target);
+        const actions = actionsFor(verbsOf(set.object, set.target), { cluster: { live }, rowOf: () => row });
+        const facts = { row, landing: landings[i], live, more: actions.map(({ command }) => command) };
+        return lensesOf(set, facts).map((lens) => toCodeLens(lens, at));
+      }),
+    ];
+  }
+
+  rowOf(set: NamedSet): FollowedSet['row'] {
+    return this.#rows.get(keyOf(set));
+  }
+
+  /** Returns the nodes on which a DaemonSet would run; undefined if that takes too long. */
+  async #landing(object: KubeObject): Promise<Landing | undefined> {
+    const spec = this.#deps.cluster.live ? podSpecOf(object) : undefined;
+    return spec === undefined ? undefined : this.#deps.cluster.landing(spec, TIMEOUT);
+  }
+
+  /** Subscribes to the state of the visible sets. */
+  follow(): void {
+    const named = new Map<string, NamedSet>();
+    for (const { document } of vscode.window.visibleTextEditors) {
+      const manifest = this.#deps.isEnabled(document) ? this.#deps.documents.get(document) : undefined;
+      for (const { target } of manifest ? setsIn(manifest) : []) named.set(keyOf(target), target);
+    }
+    const following = JSON.stringify([...named.keys()]);
+    if (following === this.#following) return;
+    this.#following = following;
+    this.#deps.worker.follow([...named.values()]);
+  }
+
+  #update(sets: readonly FollowedSet[]): void {
+    this.#rows = new Map(sets.map(({ set, row }) => [keyOf(set), row]));
+    this.#deps.changed();
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+}
+
+function toCodeLens(lens: SetLens, at: vscode.Position): vscode.CodeLens {
+  return new vscode.CodeLens(new vscode.Range(at, at), { ...lens, arguments: [...lens.arguments] });
+}
+
+function keyOf({ kind, namespace, name }: NamedSet): string {
+  return JSON.stringify([kind, namespace ?? null, name]);
+}

@@ -1,0 +1,42 @@
+import * as l10n from '@vscode/l10n';
+import { visible } from '../../../base/visible.ts';
+import type { Landing } from '../../../state/objects/lookups.ts';
+import { isOutage } from '../../../state/members/placement.ts';
+import { reasonText } from '../../../state/causes/reasonText.ts';
+
+/** A list item: either a node or a heading for a group of nodes. */
+export interface LandingItem {
+  readonly heading: boolean;
+  readonly label: string;
+  readonly description: string;
+}
+
+/** Lists the nodes that a DaemonSet excludes or that aren't ready, each with its reason. Then lists the nodes on which it runs. */
+export function landingItems({
+  nodes,
+  reaches,
+  notReady = 0,
+  reached,
+  excluded,
+}: Landing): readonly LandingItem[] {
+  const heading = (label: string): LandingItem => ({ heading: true, label, description: '' });
+  const others = (areFailed: boolean): readonly LandingItem[] =>
+    excluded.items
+      .filter(({ reasons }) => isOutage(reasons) === areFailed)
+      .flatMap((group) => {
+        const why = visible(group.reasons.map(reasonText).join('; '));
+        return group.nodes.items.map((label) => ({
+          heading: false,
+          label: visible(label),
+          description: why,
+        }));
+      });
+  const own = reached.items.map((label) => ({ heading: false, label: visible(label), description: '' }));
+  const rest = nodes - reaches - notReady;
+  return [
+    ...(rest > 0 ? [heading(l10n.t('{0} excluded', rest)), ...others(false)] : []),
+    ...(notReady > 0 ? [heading(l10n.t('{0} not ready', notReady)), ...others(true)] : []),
+    heading(l10n.t('{0} eligible', reaches)),
+    ...own,
+  ];
+}

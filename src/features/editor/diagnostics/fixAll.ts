@@ -1,0 +1,45 @@
+import { applyEdits, difference, type TextEdit } from '../../../base/text.ts';
+import type { Finding } from '../../../manifests/lint/rule.ts';
+
+/** Limits the number of fixes, because two fixes could undo each other endlessly. */
+const mostSteps = 200;
+
+export interface AllFixed {
+  readonly edit: TextEdit | undefined;
+  /** Whether more can be fixed after the edit. */
+  readonly unfinished: boolean;
+}
+
+/**
+ * Applies the preferred fixes one by one and combines them into one edit. The text is checked again after each fix, because two findings
+ * can need the same change. Stops when `hasTime` returns false.
+ */
+export function fixAll(
+  text: string,
+  nextFix: (text: string) => readonly TextEdit[] | undefined,
+  hasTime: () => boolean = () => true,
+): AllFixed {
+  let fixed = text;
+  for (let step = 0; step < mostSteps && hasTime(); step++) {
+    const edits = nextFix(fixed);
+    const next = edits ? applyEdits(fixed, edits) : fixed;
+    if (next === fixed) return { edit: difference(text, fixed), unfinished: false };
+    fixed = next;
+  }
+  return { edit: difference(text, fixed), unfinished: true };
+}
+
+/**
+ * Finds the first error or warning that has a preferred fix, and returns that fix's edits. Hints and notes are only suggestions, so they
+ * shouldn't change a file on save. Skips fixes that change nothing, because they would block later fixes.
+ */
+export function preferredEdits(text: string, findings: Iterable<Finding>): readonly TextEdit[] | undefined {
+  for (const finding of findings) {
+    if (finding.severity === 'hint' || finding.severity === 'info') continue;
+    const preferred = finding.fixes?.().find((fix) => fix.preferred);
+    if (preferred?.edits.some(({ range, text: now }) => text.slice(range.start, range.end) !== now)) {
+      return preferred.edits;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,191 @@
+import * as vscode from 'vscode';
+import type { Disposable } from '../../../base/disposable.ts';
+import { Emitter } from '../../../base/emitter.ts';
+import type { LintCache } from '../../../manifests/lint/cache.ts';
+import type { Finding } from '../../../manifests/lint/rule.ts';
+import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
+import type { Version } from '../../../manifests/schema/versions.ts';
+import type { ManifestFile } from '../../../manifests/workspace/file.ts';
+import type { CommittedManifests } from './committedManifests.ui.ts';
+import type { Documents } from '../documents.ui.ts';
+import { keepFindings, type Shown } from './keepFindings.ts';
+import { looksLikeManifest, type LintCode, type LintLoader } from './lintLoader.ts';
+import { lintSettings, versionSetting } from './lintSettings.ui.ts';
+import type { LiveFacts } from './liveFacts.ui.ts';
+import type { LintState } from './statusWords.ts';
+import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
+
+/** The maximum number of diagnostics that VS Code shows for a file. */
+const mostShown = 1000;
+
+export interface LinterDeps {
+  readonly documents: Documents;
+  readonly workspace: WorkspaceManifests;
+  readonly committed: CommittedManifests;
+  readonly loader: LintLoader;
+  readonly facts: LiveFacts;
+}
+
+interface CheckedVersion extends Shown {
+  readonly version: number;
+  readonly generation: number;
+}
+
+/** Lints open documents. Findings are cached until there is a change to the document, another manifest, a setting or the cluster. */
+export class Linter implements Disposable {
+  readonly #deps: LinterDeps;
+  readonly #caches = new WeakMap<vscode.TextDocument, LintCache>();
+  readonly #changed = new Emitter<void>();
+  readonly #subscriptions: readonly Disposable[];
+  #checked = new WeakMap<vscode.TextDocument, CheckedVersion>();
+  #generation = 0;
+
+  /** Fires when findings may have changed for a reason other than an edit. */
+  readonly onDidChange = this.#changed.event;
+
+  constructor(deps: LinterDeps) {
+    this.#deps = deps;
+    this.#subscriptions = [deps.workspace, deps.committed, deps.loader, deps.facts].map(({ onDidChange }) =>
+      onDidChange(() => {
+        this.invalidate();
+        this.#changed.fire();
+      }),
+    );
+  }
+
+  /** Called when any document has changed. */
+  invalidate(): void {
+    this.#generation++;
+    this.#deps.facts.newRound();
+  }
+
+  /** Called when a setting has changed. Drops all findings, including those that are kept while a document can't be parsed. */
+  forget(): void {
+    this.#checked = new WeakMap();
+  }
+
+  state(document: vscode.TextDocument): LintState {
+    if (this.#deps.documents.isTooLarge(document)) return 'too-large';
+    const manifest = this.#deps.documents.get(document);
+    if (!manifest || manifest.templated || !looksLikeManifest(manifest)) return 'none';
+    if (!lintSettings(document.uri).enabled) return 'off';
+    if (this.#deps.loader.failed) return 'failed';
+    const known = this.#checked.get(document);
+    return known?.version === document.version && this.#deps.loader.code ? 'checked' : 'waiting';
+  }
+
+  targetVersion(document: vscode.TextDocument): Version {
+    return this.#deps.facts.version ?? versionSetting(document.uri);
+  }
+
+  async load(document: vscode.TextDocument): Promise<void> {
+    const manifest = this.#deps.documents.get(document);
+    if (manifest && looksLikeManifest(manifest)) await this.#deps.loader.load();
+  }
+
+  /** Returns the findings for the document's current version. The list is empty until {@link load} has finished. */
+  findings(document: vscode.TextDocument): readonly Finding[] {
+    const known = this.#checked.get(document);
+    if (known?.version === document.version && known.generation === this.#generation) return known.findings;
+    const manifest = this.#deps.documents.get(document);
+    const { code } = this.#deps.loader;
+    if (!manifest || !code) return [];
+    let cache = this.#caches.get(document);
+    if (!cache) this.#caches.set(document, (cache = new code.LintCache()));
+    const fresh = this.#lint(document, manifest, this.others(document), cache);
+    const findings = known ? keepFindings(known, { manifest, findings: fresh }) : fresh;
+    const { version } = document;
+    this.#checked.set(document, { version, generation: this.#generation, manifest, findings });
+    return findings;
+  }
+
+  /** Returns edits that add comments to ignore the findings. */
+  ignoreFixes(
+    document: vscode.TextDocument,
+    findings: readonly Finding[],
+  ): ReturnType<LintCode['ignoreFixes']> {
+    const manifest = this.#deps.documents.get(document);
+    const { code } = this.#deps.loader;
+    return manifest && code ? findings.flatMap((finding) => code.ignoreFixes(manifest, finding)) : [];
+  }
+
+  /** Returns a function that checks successive variants of the document's text. */
+  trial(document: vscode.TextDocument): (text: string) => readonly Finding[] {
+    const { code } = this.#deps.loader;
+    if (!code) return () => [];
+    const cache = new code.LintCache();
+    const scope = this.others(document);
+    let manifest = this.#deps.documents.get(document);
+    return (text) => {
+      manifest = parse(text, manifest);
+      return this.#lint(document, manifest, scope, cache);
+    };
+  }
+
+  /** Returns all other manifests. The document may refer to objects in them. */
+  others(document: vscode.TextDocument): readonly ManifestFile[] {
+    return this.#scope(document.uri.toString());
+  }
+
+  manifestOf(uri: string): Manifest | undefined {
+    return this.#scope('').find((file) => file.uri === uri)?.manifest;
+  }
+
+  /** Returns the document and all other known manifests; undefined if the document isn't a manifest. */
+  async files(document: vscode.TextDocument): Promise<readonly ManifestFile[] | undefined> {
+    const manifest = this.#deps.documents.get(document);
+    if (!manifest || !looksLikeManifest(manifest)) return undefined;
+    await this.#deps.workspace.ready();
+    const uri = document.uri.toString();
+    return [{ uri, manifest: this.#deps.documents.get(document) ?? manifest }, ...this.#scope(uri)];
+  }
+
+  /** Returns other files that contain this text, so that a rename reaches every occurrence. Rejects if a file can't be read. */
+  async alsoWith(text: string): Promise<readonly ManifestFile[]> {
+    const others = await this.#deps.workspace.alsoWith(text);
+    const known = new Set(this.#scope('').map(({ uri }) => uri));
+    return others.filter(({ uri }) => !known.has(uri));
+  }
+
+  #lint(
+    document: vscode.TextDocument,
+    manifest: Manifest,
+    scope: readonly ManifestFile[],
+    cache: LintCache,
+  ): readonly Finding[] {
+    const { enabled, severities } = lintSettings(document.uri);
+    if (!enabled || !this.#deps.loader.code) return [];
+    const before = this.#deps.committed.get(document.uri);
+    const facts = this.#deps.facts.current;
+    const uri = document.uri.toString();
+    return this.#deps.loader.code.lint({ uri, manifest }, scope, {
+      severities,
+      version: this.targetVersion(document),
+      cache,
+      maxFindings: mostShown,
+      ...(before ? { before } : {}),
+      ...(facts ? { facts } : {}),
+    });
+  }
+
+  /**
+   * Returns all manifests except the one with the URI `except`. For open documents, uses the text in the editor instead of the
+   * file.
+   */
+  #scope(except: string): readonly ManifestFile[] {
+    const scope = new Map<string, ManifestFile>();
+    for (const file of this.#deps.workspace.files) scope.set(file.uri, file);
+    for (const document of vscode.workspace.textDocuments) {
+      const uri = document.uri.toString();
+      const manifest = this.#deps.documents.get(document);
+      if (manifest) scope.set(uri, { uri, manifest });
+    }
+    scope.delete(except);
+    return [...scope.values()];
+  }
+
+  dispose(): void {
+    for (const subscription of this.#subscriptions) subscription.dispose();
+    this.#changed.dispose();
+  }
+}

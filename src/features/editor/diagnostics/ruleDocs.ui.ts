@@ -1,0 +1,32 @@
+import * as vscode from 'vscode';
+import type { Disposable } from '../../../base/disposable.ts';
+
+const scheme = 'kubesets-rule';
+
+export function ruleUri(code: string): vscode.Uri {
+  return vscode.Uri.from({ scheme, path: `/${code}.md` });
+}
+
+/** Serves the documentation for each rule as a read-only document. The text comes from the pages in `folder`. */
+export function registerRuleDocs(folder: vscode.Uri): Disposable {
+  const { fs } = vscode.workspace;
+  return vscode.workspace.registerTextDocumentContentProvider(scheme, {
+    async provideTextDocumentContent({ path }) {
+      const code = path.slice(1).replace(/\.md$/, '');
+      for (const [name] of await fs.readDirectory(folder)) {
+        const page = new TextDecoder().decode(await fs.readFile(vscode.Uri.joinPath(folder, name)));
+        const section = page.split(/^(?=## )/m).find((part) => part.startsWith(`## ${code}\n`));
+        if (section !== undefined) return `${section.slice(1).trimEnd()}\n\n${howToIgnore(code)}\n`;
+      }
+      return undefined;
+    },
+  });
+}
+
+function howToIgnore(code: string): string {
+  return vscode.l10n.t(
+    "To ignore this rule, add {0} to the line, or to the top of the document. The quick fixes do this for you. To change the rule's severity, use the setting {1}.",
+    `\`# kubesets-ignore: ${code}\``,
+    '`kubesets.lint.severity`',
+  );
+}

@@ -1,0 +1,69 @@
+import * as l10n from '@vscode/l10n';
+import type { Finding } from '../../../manifests/lint/rule.ts';
+import { findingCounts } from './findingCounts.ts';
+
+/** The state of a document's check. `none`: the document isn't a manifest. */
+export type LintState = 'none' | 'too-large' | 'off' | 'failed' | 'waiting' | 'checked';
+
+export interface Status {
+  /** The status text. If undefined, the previous text is kept. */
+  readonly text?: string;
+  readonly detail?: string;
+  readonly severity: 'information' | 'warning' | 'error';
+  readonly opens: 'problems' | 'settings' | 'log';
+}
+
+export interface CheckResult {
+  readonly state: Exclude<LintState, 'none'>;
+  readonly findings: readonly Finding[];
+  /** Whether *Fix All* ran out of time. */
+  readonly unfinished: boolean;
+  /** The size limit in characters. */
+  readonly largestManifest: number;
+  /** The target version of Kubernetes: `1.34`. */
+  readonly version: string;
+}
+
+export function statusOf({ state, findings, unfinished, largestManifest, version }: CheckResult): Status {
+  const unchecked = { text: l10n.t('Kube Sets: not checked'), severity: 'information' } as const;
+  switch (state) {
+    case 'waiting':
+      return { severity: 'information', opens: 'problems' };
+    case 'checked':
+      return {
+        text: l10n.t('Kube Sets: {0}', findingCounts(findings)),
+        detail: unfinished
+          ? l10n.t('Fix All ran out of time. Run it again to fix the rest')
+          : l10n.t('Kubernetes {0}', version),
+        severity: worst(findings),
+        opens: 'problems',
+      };
+    case 'too-large':
+      return {
+        ...unchecked,
+        detail: l10n.t(
+          "Files with more than {0} characters aren't checked",
+          largestManifest.toLocaleString('en'),
+        ),
+        opens: 'problems',
+      };
+    case 'off':
+      return {
+        ...unchecked,
+        detail: l10n.t('The linter is turned off in the settings'),
+        opens: 'settings',
+      };
+    case 'failed':
+      return {
+        ...unchecked,
+        detail: l10n.t("Couldn't load the linter"),
+        severity: 'error',
+        opens: 'log',
+      };
+  }
+}
+
+function worst(findings: readonly Finding[]): Status['severity'] {
+  if (findings.some(({ severity }) => severity === 'error')) return 'error';
+  return findings.some(({ severity }) => severity === 'warning') ? 'warning' : 'information';
+}

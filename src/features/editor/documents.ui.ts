@@ -1,0 +1,46 @@
+import * as vscode from 'vscode';
+import { diffScheme, yamlScheme } from '../../host/contributions.ts';
+import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
+
+/** The size limit in UTF-16 units. Larger files aren't edited by hand. */
+export const largestManifest = 1_000_000;
+
+/**
+ * Returns whether a document can contain an editable manifest. Compose files and playbooks have other language IDs, and the old
+ * side of a diff has a read-only file system.
+ */
+function mayHoldManifest(document: vscode.TextDocument): boolean {
+  return (
+    document.languageId === 'yaml' &&
+    document.uri.scheme !== diffScheme &&
+    document.uri.scheme !== yamlScheme &&
+    vscode.workspace.fs.isWritableFileSystem(document.uri.scheme) !== false
+  );
+}
+
+/** Caches the parsed manifest of each document. After an edit, only changed YAML documents are parsed again. */
+export class Documents {
+  readonly #parsed = new WeakMap<
+    vscode.TextDocument,
+    { readonly version: number; readonly manifest: Manifest }
+  >();
+
+  /** Returns undefined for documents that aren't YAML, are closed, or are too large. */
+  get(document: vscode.TextDocument): Manifest | undefined {
+    if (document.isClosed || !mayHoldManifest(document)) return undefined;
+    const known = this.#parsed.get(document);
+    if (known?.version === document.version) return known.manifest;
+    const text = document.getText();
+    if (text.length > largestManifest) return undefined;
+    const manifest = parse(text, known?.manifest);
+    this.#parsed.set(document, { version: document.version, manifest });
+    return manifest;
+  }
+
+  /** Returns whether the document would be parsed if it were smaller. */
+  isTooLarge(document: vscode.TextDocument): boolean {
+    if (document.isClosed || !mayHoldManifest(document)) return false;
+    const last = document.lineAt(document.lineCount - 1).range.end;
+    return document.offsetAt(last) > largestManifest;
+  }
+}

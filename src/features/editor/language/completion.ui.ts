@@ -1,0 +1,95 @@
+import * as vscode from 'vscode';
+import type { Completion, CompletionKind } from '../../../manifests/language/completion.ts';
+import type { ClusterNames } from '../../../manifests/language/sources.ts';
+import type { LanguageLoader } from './languageLoader.ui.ts';
+import { toTextEdit } from '../ranges.ui.ts';
+
+export interface CompletionDeps {
+  readonly loader: LanguageLoader;
+  readonly cluster?: ClusterNames | undefined;
+}
+
+/** Typing one of these characters requests completions. VS Code also requests them after letters. */
+const triggers = [' ', '"', "'"];
+
+const kinds: Readonly<Record<CompletionKind, vscode.CompletionItemKind>> = {
+  field: vscode.CompletionItemKind.Property,
+  enum: vscode.CompletionItemKind.EnumMember,
+  reference: vscode.CompletionItemKind.Reference,
+  value: vscode.CompletionItemKind.Value,
+  object: vscode.CompletionItemKind.Struct,
+};
+
+/** Provides completions in manifests. Loads nothing for other files. */
+export function registerCompletion(deps: CompletionDeps): vscode.Disposable {
+  return vscode.languages.registerCompletionItemProvider({ language: 'yaml' }, provider(deps), ...triggers);
+}
+
+function provider({ loader, cluster }: CompletionDeps): vscode.CompletionItemProvider {
+  const docs = new WeakMap<vscode.CompletionItem, string>();
+  return {
+    async provideCompletionItems(document, position, token, { triggerCharacter }) {
+      const manifest = loader.manifestIn(document);
+      if (!manifest) return undefined;
+      const offset = document.offsetAt(position);
+      if (triggerCharacter === ' ' && !startsValue(manifest.text, offset)) return undefined;
+      const { complete, Scope } = await loader.code();
+      if (token.isCancellationRequested) return undefined;
+      const file = { uri: document.uri.toString(), manifest };
+      const scope = new Scope(file, loader.others(document));
+      const fields = offersFields(document.uri);
+      const found = await complete({
+        ...{ file, scope, cluster, offset, fields },
+        version: loader.targetVersion(document),
+      });
+      if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;
+      return found.map((completion) => {
+        const item = toItem(document, position, completion);
+        if (completion.docs !== undefined) docs.set(item, completion.docs);
+        return item;
+      });
+    },
+    async resolveCompletionItem(item) {
+      const name = docs.get(item);
+      if (name === undefined) return item;
+      const { docText } = await loader.code();
+      const text = docText(name, await loader.docs());
+      if (text !== undefined) item.documentation = new vscode.MarkdownString(text);
+      return item;
+    },
+  };
+}
+
+/** Returns whether a value or item can start after the space that was typed. */
+function startsValue(text: string, offset: number): boolean {
+  return /[:,[{-] $/.test(text.slice(Math.max(0, offset - 2), offset));
+}
+
+/** Returns whether to offer fields and enum values. By default, they aren't offered while Red Hat's YAML extension is active. */
+function offersFields(uri: vscode.Uri): boolean {
+  const setting = vscode.workspace.getConfiguration('kubesets.completion', uri).get<string>('fields', 'auto');
+  if (setting !== 'auto') return setting === 'always';
+  return vscode.extensions.getExtension('redhat.vscode-yaml')?.isActive !== true;
+}
+
+function toItem(
+  document: vscode.TextDocument,
+  position: vscode.Position,
+  { label, kind, detail, snippet, range, filter, sort, again, also }: Completion,
+): vscode.CompletionItem {
+  const item = new vscode.CompletionItem(label, kinds[kind]);
+  const start = document.positionAt(range.start);
+  item.range = {
+    inserting: new vscode.Range(start, position),
+    replacing: new vscode.Range(start, document.positionAt(range.end)),
+  };
+  item.insertText = new vscode.SnippetString(snippet);
+  // The snippet already has its final indentation.
+  item.keepWhitespace = true;
+  item.sortText = sort;
+  if (detail !== undefined) item.detail = detail;
+  if (filter !== undefined) item.filterText = filter;
+  if (also) item.additionalTextEdits = also.map((edit) => toTextEdit(document, edit));
+  if (again) item.command = { command: 'editor.action.triggerSuggest', title: '' };
+  return item;
+}

@@ -1,0 +1,130 @@
+import { toErrorData } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import { keyNames, objectNames, serverVersion } from './lookupRequests.worker.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import type { KnownLabel, Listing } from '../../state/objects/lookups.ts';
+import { landing, typedPlacement } from '../../state/members/placementPreview.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import type { Node } from '../../state/objects/objects.ts';
+import { knowledge, type Known } from '../../rpc/protocol.ts';
+import type { Answers } from '../../rpc/requestRouter.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { Sessions } from '../../state/session/sessions.ts';
+
+/** How long (ms) a response is cached. */
+const CACHE_TIME = 10_000;
+/** The maximum number of node labels, and the maximum number of values per label. */
+const MAX_LABELS = 300;
+const MAX_VALUES = 50;
+
+interface Deps {
+  readonly sessions: Pick<Sessions, 'current' | 'settings'>;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/**
+ * Answers the requests in {@link knowledge}, which help users to edit manifests. The result is null if nothing is connected, the user has
+ * no permission or the server doesn't respond in time.
+ */
+export function serveKnowledge(answers: Answers, deps: Deps): void {
+  const { sessions } = deps;
+  const kept = new ResponseCache(deps);
+  const ask = <T>(key: string, question: (session: Session) => Promise<T>): Promise<Known<T>> => {
+    const session = live(sessions);
+    return session ? kept.get(session, key, question) : Promise.resolve(null);
+  };
+  answers.on(knowledge.version, () => ask('version', ({ client }) => serverVersion(client)));
+  answers.on(knowledge.names, ({ namespace, ...kind }) =>
+    ask(`names/${kind.apiVersion}/${kind.kind}/${namespace}`, ({ client }) =>
+      objectNames(client, kind, namespace),
+    ),
+  );
+  answers.on(knowledge.keys, (wanted) => {
+    if (wanted.kind === 'Secret' && sessions.settings.readSecrets === false) return null;
+    const key = `keys/${wanted.kind}/${wanted.namespace}/${wanted.name}`;
+    return ask(key, ({ client }) => keyNames(client, wanted));
+  });
+  answers.on(knowledge.nodeLabels, () => {
+    const nodes = live(sessions)?.store.nodes;
+    return nodes ? ask('nodeLabels', () => Promise.resolve(labelsOf(nodes))) : null;
+  });
+  answers.on(knowledge.landing, ({ podSpec }) => {
+    const nodes = live(sessions)?.store.nodes;
+    const spec = typedPlacement(podSpec);
+    return nodes && spec ? landing(spec, nodes) : null;
+  });
+}
+
+function live({ current }: Pick<Sessions, 'current'>): Session | undefined {
+  return current?.state.watch.is === 'live' ? current : undefined;
+}
+
+interface Answer {
+  readonly value: Promise<unknown>;
+  /** When the response arrived. Undefined while it is loading. */
+  at: number | undefined;
+}
+
+/** Caches responses for a short time. Simultaneous callers share a request. */
+class ResponseCache {
+  readonly #deps: Deps;
+  readonly #answers = new WeakMap<Session, Map<string, Answer>>();
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  /** Returns null if the request fails or the session is no longer connected. */
+  async get<T>(session: Session, key: string, question: (session: Session) => Promise<T>): Promise<Known<T>> {
+    const answers = this.#answers.get(session) ?? new Map<string, Answer>();
+    this.#answers.set(session, answers);
+    const now = this.#deps.clock.now();
+    for (const [old, { at }] of answers) if (at !== undefined && now - at >= CACHE_TIME) answers.delete(old);
+    let answer = answers.get(key);
+    if (!answer) {
+      answer = { value: this.#ask(key, () => question(session)), at: undefined };
+      answers.set(key, answer);
+    }
+    try {
+      const value = (await answer.value) as Known<T>;
+      return live(this.#deps.sessions) === session ? value : null;
+    } finally {
+      answer.at ??= this.#deps.clock.now();
+    }
+  }
+
+  async #ask<T>(key: string, question: () => Promise<T>): Promise<Known<T>> {
+    try {
+      return await question();
+    } catch (error) {
+      const { code, message } = toErrorData(error);
+      if (code === 'bug') throw error;
+      this.#deps.log('debug', `Not known (${key}): ${message}`);
+      return null;
+    }
+  }
+}
+
+function labelsOf(nodes: readonly Node[]): Listing<KnownLabel> {
+  const counts = new Map<string, Map<string, number>>();
+  for (const { meta } of nodes) {
+    for (const [key, value] of Object.entries(meta.labels)) {
+      const values = counts.get(key) ?? new Map<string, number>();
+      counts.set(key, values.set(value, (values.get(value) ?? 0) + 1));
+    }
+  }
+  const labels = [...counts].map(([key, values]): KnownLabel => {
+    const frequent = [...values].sort(([a, n], [b, m]) => m - n || compareNames(a, b));
+    return {
+      key,
+      nodes: frequent.reduce((sum, [, n]) => sum + n, 0),
+      values: {
+        items: frequent.slice(0, MAX_VALUES).map(([value, n]) => ({ value, nodes: n })),
+        complete: frequent.length <= MAX_VALUES,
+      },
+    };
+  });
+  labels.sort((a, b) => compareNames(a.key, b.key));
+  return { items: labels.slice(0, MAX_LABELS), complete: labels.length <= MAX_LABELS };
+}

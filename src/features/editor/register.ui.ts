@@ -1,0 +1,97 @@
+import * as vscode from 'vscode';
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { systemClock } from '../../base/timers.ts';
+import type { LiveCluster } from '../../host/liveCluster.ts';
+import type { Settings } from '../../host/settings.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { clusterNames } from './clusterNames.ui.ts';
+import { registerCodeLenses } from './codeLens/codeLenses.ui.ts';
+import { CommittedManifests } from './diagnostics/committedManifests.ui.ts';
+import { registerCompletion } from './language/completion.ui.ts';
+import { registerDiagnostics } from './diagnostics/diagnostics.ui.ts';
+import { Documents } from './documents.ui.ts';
+import { registerHover } from './language/hover.ui.ts';
+import { LanguageLoader } from './language/languageLoader.ui.ts';
+import { LintLoader } from './diagnostics/lintLoader.ts';
+import { LintStatus } from './diagnostics/lintStatus.ui.ts';
+import { Linter } from './diagnostics/linter.ui.ts';
+import { LiveFacts } from './diagnostics/liveFacts.ui.ts';
+import { registerNames } from './language/names.ui.ts';
+import { registerQuickFixes } from './diagnostics/quickFixes.ui.ts';
+import { registerRuleDocs, ruleUri } from './diagnostics/ruleDocs.ui.ts';
+import { ServerDiagnostics } from './diagnostics/serverDiagnostics.ui.ts';
+import { registerSetActions } from './codeLens/setActions.ui.ts';
+import { WorkspaceManifests } from './workspaceManifests.ui.ts';
+
+export interface EditorDeps {
+  readonly extensionUri: vscode.Uri;
+  readonly worker: WorkerClient;
+  readonly log: { info(message: string): void; error(message: string): void };
+  readonly cluster: LiveCluster;
+  readonly settings: Settings;
+}
+
+interface Features extends Disposable {
+  readonly server: Pick<ServerDiagnostics, 'show'>;
+  /** Returns the workspace manifests that have been read so far. The first call starts reading them. */
+  manifests(): Iterable<ManifestFile>;
+  readonly lintLoaded: boolean;
+}
+
+export interface Editor extends Disposable {
+  /** Returns the features for manifests, and registers them if necessary. */
+  features(): Features;
+}
+
+/** Registers the features for manifests when the first YAML file is opened, so that they don't delay the views. */
+export function registerEditor(deps: EditorDeps): Editor {
+  const store = new DisposableStore();
+  let registered: Features | undefined;
+  const features = (): Features => (registered ??= store.add(registerFeatures(deps)));
+  const onOpen = ({ languageId }: vscode.TextDocument): void => {
+    if (languageId === 'yaml') features();
+  };
+  store.add(vscode.workspace.onDidOpenTextDocument(onOpen));
+  vscode.workspace.textDocuments.forEach(onOpen);
+  return { features, dispose: () => store.dispose() };
+}
+
+/** Nothing is read or parsed until a manifest is opened. */
+function registerFeatures({ extensionUri, worker, log, cluster, settings }: EditorDeps): Features {
+  const store = new DisposableStore();
+  const documents = new Documents();
+  const info = (message: string): void => log.info(message);
+  const workspace = store.add(new WorkspaceManifests({ log: info }));
+  const committed = store.add(new CommittedManifests({ log: info }));
+  const loader = store.add(new LintLoader({ log, load: () => import('./diagnostics/lintCode.ts') }));
+  const facts = store.add(new LiveFacts({ cluster, clock: systemClock }));
+  const linter = store.add(new Linter({ documents, workspace, committed, loader, facts }));
+  const status = store.add(new LintStatus(linter));
+  store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
+  store.add(
+    registerDiagnostics({ documents, linter, status, workspace, clock: systemClock, ruleDocs: ruleUri }),
+  );
+  store.add(registerQuickFixes({ linter, status, clock: systemClock }));
+  const language = new LanguageLoader({
+    documents,
+    linter,
+    load: () => import('./language/languageCode.ts'),
+  });
+  store.add(registerCompletion({ loader: language, cluster: clusterNames(cluster) }));
+  store.add(registerHover({ loader: language, settings }));
+  store.add(registerNames({ linter }));
+  const lenses = store.add(registerCodeLenses({ documents, worker, cluster }));
+  store.add(registerSetActions({ documents, cluster, rowOf: (set) => lenses.rowOf(set) }));
+  return {
+    manifests() {
+      workspace.start();
+      return workspace.files;
+    },
+    server: store.add(new ServerDiagnostics()),
+    get lintLoaded() {
+      return loader.code !== undefined;
+    },
+    dispose: () => store.dispose(),
+  };
+}

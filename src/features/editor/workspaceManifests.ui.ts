@@ -1,0 +1,104 @@
+import * as vscode from 'vscode';
+import { Emitter } from '../../base/emitter.ts';
+import { isKustomization } from '../../manifests/yaml/kustomization.ts';
+import { parse } from '../../manifests/yaml/parse.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+
+const pattern = '**/*.{yaml,yml}';
+const excluded = '**/{node_modules,.git,vendor,dist}/**';
+
+/** The maximum number of indexed files. Renaming also reads files beyond this limit. */
+const mostFiles = 500;
+const largestFile = 256 * 1024;
+
+/**
+ * Indexes the manifests on disk, so that references to other files can be resolved. The files are read one by one when the first manifest
+ * is opened, and again when they change.
+ */
+export class WorkspaceManifests implements vscode.Disposable {
+  readonly #files = new Map<string, ManifestFile>();
+  readonly #changed = new Emitter<void>();
+  readonly #log: (message: string) => void;
+  #watcher: vscode.FileSystemWatcher | undefined;
+  #disposed = false;
+  #reading: Promise<void> | undefined;
+
+  readonly onDidChange = this.#changed.event;
+
+  constructor({ log }: { readonly log: (message: string) => void }) {
+    this.#log = log;
+  }
+
+  /** Starts reading. Until a file is read, it is missing from {@link files}. */
+  start(): void {
+    if (this.#watcher || this.#disposed) return;
+    const watcher = vscode.workspace.createFileSystemWatcher(pattern);
+    this.#watcher = watcher;
+    const again = (uri: vscode.Uri): void => void this.#read(uri).then(() => this.#changed.fire());
+    watcher.onDidCreate(again);
+    watcher.onDidChange(again);
+    watcher.onDidDelete((uri) => {
+      if (this.#files.delete(uri.toString())) this.#changed.fire();
+    });
+    this.#reading = this.#readAll();
+  }
+
+  async ready(): Promise<void> {
+    this.start();
+    await this.#reading;
+  }
+
+  get files(): Iterable<ManifestFile> {
+    return this.#files.values();
+  }
+
+  /** Reads files that contain this text but aren't in {@link files}, for example because they are too large. */
+  async alsoWith(text: string): Promise<readonly ManifestFile[]> {
+    const found: ManifestFile[] = [];
+    for (const uri of await vscode.workspace.findFiles(pattern, excluded)) {
+      const key = uri.toString();
+      if (this.#files.has(key)) continue;
+      const content = new TextDecoder().decode(await vscode.workspace.fs.readFile(uri));
+      if (content.includes(text)) found.push({ uri: key, manifest: parse(content) });
+    }
+    return found;
+  }
+
+  async #readAll(): Promise<void> {
+    const found = await vscode.workspace.findFiles(pattern, excluded, mostFiles);
+    if (found.length === mostFiles) {
+      this.#log(
+        `The workspace has more than ${mostFiles} YAML files. References to the others aren't resolved.`,
+      );
+    }
+    for (const uri of found) {
+      if (this.#disposed) return;
+      await this.#read(uri);
+    }
+    if (this.#files.size > 0) this.#changed.fire();
+  }
+
+  async #read(uri: vscode.Uri): Promise<void> {
+    if (/\/(node_modules|\.git|vendor|dist)\//.test(uri.path)) return;
+    const key = uri.toString();
+    try {
+      const bytes = await vscode.workspace.fs.readFile(uri);
+      const manifest = bytes.length > largestFile ? undefined : parse(new TextDecoder().decode(bytes));
+      const isRelevant =
+        isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
+      if (manifest && isRelevant && !this.#disposed) this.#files.set(key, { uri: key, manifest });
+      else this.#files.delete(key);
+    } catch (error) {
+      if (!(error instanceof vscode.FileSystemError)) throw error;
+      this.#files.delete(key);
+      this.#log(`Can't read ${uri.path}: ${error.message}`);
+    }
+  }
+
+  dispose(): void {
+    this.#disposed = true;
+    this.#watcher?.dispose();
+    this.#files.clear();
+    this.#changed.dispose();
+  }
+}

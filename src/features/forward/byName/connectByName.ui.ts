@@ -1,0 +1,119 @@
+import * as vscode from 'vscode';
+import { UserError } from '../../../base/errors.ts';
+import { visible } from '../../../base/visible.ts';
+import { pick, pickMany } from '../../../host/quickInput.ts';
+import type { WorkerClient } from '../../../host/workerClient.ts';
+import { targetRef } from '../../../state/objects/refs.ts';
+import type { NamesRow, Row, TargetRef } from '../../../state/rows/rows.ts';
+import { nameRequests } from './protocol.ts';
+import { requests } from '../../../rpc/protocol.ts';
+import { present } from '../../../state/rows/present.ts';
+import { rowsOf } from '../../../host/selection.ts';
+import type { MakeVerb, VerbDeps } from '../../../host/command.ts';
+
+/** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
+export const connectByName: MakeVerb = (deps) => ({
+  id: 'kubesets.connectByName',
+  run: (clicked, selected) => start(deps, rowsOf(clicked, selected)),
+});
+
+/** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
+export const openNamesTerminal: MakeVerb = (deps) => ({
+  id: 'kubesets.openNamesTerminal',
+  async run(...[clicked, selected]) {
+    const { worker } = deps;
+    const row = rowsOf(clicked, selected).find((one) => one.kind === 'names') ?? (await chooseProxy(deps));
+    const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
+    const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
+    const namespaces = row.namespaces.map(visible).join(', ');
+    const context = visible(row.context);
+    const terminal = vscode.window.createTerminal({
+      name: `${namespaces} (${context})`,
+      iconPath: new vscode.ThemeIcon('globe'),
+      env: environment(at, new URL(row.server).hostname),
+      message: vscode.l10n.t(
+        'In this terminal, programs that support proxies can reach Services and pods in {0} (context {1}) by name. The proxy rejects all other hosts.',
+        namespaces,
+        context,
+      ),
+      // A restored terminal would have an outdated password.
+      isTransient: true,
+    });
+    terminal.show();
+  },
+});
+
+/**
+ * Returns the proxy variables in upper and lower case, because some programs read only one of the two. Replaces the user's
+ * NO_PROXY, which often exempts cluster names from proxies.
+ */
+function environment(at: string, apiServer: string): Record<string, string> {
+  const variables = {
+    ALL_PROXY: `socks5h://${at}`,
+    HTTPS_PROXY: `http://${at}`,
+    HTTP_PROXY: `http://${at}`,
+    NO_PROXY: ['localhost', '127.0.0.1', '::1', apiServer].join(','),
+  };
+  const lowercase = Object.entries(variables).map(([name, value]) => [name.toLowerCase(), value] as const);
+  return { ...variables, ...Object.fromEntries(lowercase) };
+}
+
+/** Returns a proxy of the window's context. */
+async function chooseProxy(deps: VerbDeps): Promise<NamesRow> {
+  const { context } = await deps.worker.request(requests.where);
+  const rows = await deps.worker.request(requests.forwards);
+  const open = rows
+    .filter((row) => row.kind === 'names')
+    .filter((row) => row.context === context && row.state.is !== 'closed');
+  const [only, ...others] = open;
+  if (!only) return start(deps, []);
+  if (others.length === 0) return only;
+  const items = open.map((row) => ({ label: present(row).label, row }));
+  const placeHolder = vscode.l10n.t('Select the namespaces to connect to in context {0}', visible(context));
+  return (await pick(items, { placeHolder })).row;
+}
+
+async function start({ worker, choices, views }: VerbDeps, rows: readonly Row[]): Promise<NamesRow> {
+  const where = await worker.request(requests.where);
+  const selected = rows.flatMap(placeOf);
+  const namespaces =
+    selected.length > 0
+      ? [...new Set(selected.map(({ namespace }) => namespace))]
+      : await chooseNamespaces(worker, choices.namespaces ?? [where.namespace]);
+  const [only, ...others] = namespaces;
+  const row = await worker.connectByName({
+    ...targetRef(selected[0]?.target ?? where),
+    namespaces,
+    namespace: only !== undefined && others.length === 0 ? only : where.namespace,
+  });
+  await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
+  await views.reveal('forwards', row.key);
+  return row;
+}
+
+function placeOf(row: Row): readonly { readonly namespace: string; readonly target: TargetRef }[] {
+  if (row.kind === 'namespace') return [{ namespace: row.name, target: { context: row.context } }];
+  if (row.kind === 'statefulset' || row.kind === 'daemonset')
+    return [{ namespace: row.set.namespace, target: row.set }];
+  return [];
+}
+
+/** Asks for namespaces. If the user isn't allowed to list them, returns `current`. */
+async function chooseNamespaces(
+  worker: WorkerClient,
+  current: readonly string[],
+): Promise<readonly string[]> {
+  const names = await worker.request(requests.namespaces).catch((error: unknown) => {
+    if (error instanceof UserError && error.code === 'forbidden') return current;
+    throw error;
+  });
+  if (names.length < 2) return names;
+  const chosen = await pickMany(
+    names.map((label) => ({ label, picked: current.includes(label) })),
+    {
+      title: vscode.l10n.t('Connect by Name'),
+      placeHolder: vscode.l10n.t('Select the namespaces to connect to'),
+    },
+  );
+  return chosen.map(({ label }) => label);
+}

@@ -1,0 +1,223 @@
+import { randomBytes } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
+import { clusterDomain } from '../../../base/clusterDomain.ts';
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import { Emitter } from '../../../base/emitter.ts';
+import { UserError } from '../../../base/errors.ts';
+import type { Clock } from '../../../base/timers.ts';
+import { listAll, type RawObject } from '../../../kube/api/list.ts';
+import type { Log } from '../../../kube/auth/types.ts';
+import { ClusterNames } from './clusterNames.worker.ts';
+import { LOOPBACK } from '../listener.worker.ts';
+import { NameProxy } from './nameProxy.worker.ts';
+import type { ForwardCounts } from '../types.ts';
+import { targetRef } from '../../../state/objects/refs.ts';
+import type { NamesRow, SetRef } from '../../../state/rows/rows.ts';
+import { nameRequests, type ConnectByName, type StartedByName } from './protocol.ts';
+import type { Answers } from '../../../rpc/requestRouter.ts';
+import { setConnectionString } from '../connectionStrings.worker.ts';
+import { assertMayForward, reachOf } from '../forwardsHost.worker.ts';
+import { pathOf } from '../../../state/store/resources.ts';
+import { targetChanged } from '../../../state/session/sameCluster.ts';
+import type { Sessions } from '../../../state/session/sessions.ts';
+
+interface Deps {
+  readonly sessions: Sessions;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+interface Running extends Disposable {
+  readonly proxy: NameProxy;
+  readonly again: StartedByName['again'] & { readonly password: string; readonly domain: string };
+}
+
+/** The default SOCKS port. */
+const PORT = 1080;
+/** The user name for clients that require one. The proxy accepts any name. */
+const USERNAME = 'kubesets';
+
+export function serveNames(answers: Answers, deps: Deps): NameProxies {
+  const names = new NameProxies(deps);
+  answers.on(nameRequests.start, (wanted) => names.start(wanted));
+  answers.on(nameRequests.credentials, ({ id }) => names.credentials(id));
+  answers.on(nameRequests.sets, ({ id }, signal) =>
+    statefulSets(deps.sessions, names.parameters(id), signal),
+  );
+  answers.on(nameRequests.connectionString, (wanted, signal) => {
+    const { domain } = names.parameters(wanted.id);
+    return setConnectionString(
+      deps.sessions,
+      { ...wanted, domain, proxy: names.credentials(wanted.id) },
+      signal,
+    );
+  });
+  return names;
+}
+
+async function statefulSets(
+  sessions: Sessions,
+  proxy: ConnectByName,
+  signal: AbortSignal,
+): Promise<readonly SetRef[]> {
+  const { client } = await sessions.of(proxy);
+  const trim = (raw: unknown): SetRef => {
+    const { namespace = '', name = '', uid = '' } = (raw as RawObject).metadata ?? {};
+    return { kind: 'StatefulSet', ...targetRef(proxy), namespace, name, uid };
+  };
+  const paths = proxy.namespaces.map((namespace) => pathOf('statefulsets', namespace));
+  const lists = await Promise.all(paths.map((path) => listAll({ client, path, trim, signal })));
+  return lists.flatMap(({ objects }) => objects);
+}
+
+/**
+ * The window's *Connect by Name* proxies.
+ * Each proxy stays bound to its original server and user, and closes if its context switches to a different server or user.
+ */
+export class NameProxies implements Disposable {
+  readonly #deps: Deps;
+  readonly #running = new Map<string, Running>();
+  readonly #changed = new Emitter<{ readonly id: string }>();
+  readonly onDidChange = this.#changed.event;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  /** Starts a proxy, or returns the existing one for these namespaces. @throws UserError */
+  async start(wanted: ConnectByName): Promise<StartedByName> {
+    const { sessions, clock, log } = this.#deps;
+    const session = await sessions.of(wanted);
+    const target = targetRef(session.store);
+    const namespaces = [...new Set(wanted.namespaces)].sort();
+    const id = `names:${JSON.stringify([target.context, target.targetId, ...namespaces])}`;
+    if (wanted.restores !== undefined && wanted.restores !== id) throw targetChanged(wanted.context);
+    const existing = this.#open(id);
+    if (existing) return existing;
+
+    const domain = wanted.domain ?? clusterDomain(sessions.settings.clusterDomain);
+    const own = new DisposableStore();
+    try {
+      own.add(sessions.pin(session));
+      for (const namespace of namespaces)
+        await assertMayForward(session, namespace, wanted.restores !== undefined);
+      const names = own.add(
+        new ClusterNames({ namespaces, namespace: wanted.namespace, domain, clock, log }),
+      );
+      let { client } = session;
+      names.watch(client);
+      if (wanted.restores === undefined) await names.listed();
+      const password = wanted.password ?? randomBytes(18).toString('base64url');
+      const proxy = own.add(
+        new NameProxy({
+          localPort: wanted.localPort ?? PORT,
+          isExact: wanted.localPort !== undefined,
+          get password() {
+            return sessions.settings.requirePassword === false ? undefined : password;
+          },
+          async resolve(host, port) {
+            await names.listed();
+            return names.resolve(host, port);
+          },
+          reach: reachOf(sessions, target),
+          clock,
+          log,
+        }),
+      );
+      await proxy.start();
+      const follow = (): void => {
+        if (proxy.state.is === 'closed') return;
+        const now = sessions.get(target);
+        if (!now) {
+          names.dispose();
+          const why = l10n.t('Run Connect by Name again.');
+          return proxy.close([targetChanged(target.context).message, why].join(' '));
+        }
+        if (now.client !== client) names.watch((client = now.client));
+      };
+      own.add(sessions.onDidReplace(follow));
+      follow();
+      const faster = this.#open(id);
+      if (faster) {
+        own.dispose();
+        return faster;
+      }
+      // Remove a closed proxy on the same port, even if it was connected to a different server.
+      for (const [old, { proxy: closed }] of this.#running)
+        if (closed.state.is === 'closed' && closed.localPort === proxy.localPort) this.stop(old);
+      const { localPort } = proxy;
+      const again = { ...target, namespaces, namespace: wanted.namespace, domain, localPort, password };
+      this.#running.set(id, { proxy, again, dispose: () => own.dispose() });
+      proxy.onDidChange(() => this.#changed.fire({ id }));
+      this.#changed.fire({ id });
+      return { row: toRow(id, { proxy, again }), again };
+    } catch (error) {
+      own.dispose();
+      throw error;
+    }
+  }
+
+  /** @throws UserError if the proxy was stopped */
+  credentials(id: string): { readonly username: string; readonly password: string } {
+    return { username: USERNAME, password: this.parameters(id).password };
+  }
+
+  /** @throws UserError if the proxy was stopped */
+  parameters(id: string): Running['again'] {
+    const running = this.#running.get(id);
+    if (running) return running.again;
+    throw new UserError({ code: 'not-found', message: l10n.t('This connection has ended.') });
+  }
+
+  list(): readonly NamesRow[] {
+    return [...this.#running].map(([id, running]) => toRow(id, running));
+  }
+
+  /** Ends a proxy and removes its row. Ignores unknown IDs. */
+  stop(id: string): void {
+    const running = this.#running.get(id);
+    if (!running) return;
+    this.#running.delete(id);
+    running.dispose();
+    this.#changed.fire({ id });
+  }
+
+  counts(): ForwardCounts {
+    const sum = { listeners: 0, connections: 0, websockets: 0, timers: 0 };
+    for (const { proxy } of this.#running.values()) {
+      const counts = proxy.counts();
+      for (const key of Object.keys(sum) as (keyof ForwardCounts)[]) sum[key] += counts[key];
+    }
+    return sum;
+  }
+
+  dispose(): void {
+    for (const id of [...this.#running.keys()]) this.stop(id);
+    this.#changed.dispose();
+  }
+
+  #open(id: string): StartedByName | undefined {
+    const running = this.#running.get(id);
+    if (!running || running.proxy.state.is === 'closed') return undefined;
+    return { row: toRow(id, running), again: running.again };
+  }
+}
+
+function toRow(id: string, { proxy, again }: Pick<Running, 'proxy' | 'again'>): NamesRow {
+  const { lastError, rejected } = proxy;
+  return {
+    kind: 'names',
+    key: id,
+    expandable: false,
+    id,
+    context: again.context,
+    server: proxy.server,
+    namespaces: again.namespaces,
+    localPort: proxy.localPort,
+    address: LOOPBACK,
+    state: proxy.state,
+    connections: proxy.connections,
+    ...(lastError === undefined ? {} : { lastError }),
+    ...(rejected === undefined ? {} : { rejected }),
+  };
+}

@@ -1,0 +1,195 @@
+import type { Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
+import type { Disposable } from '../../../base/disposable.ts';
+import { Emitter, type Event } from '../../../base/emitter.ts';
+import { toErrorData } from '../../../base/errors.ts';
+import type { Clock } from '../../../base/timers.ts';
+import type { Log } from '../../../kube/auth/types.ts';
+import type { ForwardState } from '../../../state/rows/rows.ts';
+import { Carriers } from '../tunnel/carriers.worker.ts';
+import type { NamedPlace } from './clusterNames.worker.ts';
+import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
+import { countingClock, type CountingClock } from '../counting.worker.ts';
+import { FirstBytes } from './firstBytes.worker.ts';
+import { readHttpRequest } from './httpRequest.worker.ts';
+import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
+import { Occupancy } from '../member.worker.ts';
+import { endWith, InvalidClient, type ProxyRequest } from './proxyRequest.worker.ts';
+import { readSocksRequest } from './socksRequest.worker.ts';
+import type { ForwardCounts, Reach } from '../types.ts';
+
+const HANDSHAKE = 10_000; // ms for a client to send its request
+const MAX_HANDSHAKES = 100;
+
+interface Options extends WantedPort {
+  /** The password that clients must send, or undefined if none is required. Read for each new connection. */
+  readonly password: string | undefined;
+  /** @throws UserError for a name that can't be reached */
+  resolve(host: string, port: number): Promise<NamedPlace>;
+  readonly reach: Reach;
+  readonly clock: Clock;
+  readonly log?: Log;
+  readonly limits?: Partial<ForwardLimits> & { readonly handshake?: number };
+}
+
+/** A SOCKS5 and HTTP proxy on a loopback address. Clients request hosts by name, and can only reach pods. */
+export class NameProxy implements Disposable {
+  readonly #options: Options;
+  readonly #clock: CountingClock;
+  readonly #connections: Connections;
+  readonly #carriers = new Map<string, Carriers>();
+  readonly #handshakes = new Set<Socket>();
+  readonly #changed = new Emitter<void>();
+  #listener: Listener | undefined;
+  #state: ForwardState = { is: 'starting' };
+  #rejected: { readonly host: string | undefined; readonly why: string } | undefined;
+
+  /** Fires when the state, the number of connections, the last error or the last rejected name has changed. */
+  readonly onDidChange: Event<void> = this.#changed.event;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#clock = countingClock(options.clock);
+    const { limits, log } = options;
+    const onChange = (): void => this.#changed.fire();
+    this.#connections = new Connections({ clock: this.#clock, limits, log, onChange });
+  }
+
+  get state(): ForwardState {
+    return this.#state;
+  }
+
+  get localPort(): number {
+    return this.#listener?.port ?? this.#options.localPort;
+  }
+
+  get server(): string {
+    return this.#options.reach.server;
+  }
+
+  get connections(): number {
+    return this.#connections.open;
+  }
+
+  get lastError(): string | undefined {
+    return this.#connections.lastError;
+  }
+
+  /** Why a client was last rejected. Cleared when a later connection to the same host succeeds. */
+  get rejected(): string | undefined {
+    return this.#rejected?.why;
+  }
+
+  /** Opens the local port. @throws UserError (`port-taken`) */
+  async start(): Promise<void> {
+    const listener = await listenNear(
+      LOOPBACK,
+      this.#options,
+      (socket) => void this.#accept(socket),
+      (error) => this.close(l10n.t('Error on the local port: {0}', error.message)),
+    );
+    if (this.#state.is === 'closed') return listener.close();
+    this.#listener = listener;
+    this.#state = { is: 'listening' };
+    this.#changed.fire();
+  }
+
+  /** Closes the listener, and resets all connections. */
+  close(why: string): void {
+    if (this.#state.is === 'closed') return;
+    this.#listener?.close();
+    this.#state = { is: 'closed', why };
+    for (const socket of this.#handshakes) socket.resetAndDestroy();
+    this.#connections.destroy();
+    for (const carriers of this.#carriers.values()) carriers.dispose();
+    this.#changed.fire();
+  }
+
+  dispose(): void {
+    this.close(l10n.t('Stopped'));
+    this.#changed.dispose();
+  }
+
+  counts(): ForwardCounts {
+    const open = [...this.#carriers.values()].map((carriers) => carriers.open);
+    return {
+      listeners: this.#state.is === 'closed' ? 0 : (this.#listener?.addresses.length ?? 0),
+      connections: this.#connections.size + this.#handshakes.size,
+      websockets: open.reduce((sum, count) => sum + count, 0),
+      timers: this.#clock.pending,
+    };
+  }
+
+  async #accept(socket: Socket): Promise<void> {
+    // Drop the oldest client, so that idle clients without the password can't lock others out.
+    const [oldest] = this.#handshakes;
+    if (oldest && this.#handshakes.size >= MAX_HANDSHAKES) {
+      this.#handshakes.delete(oldest);
+      oldest.resetAndDestroy();
+    }
+    socket.on('error', () => {
+      // A `close` event follows.
+    });
+    this.#handshakes.add(socket);
+    const timer = this.#clock.after(this.#options.limits?.handshake ?? HANDSHAKE, () =>
+      socket.resetAndDestroy(),
+    );
+    let request: ProxyRequest | undefined;
+    try {
+      const client = new FirstBytes(socket);
+      request = await readerFor(await client.peek())(client, this.#options.password);
+      client.release();
+      const place = await this.#options.resolve(request.host, request.port);
+      if (socket.destroyed) place.place.dispose();
+      else this.#serve(socket, request, place);
+    } catch (error) {
+      this.#reject(socket, request, error);
+    } finally {
+      timer.dispose();
+      this.#handshakes.delete(socket);
+    }
+  }
+
+  #serve(socket: Socket, request: ProxyRequest, { namespace, place, remotePort }: NamedPlace): void {
+    const { host } = this.#rejected ?? {};
+    if (host === undefined || host === request.host) this.#setRejected(undefined);
+    let carriers = this.#carriers.get(namespace);
+    if (!carriers) {
+      carriers = new Carriers(this.#options.reach, namespace, this.#clock);
+      this.#carriers.set(namespace, carriers);
+    }
+    const occupancy = new Occupancy(place, this.#clock);
+    const connection = this.#connections.serve(socket, { remotePort, occupancy, carriers, request }, () =>
+      place.dispose(),
+    );
+    place.onDidChange(() => {
+      occupancy.note();
+      connection.onPlaceChange();
+    });
+  }
+
+  #reject(socket: Socket, request: ProxyRequest | undefined, error: unknown): void {
+    const data = toErrorData(error);
+    if (data.code === 'bug') this.#options.log?.('error', (error as Error).stack ?? data.message);
+    const response = error instanceof InvalidClient ? error.response : request?.rejected(data);
+    if (socket.destroyed || !response) return void socket.destroy();
+    this.#setRejected({ host: request?.host, why: describe(data) });
+    endWith(socket, response, this.#clock);
+  }
+
+  #setRejected(rejected: { readonly host: string | undefined; readonly why: string } | undefined): void {
+    if (this.#rejected?.why === rejected?.why) return;
+    this.#rejected = rejected;
+    this.#changed.fire();
+  }
+}
+
+/**
+ * Detects the protocol from the client's first byte. A SOCKS request starts with the version number, and an HTTP request starts with a
+ * capital letter.
+ */
+function readerFor(byte: number): typeof readSocksRequest {
+  if (byte === 5) return readSocksRequest;
+  if (byte >= 0x41 && byte <= 0x5a) return readHttpRequest;
+  throw new InvalidClient(l10n.t('Rejected a client that uses neither SOCKS5 nor HTTP'), Buffer.alloc(0));
+}

@@ -1,0 +1,257 @@
+import type { Disposable } from '../../../base/disposable.ts';
+import { Emitter } from '../../../base/emitter.ts';
+import { UserError, type ErrorData } from '../../../base/errors.ts';
+import type { Clock } from '../../../base/timers.ts';
+import type { Client } from '../../../kube/client.ts';
+import type { Log, Watched } from '../../../kube/auth/types.ts';
+import { getObject, podPath } from '../../../kube/api/objects.ts';
+import { watchResource } from '../../../kube/api/watch.ts';
+import type { PortFacts } from '../../../state/objects/objects.ts';
+
+export interface Service {
+  readonly uid: string;
+  readonly name: string;
+  /** Whether the Service is an alias for a host outside the cluster. */
+  readonly isExternal: boolean;
+  /** Whether clients connect to the pods directly, on any port. */
+  readonly isHeadless: boolean;
+  /** Whether the Service has a non-empty `spec.selector`. */
+  readonly hasSelector: boolean;
+  /** TCP ports. The name is empty if the Service has only one port. */
+  readonly ports: readonly { readonly name: string; readonly port: number }[];
+}
+
+export interface Endpoint {
+  readonly service: string;
+  readonly pod: string;
+  readonly uid: string;
+  /** The pod's host name. Present if the pod belongs to a StatefulSet whose `serviceName` is this Service. */
+  readonly host: string | undefined;
+  readonly isReady: boolean;
+  readonly isTerminating: boolean;
+  /** The pod's ports. Each has the name of the corresponding Service port. */
+  readonly ports: readonly PortFacts[];
+}
+
+interface Slice {
+  readonly uid: string;
+  readonly endpoints: readonly Endpoint[];
+}
+
+interface RawMeta {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+interface RawService {
+  readonly metadata: RawMeta;
+  readonly spec: {
+    readonly type?: string;
+    readonly clusterIP?: string;
+    readonly selector?: Readonly<Record<string, string>>;
+    readonly ports?: readonly { readonly name?: string; readonly port: number; readonly protocol?: string }[];
+  };
+}
+
+interface RawSlice {
+  readonly metadata: RawMeta;
+  readonly endpoints?:
+    | readonly {
+        readonly hostname?: string;
+        readonly conditions?: { readonly ready?: boolean; readonly terminating?: boolean };
+        readonly targetRef?: { readonly kind?: string; readonly name?: string; readonly uid?: string };
+      }[]
+    | null;
+  readonly ports?:
+    readonly { readonly name?: string; readonly port?: number; readonly protocol?: string }[] | null;
+}
+
+const isTcp = ({ protocol = 'TCP' }: { readonly protocol?: string }): boolean => protocol === 'TCP';
+
+function trimService(raw: unknown): Service {
+  const { metadata, spec } = raw as RawService;
+  return {
+    uid: metadata.uid,
+    name: metadata.name,
+    isExternal: spec.type === 'ExternalName',
+    isHeadless: spec.clusterIP === 'None',
+    hasSelector: Object.keys(spec.selector ?? {}).length > 0,
+    ports: (spec.ports ?? []).filter(isTcp).map(({ name = '', port }) => ({ name, port })),
+  };
+}
+
+/** Trims an EndpointSlice to the fields in use. Drops non-pod addresses, because they can be outside the cluster. */
+function trimSlice(raw: unknown): Slice {
+  const { metadata, endpoints, ports } = raw as RawSlice;
+  const service = metadata.labels?.['kubernetes.io/service-name'] ?? '';
+  const facts = (ports ?? [])
+    .filter(isTcp)
+    .flatMap(({ name = '', port }) =>
+      port === undefined ? [] : [{ container: '', name, port, protocol: 'TCP' }],
+    );
+  return {
+    uid: metadata.uid,
+    endpoints: (endpoints ?? []).flatMap(({ hostname, conditions, targetRef }) => {
+      if (targetRef?.kind !== 'Pod' || !targetRef.name || !targetRef.uid) return [];
+      // The API server doesn't validate this name, and `..` would change the path of a request.
+      if (targetRef.name.startsWith('.')) return [];
+      return {
+        service,
+        pod: targetRef.name,
+        uid: targetRef.uid,
+        host: hostname,
+        isReady: conditions?.ready !== false,
+        isTerminating: conditions?.terminating === true,
+        ports: facts,
+      };
+    }),
+  };
+}
+
+/** Watches the Services of a namespace and their endpoints. */
+export class ServiceEndpoints implements Disposable {
+  readonly #namespace: string;
+  #client: Client | undefined;
+  readonly #services: Collection<Service>;
+  readonly #slices: Collection<Slice>;
+  readonly #changed = new Emitter<void>();
+  /** Every pod seen as an endpoint so far, as `service/host`. A pod has no endpoint while it is re-created, but its name stays valid. */
+  readonly #hosts = new Set<string>();
+  /** Cached endpoints by Service name. Cleared on every change. */
+  #endpoints: Map<string, Endpoint[]> | undefined;
+  readonly onDidChange = this.#changed.event;
+
+  constructor(namespace: string, options: { readonly clock: Clock; readonly log: Log }) {
+    this.#namespace = namespace;
+    const inNamespace = `namespaces/${encodeURIComponent(namespace)}`;
+    const onChange = (): void => this.#changed.fire();
+    this.#services = new Collection({
+      ...options,
+      path: `/api/v1/${inNamespace}/services`,
+      trim: trimService,
+      onChange,
+    });
+    this.#slices = new Collection({
+      ...options,
+      path: `/apis/discovery.k8s.io/v1/${inNamespace}/endpointslices`,
+      trim: trimSlice,
+      onChange: (changed) => {
+        for (const { service, host } of changed.flatMap(({ endpoints }) => endpoints))
+          if (host) this.#hosts.add(`${service}/${host}`);
+        this.#endpoints = undefined;
+        onChange();
+      },
+    });
+  }
+
+  /** Starts watching, or switches to a new client for the same server and user. */
+  watch(client: Client): void {
+    this.#client = client;
+    this.#services.watch(client);
+    this.#slices.watch(client);
+  }
+
+  get isListed(): boolean {
+    return this.#services.isListed && this.#slices.isListed;
+  }
+
+  get failure(): ErrorData | undefined {
+    return this.#services.failure ?? this.#slices.failure;
+  }
+
+  service(name: string): Service | undefined {
+    return this.#services.objects.find((service) => service.name === name);
+  }
+
+  hasHost(service: string, host: string): boolean {
+    return this.#hosts.has(`${service}/${host}`);
+  }
+
+  /** Returns whether the pod is an endpoint of any Service. Terminating pods count, too. */
+  hasPod(uid: string): boolean {
+    return this.#slices.objects.some(({ endpoints }) => endpoints.some((endpoint) => endpoint.uid === uid));
+  }
+
+  /** Asks the server whether a pod exists and isn't being deleted. Returns false if the pod can't be read. */
+  async isAlive(name: string, uid: string): Promise<boolean> {
+    try {
+      const pod =
+        this.#client && (await getObject(this.#client, podPath({ namespace: this.#namespace, name })));
+      return pod?.metadata?.uid === uid && !('deletionTimestamp' in pod.metadata);
+    } catch (error) {
+      if (error instanceof UserError) return false;
+      throw error;
+    }
+  }
+
+  /** Returns the pods of a Service, or only those with this host name. */
+  endpoints(service: string, host?: string): readonly Endpoint[] {
+    this.#endpoints ??= Map.groupBy(
+      this.#slices.objects.flatMap(({ endpoints }) => endpoints),
+      (endpoint) => endpoint.service,
+    );
+    const all = this.#endpoints.get(service) ?? [];
+    return host === undefined ? all : all.filter((endpoint) => endpoint.host === host);
+  }
+
+  dispose(): void {
+    this.#services.dispose();
+    this.#slices.dispose();
+    this.#changed.dispose();
+  }
+}
+
+interface CollectionOptions<T> {
+  readonly path: string;
+  readonly clock: Clock;
+  readonly log: Log;
+  trim(raw: unknown): T;
+  readonly onChange: (changed: readonly T[]) => void;
+}
+
+/** Tracks all objects of one resource type in a namespace. */
+class Collection<T extends { readonly uid: string }> implements Disposable {
+  readonly #options: CollectionOptions<T>;
+  readonly #objects = new Map<string, T>();
+  #watched: Watched<T> | undefined;
+  isListed = false;
+
+  constructor(options: CollectionOptions<T>) {
+    this.#options = options;
+  }
+
+  get objects(): readonly T[] {
+    return [...this.#objects.values()];
+  }
+
+  get failure(): ErrorData | undefined {
+    const state = this.#watched?.state;
+    if (state?.is === 'denied') return state.what;
+    return state?.is === 'retrying' && !this.isListed ? state.why : undefined;
+  }
+
+  watch(client: Client): void {
+    this.#watched?.stop();
+    const { onChange, ...options } = this.#options;
+    const watched = watchResource<T>({ ...options, client, random: Math.random });
+    watched.onDelta((delta) => {
+      if (delta.type === 'replace') {
+        this.#objects.clear();
+        this.isListed = true;
+      }
+      if (delta.type === 'remove') this.#objects.delete(delta.uid);
+      const changed = delta.type === 'replace' ? delta.objects : delta.type === 'put' ? [delta.object] : [];
+      for (const object of changed) this.#objects.set(object.uid, object);
+      onChange(changed);
+    });
+    watched.onState(({ is }) => is !== 'idle' && onChange([]));
+    this.#watched = watched;
+    watched.start();
+  }
+
+  dispose(): void {
+    this.#watched?.stop();
+  }
+}

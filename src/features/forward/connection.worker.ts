@@ -1,0 +1,233 @@
+import type { Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
+import { cancelled, toErrorData, UserError, type ErrorData } from '../../base/errors.ts';
+import { Backoff, delay, type Clock } from '../../base/timers.ts';
+import type { Carrier } from './tunnel/carrier.worker.ts';
+import type { Carriers } from './tunnel/carriers.worker.ts';
+import { dialOnce, worthRetrying } from './tunnel/dialing.worker.ts';
+import type { Occupancy } from './member.worker.ts';
+import { endWith, type ProxyRequest } from './byName/proxyRequest.worker.ts';
+import { Pump, type PumpEnd } from './tunnel/pump.worker.ts';
+import { resolvePort } from './remotePort.worker.ts';
+import type { PresentPod } from './types.ts';
+
+/** The port forward that a connection belongs to. */
+export interface ConnectionHost {
+  readonly remotePort: number | string;
+  readonly occupancy: Occupancy;
+  readonly carriers: Carriers;
+  readonly clock: Clock;
+  readonly limits: { readonly wait: number; readonly dial: number; readonly silence: number };
+  /** The client's proxy request. Present if the client asked for the pod by name and is waiting for a response. */
+  readonly request?: ProxyRequest;
+  mayWait(): boolean;
+  onChange(): void;
+  onAnswer(): void;
+  onFailure(error: ErrorData): void;
+  /** Logs an unexpected error with its stack. */
+  onBug(error: unknown): void;
+  onEnd(): void;
+}
+
+/** Signals that the pod was replaced during the connection attempt. This isn't a failure: the attempt continues with the new pod. */
+const MOVED = new UserError({ code: 'gone', message: 'The pod was replaced' });
+
+/** Serves one client: waits for the pod, connects to it, and transfers the data. Reports failures to the host instead of throwing them. */
+export class Connection {
+  readonly #socket: Socket;
+  readonly #host: ConnectionHost;
+  readonly #abort = new AbortController();
+  #pod: PresentPod | undefined;
+  #connecting: AbortController | undefined;
+  #pump: Pump | undefined;
+  #waiting = false;
+  #hungUp = false;
+
+  constructor(socket: Socket, host: ConnectionHost) {
+    this.#socket = socket;
+    this.#host = host;
+    socket.on('error', () => {
+      // A `close` event follows.
+    });
+    socket.on('close', this.#onGone);
+    // Buffer the client's data without consuming it. This detects a client that gives up before the pod is ready.
+    socket.on('readable', this.#onReadable).on('end', this.#onFin);
+  }
+
+  get waiting(): boolean {
+    return this.#waiting;
+  }
+
+  /** Whether the client has sent FIN or is gone. The connection may stay open to deliver the pod's remaining data. */
+  get hungUp(): boolean {
+    return this.#hungUp;
+  }
+
+  run(): void {
+    void this.#serve()
+      .catch((error: unknown) => this.#fail(error))
+      .finally(() => {
+        this.#socket.off('close', this.#onGone).off('readable', this.#onReadable).off('end', this.#onFin);
+        this.#host.onEnd();
+      });
+  }
+
+  /**
+   * Handles a pod change. A pending connection switches to the current pod. An established connection keeps its pod until that pod is gone.
+   */
+  onPlaceChange(): void {
+    const { occupancy } = this.#host;
+    if (this.#pod === undefined || this.#pod.uid === occupancy.present) return;
+    this.#connecting?.abort(MOVED);
+    if (!occupancy.keeps(this.#pod.uid)) this.#pump?.abandon();
+  }
+
+  destroy(): void {
+    this.#abort.abort(cancelled());
+    if (this.#pump) this.#pump.destroy();
+    else this.#socket.resetAndDestroy();
+  }
+
+  readonly #onGone = (): void => {
+    this.#hungUp = true;
+    this.#abort.abort(cancelled());
+  };
+
+  readonly #onReadable = (): void => {
+    this.#socket.read(0);
+  };
+
+  readonly #onFin = (): void => {
+    this.#hungUp = true;
+    // The client could mistake a normal close for an empty response, so reset the connection.
+    if (this.#waiting) this.#socket.resetAndDestroy();
+    this.#host.onChange();
+  };
+
+  async #serve(): Promise<void> {
+    const { clock, limits } = this.#host;
+    const deadline = clock.now() + limits.wait;
+    const backoff = new Backoff(50, 2_000);
+    let last: { readonly uid: string; readonly by: number } | undefined;
+    // If the last attempt times out, report an earlier attempt's error, which is more informative.
+    let cause: UserError | undefined;
+    for (let tries = 1; ; tries++) {
+      const pod = await this.#nextPod(deadline);
+      const port = resolvePort(this.#host.remotePort, pod.name, pod.ports);
+      const { by } = (last = last?.uid === pod.uid ? last : { uid: pod.uid, by: clock.now() + limits.dial });
+      const pause = backoff.next();
+      try {
+        const carrier = await this.#dial(pod, port, by);
+        return await this.#carry(carrier, pod, port);
+      } catch (error) {
+        if (this.#abort.signal.aborted) throw error;
+        if (error === MOVED) continue;
+        if (error instanceof UserError && (error.code !== 'timeout' || !cause)) cause = error;
+        if (!worthRetrying(error, tries)) throw error;
+        if (clock.now() + pause >= by) throw cause ?? error;
+      } finally {
+        this.#pod = undefined;
+      }
+      await delay(clock, pause, this.#abort.signal);
+    }
+  }
+
+  async #nextPod(deadline: number): Promise<PresentPod> {
+    const { occupancy } = this.#host;
+    this.#abort.signal.throwIfAborted();
+    const now = occupancy.servable;
+    if (now) return now;
+    if (!this.#host.mayWait()) {
+      throw new UserError({
+        code: 'timeout',
+        reason: 'QueueFull',
+        message: l10n.t('Too many connections are waiting: {0}', occupancy.why),
+      });
+    }
+    if (this.#hungUp) throw cancelled();
+    this.#waiting = true;
+    try {
+      return await occupancy.wait(deadline, this.#abort.signal);
+    } finally {
+      this.#waiting = false;
+    }
+  }
+
+  async #dial(pod: PresentPod, port: number, by: number): Promise<Carrier> {
+    const { carriers, clock } = this.#host;
+    this.#pod = pod;
+    const connecting = new AbortController();
+    this.#connecting = connecting;
+    const onAbort = (): void => connecting.abort(cancelled());
+    this.#abort.signal.addEventListener('abort', onAbort, { once: true });
+    try {
+      return await dialOnce((signal) => carriers.connect(pod, port, signal), {
+        clock,
+        limit: Math.max(0, by - clock.now()),
+        signal: connecting.signal,
+      });
+    } finally {
+      this.#connecting = undefined;
+      this.#abort.signal.removeEventListener('abort', onAbort);
+    }
+  }
+
+  async #carry(carrier: Carrier, pod: PresentPod, port: number): Promise<void> {
+    const socket = this.#socket;
+    // The pod may have been replaced in the meantime, or the client may be gone.
+    if (this.#abort.signal.aborted || this.#host.occupancy.present !== pod.uid) {
+      carrier.terminate();
+      throw this.#abort.signal.aborted ? cancelled() : MOVED;
+    }
+    socket.off('readable', this.#onReadable).off('end', this.#onFin);
+    if (this.#host.request) socket.write(this.#host.request.accepted);
+    this.#pump = new Pump(socket, carrier, {
+      clock: this.#host.clock,
+      silence: this.#host.limits.silence,
+      exchange: this.#host.request?.exchange,
+      onAnswer: () => this.#host.onAnswer(),
+      onHalfClose: () => {
+        this.#hungUp = true;
+        this.#host.onChange();
+      },
+    });
+    this.#report(await this.#pump.done, pod.name, port);
+  }
+
+  #report(end: PumpEnd, pod: string, port: number): void {
+    switch (end.by) {
+      case 'client':
+      case 'pod':
+      case 'owner':
+        return;
+      case 'lost':
+        return this.#host.onFailure({ code: 'unreachable', message: end.message });
+      case 'error':
+        return this.#host.onFailure(kubeletError(end.message, pod, port));
+    }
+  }
+
+  #fail(error: unknown): void {
+    const data = toErrorData(error);
+    if (data.code === 'bug') this.#host.onBug(error);
+    if (data.code !== 'cancelled') this.#host.onFailure(data);
+    if (this.#socket.destroyed) return;
+    const { request, clock } = this.#host;
+    if (request && !this.#pump && data.code !== 'cancelled')
+      endWith(this.#socket, request.rejected(data), clock);
+    else this.#socket.resetAndDestroy();
+  }
+}
+
+/** Converts the kubelet's plain-text error message to a structured error. */
+function kubeletError(text: string, pod: string, port: number): ErrorData {
+  const message = text.replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ').slice(0, 500);
+  if (/connection refused/i.test(message)) {
+    return {
+      code: 'unreachable',
+      reason: 'ECONNREFUSED',
+      message: l10n.t('Nothing is listening on port {0} in {1}: {2}', port, pod, message),
+    };
+  }
+  return { code: 'server', message: l10n.t("Can't connect to port {0} in {1}: {2}", port, pod, message) };
+}

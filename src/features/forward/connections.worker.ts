@@ -1,0 +1,107 @@
+import type { Socket } from 'node:net';
+import type { ErrorData } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import { Connection, type ConnectionHost } from './connection.worker.ts';
+
+export interface ForwardLimits {
+  /** How long (ms) a new connection waits for the pod. */
+  readonly wait: number;
+  /** Maximum number of waiting connections */
+  readonly queue: number;
+  /** The time limit (ms) for connecting to an existing pod, including retries. */
+  readonly dial: number;
+  /** How long (ms) the pod may stay silent after the client sends FIN. */
+  readonly silence: number;
+}
+
+const LIMITS: ForwardLimits = { wait: 60_000, queue: 100, dial: 30_000, silence: 30_000 };
+
+interface Options {
+  readonly clock: Clock;
+  readonly limits?: Partial<ForwardLimits> | undefined;
+  readonly log?: Log | undefined;
+  /** Called when the number of connections or the last error has changed. */
+  readonly onChange: () => void;
+}
+
+/** The connections to a local port. Failures are stored in `lastError` instead of being thrown. */
+export class Connections {
+  readonly #options: Options;
+  readonly #limits: ForwardLimits;
+  readonly #all = new Set<Connection>();
+  #lastError: string | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#limits = { ...LIMITS, ...options.limits };
+  }
+
+  /** Number of connections, including those whose client has hung up. */
+  get size(): number {
+    return this.#all.size;
+  }
+
+  /** The number of clients that are still connected, including those waiting for the pod. */
+  get open(): number {
+    return this.#count((connection) => !connection.hungUp);
+  }
+
+  /** Why the last connection failed. Cleared when a connection receives data from the pod. */
+  get lastError(): string | undefined {
+    return this.#lastError;
+  }
+
+  /** Connects a client to the pod described by `to`. When the pod changes, call `onPlaceChange` on the returned connection. */
+  serve(
+    socket: Socket,
+    to: Pick<ConnectionHost, 'remotePort' | 'occupancy' | 'carriers' | 'request'>,
+    onEnd?: () => void,
+  ): Connection {
+    const { clock, log, onChange } = this.#options;
+    const connection = new Connection(socket, {
+      ...to,
+      clock,
+      limits: this.#limits,
+      mayWait: () => this.#count(({ waiting }) => waiting) < this.#limits.queue,
+      onChange,
+      onAnswer: () => this.#setError(undefined),
+      onFailure: (error) => this.#setError(describe(error)),
+      onBug: (error) =>
+        log?.('error', error instanceof Error ? (error.stack ?? error.message) : String(error)),
+      onEnd: () => {
+        this.#all.delete(connection);
+        onEnd?.();
+        onChange();
+      },
+    });
+    this.#all.add(connection);
+    onChange();
+    connection.run();
+    return connection;
+  }
+
+  onPlaceChange(): void {
+    for (const connection of [...this.#all]) connection.onPlaceChange();
+  }
+
+  destroy(): void {
+    for (const connection of [...this.#all]) connection.destroy();
+  }
+
+  #count(matches: (connection: Connection) => boolean): number {
+    let count = 0;
+    for (const connection of this.#all) if (matches(connection)) count++;
+    return count;
+  }
+
+  #setError(message: string | undefined): void {
+    if (this.#lastError === message) return;
+    this.#lastError = message;
+    this.#options.onChange();
+  }
+}
+
+export function describe({ message, remedy }: ErrorData): string {
+  return remedy === undefined ? message : `${message.replace(/\.$/, '')}. ${remedy}`;
+}

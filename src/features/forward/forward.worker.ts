@@ -1,0 +1,172 @@
+import type { Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
+import type { Disposable } from '../../base/disposable.ts';
+import { Emitter, type Event } from '../../base/emitter.ts';
+import { UserError } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import type { ForwardState } from '../../state/rows/rows.ts';
+import { Carriers } from './tunnel/carriers.worker.ts';
+import { Connections, type ForwardLimits } from './connections.worker.ts';
+import { countingClock, type CountingClock } from './counting.worker.ts';
+import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
+import { Occupancy, placeLabel } from './member.worker.ts';
+import type { ForwardCounts, ForwardIdentity, Occupant, PlaceWatch, Reach } from './types.ts';
+
+export interface ForwardOptions extends WantedPort {
+  readonly identity: ForwardIdentity;
+  /** The address to listen on. Defaults to loopback. */
+  readonly address?: string;
+  /** The watch on the target pod. The forward disposes of the watch. */
+  readonly place: PlaceWatch;
+  readonly reach: Reach;
+  readonly clock: Clock;
+  readonly log?: Log;
+  readonly limits?: Partial<ForwardLimits>;
+}
+
+/**
+ * Forwards a local port to a pod that has a stable identity, such as `mongodb-0`. The port stays open when the pod is re-created.
+ * A terminating pod keeps its open connections until it is gone. New connections wait for its successor.
+ * If an individual connection fails, the error is stored in `lastError` instead of being thrown.
+ */
+export class Forward implements Disposable {
+  readonly identity: ForwardIdentity;
+  readonly label: string;
+  readonly address: string;
+  readonly #options: ForwardOptions;
+  readonly #clock: CountingClock;
+  readonly #occupancy: Occupancy;
+  readonly #carriers: Carriers;
+  readonly #connections: Connections;
+  readonly #changed = new Emitter<void>();
+  readonly #watching: Disposable;
+  #listener: Listener | undefined;
+  #port: number;
+  #state: ForwardState = { is: 'starting' };
+
+  /** Fires when the state, the number of connections or the last error has changed. */
+  readonly onDidChange: Event<void> = this.#changed.event;
+
+  constructor(options: ForwardOptions) {
+    this.#options = options;
+    this.identity = options.identity;
+    this.#port = options.localPort;
+    this.label = placeLabel(options.identity.place);
+    this.address = options.address === undefined || options.address === '' ? LOOPBACK : options.address;
+    this.#clock = countingClock(options.clock);
+    this.#occupancy = new Occupancy(options.place, this.#clock);
+    this.#carriers = new Carriers(options.reach, options.identity.namespace, this.#clock);
+    const { limits, log } = options;
+    const onChange = (): void => this.#changed.fire();
+    this.#connections = new Connections({ clock: this.#clock, limits, log, onChange });
+    this.#watching = options.place.onDidChange((occupant) => this.#onPlaceChange(occupant));
+  }
+
+  get state(): ForwardState {
+    return this.#state;
+  }
+
+  /** The local port. Until `start` resolves, this is the port that was requested. */
+  get localPort(): number {
+    return this.#port;
+  }
+
+  /** The requested local port, if it was unavailable. */
+  get wantedPort(): number | undefined {
+    const { localPort } = this.#options;
+    return localPort === 0 || localPort === this.#port ? undefined : localPort;
+  }
+
+  get server(): string {
+    return this.#options.reach.server;
+  }
+
+  get exposed(): boolean {
+    return !isLoopback(this.address);
+  }
+
+  get connections(): number {
+    return this.#connections.open;
+  }
+
+  get lastError(): string | undefined {
+    return this.#connections.lastError;
+  }
+
+  /** Opens the local port. @throws UserError (`port-taken`, `invalid`), after which the forward is closed */
+  async start(): Promise<void> {
+    if (this.#state.is !== 'starting' || this.#listener) throw new Error('The forward was already started');
+    try {
+      const listener = await listenNear(
+        this.address,
+        this.#options,
+        (socket) => this.#accept(socket),
+        (error) => this.#close(l10n.t('Error on the local port: {0}', error.message)),
+      );
+      if (this.isClosed) listener.close();
+      else {
+        this.#listener = listener;
+        this.#port = listener.port;
+      }
+    } catch (error) {
+      this.#close(error instanceof UserError ? error.message : String(error));
+      throw error;
+    }
+    this.#followPlace();
+  }
+
+  get isClosed(): boolean {
+    return this.#state.is === 'closed';
+  }
+
+  dispose(): void {
+    this.#close(l10n.t('Stopped'));
+    this.#changed.dispose();
+  }
+
+  counts(): ForwardCounts {
+    return {
+      listeners: this.#listener?.addresses.length ?? 0,
+      connections: this.#connections.size,
+      websockets: this.#carriers.open,
+      timers: this.#clock.pending,
+    };
+  }
+
+  #close(why: string): void {
+    if (this.isClosed) return;
+    this.#listener?.close();
+    this.#listener = undefined;
+    this.#watching.dispose();
+    this.#options.place.dispose();
+    this.#state = { is: 'closed', why };
+    this.#connections.destroy();
+    this.#carriers.dispose();
+    this.#changed.fire();
+  }
+
+  #onPlaceChange(occupant: Occupant): void {
+    if (occupant.is === 'absent' && occupant.forGood) return this.#close(occupant.why);
+    this.#occupancy.note();
+    this.#connections.onPlaceChange();
+    this.#carriers.keepOnly(this.#occupancy.present);
+    this.#followPlace();
+  }
+
+  #followPlace(): void {
+    if (this.isClosed || !this.#listener) return;
+    const { servable } = this.#occupancy;
+    const next: ForwardState = servable ? { is: 'listening' } : { is: 'waiting', why: this.#occupancy.why };
+    const before = this.#state;
+    this.#state = next;
+    if (servable && before.is !== 'listening') this.#carriers.warm(servable);
+    const why = before.is === 'waiting' ? before.why : undefined;
+    if (next.is !== before.is || (next.is === 'waiting' && next.why !== why)) this.#changed.fire();
+  }
+
+  #accept(socket: Socket): void {
+    const { remotePort } = this.identity;
+    this.#connections.serve(socket, { remotePort, occupancy: this.#occupancy, carriers: this.#carriers });
+  }
+}

@@ -1,0 +1,184 @@
+import * as l10n from '@vscode/l10n';
+import { DisposableStore } from '../../base/disposable.ts';
+import { toErrorData, UserError } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { Client } from '../../kube/client.ts';
+import { accessReview } from '../../kube/api/objects.ts';
+import { reachThrough } from './tunnel/podConnector.worker.ts';
+import { Forwards, isForwardId } from './registry.worker.ts';
+import type { ForwardIdentity, Occupant, Reach } from '../forward/types.ts';
+import { podName } from '../../state/objects/names.ts';
+import type { Pod, SetObject } from '../../state/objects/objects.ts';
+import { podState } from '../../state/members/podState.ts';
+import { targetRef } from '../../state/objects/refs.ts';
+import type { TargetRef } from '../../state/rows/rows.ts';
+import type { StartForward } from '../../rpc/protocol.ts';
+import { watchPlace } from './memberWatch.worker.ts';
+import type { Session } from '../../state/session/session.ts';
+import { targetChanged } from '../../state/session/sameCluster.ts';
+import { type Sessions } from '../../state/session/sessions.ts';
+import type { SetForwards } from './setForwards.worker.ts';
+import type { Store } from '../../state/store/store.ts';
+
+/**
+ * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.
+ */
+export function makeForwards(sessions: Sessions, clock: Clock): Forwards {
+  return new Forwards({
+    clock,
+    address: () => sessions.settings.forwardAddress,
+    watchPlace(identity) {
+      const own = new DisposableStore();
+      const session = sessions.get(identity);
+      if (session) own.add(sessions.pin(session, identity.namespace));
+      const watch = own.add(
+        watchPlace(
+          () => sessions.get(identity),
+          sessions.onDidReplace,
+          (now) => (now ? occupantAt(now, identity, now.client.clock.date()) : ended(identity)),
+        ),
+      );
+      return {
+        get occupant() {
+          return watch.occupant;
+        },
+        onDidChange: watch.onDidChange,
+        dispose: () => own.dispose(),
+      };
+    },
+    reach: (identity) => reachOf(sessions, identity),
+  });
+}
+
+/** Connects to a target through its session. Sessions can be replaced, so the session is looked up on each use. */
+export function reachOf(sessions: Sessions, target: TargetRef): Reach {
+  const client = (): Client => {
+    const session = sessions.get(target);
+    if (!session) throw targetChanged(target.context);
+    return session.client;
+  };
+  return reachThrough({
+    server: client().server,
+    connect: async (...args) => client().connect(...args),
+  });
+}
+
+function ended({ context }: ForwardIdentity): Occupant {
+  const why = [targetChanged(context).message, l10n.t('Start the forward again.')].join(' ');
+  return { is: 'absent', why, forGood: true };
+}
+
+/** Starts a forward and returns its ID. If the request doesn't specify a server and user, uses those of the context. */
+export async function startForward(
+  { sessions, forwards, sets }: { sessions: Sessions; forwards: Forwards; sets: SetForwards },
+  { identity, localPort, restores, isExact = false, memberPorts = {}, reserved = [] }: StartForward,
+): Promise<string> {
+  const session = await sessions.of(identity);
+  const bound = { ...identity, ...targetRef(session.store) };
+  if (restores !== undefined && !isForwardId(restores, bound)) throw targetChanged(identity.context);
+  const pin = sessions.pin(session);
+  try {
+    const { place } = bound;
+    await assertMayForward(session, bound.namespace, restores !== undefined);
+    const denied = session.denied('pods', bound.namespace);
+    if (denied && restores === undefined) throw new UserError(denied);
+    if (place.kind !== 'set') return await forwards.start({ ...bound, place }, localPort, isExact, reserved);
+    return await sets.start(
+      session,
+      { identity: { ...bound, place }, localPort, memberPorts, reserved },
+      isExact,
+    );
+  } finally {
+    pin.dispose();
+  }
+}
+
+/**
+ * Checks that the user is allowed to forward ports.
+ * WebSockets require `get` or `create`, depending on the server's version, so both are checked.
+ * If the server doesn't respond, a forward that is being restored passes the check and waits for the server.
+ */
+export async function assertMayForward(
+  session: Session,
+  namespace: string,
+  isRestored: boolean,
+): Promise<void> {
+  for (const verb of ['get', 'create']) {
+    const wanted = { verb, resource: 'pods', subresource: 'portforward', namespace };
+    const { allowed, reason } = await accessReview(session.client, wanted).catch((error: unknown) => {
+      if (isRestored && toErrorData(error).code !== 'forbidden') return { allowed: true, reason: undefined };
+      throw error;
+    });
+    if (allowed) continue;
+    throw new UserError({
+      code: 'forbidden',
+      message: l10n.t(
+        'No permission to forward ports in namespace {0}. This requires "{1}" on pods/portforward.',
+        namespace,
+        verb,
+      ),
+      remedy: l10n.t('Ask your cluster administrator for access.'),
+      ...(reason ? { reason } : {}),
+    });
+  }
+}
+
+/** Returns the pod that a forward points to, or the reason why there is none. Returns undefined while the lists are loading. */
+export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
+  const { store } = session;
+  if (!session.listed(['pods', ...SETS[identity.place.kind]], identity.namespace)) return undefined;
+  const pods = podsAt(store, identity);
+  const staying = pods.find((pod) => pod.meta.deleting === undefined);
+  const leaving = pods.filter((pod) => pod.meta.deleting !== undefined);
+  const found: Occupant = staying
+    ? occupant(staying, now)
+    : { is: 'absent', why: whyAbsent(store, identity, leaving[0]) };
+  return leaving.length === 0 ? found : { ...found, leaving: leaving.map((pod) => pod.meta.uid) };
+}
+
+const SETS = { slot: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
+
+/**
+ * Returns the pods that match a forward's ordinal or node, oldest first.
+ * A DaemonSet's old and new pods can briefly exist on the same node.
+ */
+function podsAt(store: Store, { namespace, place }: ForwardIdentity): readonly Pod[] {
+  if (place.kind === 'node') {
+    return store
+      .podsOn(place.node)
+      .filter((pod) => isOf(pod, 'DaemonSet', namespace, place.set))
+      .sort((a, b) => a.meta.created - b.meta.created);
+  }
+  const name = place.kind === 'pod' ? place.name : podName(place.set, place.ordinal);
+  const pod = store.podNamed(namespace, name);
+  return pod && (place.kind === 'pod' || isOf(pod, 'StatefulSet', namespace, place.set)) ? [pod] : [];
+}
+
+/** Matches the set by name rather than UID. A set that is deleted and applied again gets a new UID, but its pods keep their identities. */
+function isOf({ meta, revision }: Pod, kind: SetObject['kind'], namespace: string, set: string): boolean {
+  if (meta.namespace !== namespace) return false;
+  // Pods have no owner while their StatefulSet is re-created to change its immutable fields.
+  if (!meta.owner) return kind === 'StatefulSet' && revision.startsWith(`${set}-`);
+  return meta.owner.kind === kind && meta.owner.name === set;
+}
+
+function whyAbsent(store: Store, { namespace, place }: ForwardIdentity, leaving: Pod | undefined): string {
+  if (leaving) return l10n.t('pod {0} is terminating', leaving.meta.name);
+  if (place.kind === 'pod') return l10n.t("pod {0} doesn't exist", place.name);
+  const kind = place.kind === 'slot' ? 'StatefulSet' : 'DaemonSet';
+  if (!store.setNamed(kind, namespace, place.set)) return l10n.t("{0} {1} doesn't exist", kind, place.set);
+  return place.kind === 'slot'
+    ? l10n.t("pod {0} doesn't exist", podName(place.set, place.ordinal))
+    : l10n.t('{0} has no pod on {1}', place.set, place.node);
+}
+
+/** A pod accepts connections once it is Ready, even before minReadySeconds have passed. */
+function occupant(pod: Pod, now: number): Occupant {
+  const { name, uid } = pod.meta;
+  const { state } = podState(pod, now, 0);
+  if (state === 'ready') return { is: 'ready', name, uid, ports: pod.ports };
+  const running = pod.phase === 'Running' && pod.containers.some((c) => c.state === 'running');
+  return running
+    ? { is: 'unready', why: l10n.t("pod {0} isn't ready", name), name, uid, ports: pod.ports }
+    : { is: 'absent', why: l10n.t("pod {0} hasn't started", name) };
+}

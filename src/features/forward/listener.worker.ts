@@ -1,0 +1,133 @@
+import { createServer, isIPv4, type Server, type Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+
+export const LOOPBACK = '127.0.0.1';
+const LOOPBACK6 = '::1';
+/** Reading from the pod pauses when this many bytes are waiting for the client. */
+const BUFFER = 256 * 1024;
+
+/** A listening local port. It is bound to a single address, or to both the IPv4 and IPv6 loopback addresses. */
+export interface Listener {
+  readonly port: number;
+  readonly addresses: readonly string[];
+  close(): void;
+}
+
+type Rest = readonly [accept: (socket: Socket) => void, onFailure: (error: Error) => void];
+
+export function isLoopback(address: string): boolean {
+  const numeric = isIPv4(address) && address.startsWith('127.');
+  return address === '' || address === 'localhost' || address === LOOPBACK6 || numeric;
+}
+
+/**
+ * Listens on `port` and passes each client to `accept` without reading from it. Port 0 means any port that is free on every address.
+ * Loopback means 127.0.0.1 and, if available, ::1.
+ * @throws UserError (`port-taken`, `invalid`)
+ */
+async function listen(address: string, port: number, ...[accept, onFailure]: Rest): Promise<Listener> {
+  const both = address === '' || address === 'localhost' || address === LOOPBACK;
+  for (let attempt = 0; ; attempt++) {
+    const first = await bind(both ? LOOPBACK : address, port, accept);
+    const chosen = portOf(first);
+    const servers = [first];
+    if (both) {
+      try {
+        servers.push(await bind(LOOPBACK6, chosen, accept));
+      } catch (error) {
+        const taken = error instanceof UserError && error.code === 'port-taken';
+        if (taken) first.close();
+        // The system chose the port, so let it choose another one.
+        if (taken && port === 0 && attempt < 20) continue;
+        if (taken) throw error;
+        // Any other failure means that ::1 isn't available. IPv4 is enough.
+      }
+    }
+    for (const server of servers) server.on('error', onFailure);
+    return {
+      port: chosen,
+      addresses: both ? [LOOPBACK, LOOPBACK6].slice(0, servers.length) : [address],
+      close() {
+        for (const server of servers) server.close();
+      },
+    };
+  }
+}
+
+export interface WantedPort {
+  /** The local port, or 0 for any free port. */
+  readonly localPort: number;
+  /** If true, fail when the local port is in use. Otherwise, use the next free port. */
+  readonly isExact?: boolean;
+  /** Ports to skip in the search for a free port. */
+  readonly reserved?: readonly number[];
+}
+
+/**
+ * Like {@link listen}, but takes the next free port if necessary and allowed. Privileged ports are moved up by 8000 (80 → 8080).
+ */
+export async function listenNear(address: string, wanted: WantedPort, ...rest: Rest): Promise<Listener> {
+  const { localPort: port, isExact, reserved = [] } = wanted;
+  if (isExact) return listen(address, port, ...rest);
+  const from = port < 1024 ? port + 8000 : port + 1;
+  const next = Array.from({ length: Math.min(200, 65_536 - from) }, (_, i) => from + i);
+  for (const candidate of [port, ...next.filter((other) => !reserved.includes(other))]) {
+    try {
+      return await listen(address, candidate, ...rest);
+    } catch (error) {
+      if (!(error instanceof UserError) || error.code !== 'port-taken') throw error;
+    }
+  }
+  return listen(address, 0, ...rest);
+}
+
+function portOf(server: Server): number {
+  const at = server.address();
+  if (at === null || typeof at === 'string') throw new Error('A TCP listener without an address');
+  return at.port;
+}
+
+function bind(host: string, port: number, accept: (socket: Socket) => void): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer(
+      { allowHalfOpen: true, pauseOnConnect: true, noDelay: true, highWaterMark: BUFFER },
+      accept,
+    );
+    const onError = (error: NodeJS.ErrnoException): void => reject(bindError(error, host, port));
+    server.once('error', onError);
+    server.listen({ host, port, exclusive: true }, () => {
+      server.off('error', onError);
+      resolve(server);
+    });
+  });
+}
+
+function bindError(error: NodeJS.ErrnoException, host: string, port: number): Error {
+  const reason = error.code ?? error.name;
+  if (reason === 'EADDRINUSE') {
+    return new UserError({
+      code: 'port-taken',
+      reason,
+      message: l10n.t('Local port {0} is already in use', port),
+      remedy: l10n.t('Choose another local port, or stop the program that uses it.'),
+    });
+  }
+  if (reason === 'EACCES') {
+    return new UserError({
+      code: 'port-taken',
+      reason,
+      message: l10n.t('No permission to listen on port {0}', port),
+      remedy: l10n.t('Choose a local port above 1023.'),
+    });
+  }
+  return new UserError(
+    {
+      code: 'invalid',
+      reason,
+      message: l10n.t("Can't listen on {0}: {1}", host, error.message),
+      remedy: l10n.t('Set kubesets.portForward.address to an address of this computer.'),
+    },
+    { cause: error },
+  );
+}

@@ -1,0 +1,124 @@
+import * as l10n from '@vscode/l10n';
+import { cancelled, UserError } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { EveryPlace, ForwardIdentity, ForwardPlace, Occupant, PlaceWatch, PresentPod } from './types.ts';
+
+/** Returns the name to show: `mongodb-0`, `fluentd on node-3` */
+export function placeLabel(place: ForwardPlace): string {
+  switch (place.kind) {
+    case 'slot':
+      return `${place.set}-${place.ordinal}`;
+    case 'node':
+      return l10n.t('{0} on {1}', place.set, place.node);
+    case 'pod':
+      return place.name;
+  }
+}
+
+/**
+ * Returns a key that identifies a forward.
+ * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
+ */
+export function identityKey(identity: ForwardIdentity<ForwardPlace | EveryPlace>): string {
+  const { context, targetId, namespace, place, remotePort, memberOf } = identity;
+  return JSON.stringify([context, targetId, namespace, place.kind, ...partsOf(place), remotePort, memberOf]);
+}
+
+function partsOf(place: ForwardPlace | EveryPlace): readonly (string | number)[] {
+  switch (place.kind) {
+    case 'slot':
+      return [place.set, place.ordinal];
+    case 'node':
+      return [place.set, place.node];
+    case 'pod':
+      return [place.name];
+    case 'set':
+      return [place.setKind, place.set];
+  }
+}
+
+/** Selects the pod for new connections, or waits until there is one. */
+export class Occupancy {
+  readonly #place: PlaceWatch;
+  readonly #clock: Clock;
+  /** UID of the last pod that accepted connections. */
+  #accepted: string | undefined;
+
+  constructor(place: PlaceWatch, clock: Clock) {
+    this.#place = place;
+    this.#clock = clock;
+    this.note();
+  }
+
+  /** Records which pod accepts connections. Call this first whenever the pod changes. */
+  note(): void {
+    this.#accepted = this.servable?.uid ?? this.#accepted;
+  }
+
+  /** The pod to connect to, if there is one. */
+  get servable(): PresentPod | undefined {
+    const occupant = this.#place.occupant;
+    switch (occupant.is) {
+      case 'absent':
+        return undefined;
+      case 'ready':
+        return occupant;
+      case 'unready':
+        // Connect to the original pod even if it isn't ready, because the resulting error is useful. Give a successor time to become ready.
+        return this.#accepted === undefined || this.#accepted === occupant.uid ? occupant : undefined;
+    }
+  }
+
+  /** Why no pod accepts connections. */
+  get why(): string {
+    const occupant: Occupant = this.#place.occupant;
+    return occupant.is === 'ready' ? '' : occupant.why;
+  }
+
+  /** UID of the current pod, even if it doesn't accept connections. */
+  get present(): string | undefined {
+    const occupant = this.#place.occupant;
+    return occupant.is === 'absent' ? undefined : occupant.uid;
+  }
+
+  /** Returns whether existing connections to this pod should stay open. */
+  keeps(uid: string): boolean {
+    return uid === this.present || this.#place.occupant.leaving?.includes(uid) === true;
+  }
+
+  /**
+   * Resolves with the next pod that accepts connections. Rejects with `timeout` at `deadline` (ms on the clock), or when `signal` aborts.
+   */
+  wait(deadline: number, signal: AbortSignal): Promise<PresentPod> {
+    return new Promise((resolve, reject) => {
+      if (signal.aborted) return reject(cancelled());
+      const stop = (): void => {
+        timer.dispose();
+        change.dispose();
+        signal.removeEventListener('abort', onAbort);
+      };
+      const onAbort = (): void => {
+        stop();
+        reject(cancelled());
+      };
+      const timer = this.#clock.after(Math.max(0, deadline - this.#clock.now()), () => {
+        stop();
+        reject(
+          new UserError({
+            code: 'timeout',
+            message: l10n.t('Connection timed out: {0}', this.why),
+            remedy: l10n.t('Connect again when the pod is ready.'),
+          }),
+        );
+      });
+      const change = this.#place.onDidChange(() => {
+        this.note();
+        const pod = this.servable;
+        if (!pod) return;
+        stop();
+        resolve(pod);
+      });
+      signal.addEventListener('abort', onAbort, { once: true });
+    });
+  }
+}

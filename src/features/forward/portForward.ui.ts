@@ -1,0 +1,134 @@
+import * as vscode from 'vscode';
+import { isManifestTarget } from '../../host/contributions.ts';
+import { showStatus } from '../../host/notify.ts';
+import { completeStep } from '../../host/walkthrough.ts';
+import type { PortFacts } from '../../state/objects/objects.ts';
+import { targetRef } from '../../state/objects/refs.ts';
+import type { ForwardRow, ForwardSetRow, SetRef } from '../../state/rows/rows.ts';
+import { requests, type StartForward } from '../../rpc/protocol.ts';
+import { present } from '../../state/rows/present.ts';
+import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { forwardsOf } from './stopForward.ui.ts';
+import { placeTargets, setTarget, type PlaceTarget } from '../../host/pickers.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+
+type Identity = StartForward['identity'];
+
+export const portForward: MakeVerb = (deps) => ({
+  id: 'kubesets.portForward',
+  async run(...args) {
+    const title = vscode.l10n.t('Port Forward');
+    const targets = await placeTargets(deps.worker, args, {
+      title,
+      skipsSingleChoice: true,
+      accepts: (row) => row.state !== 'excluded',
+      none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
+    });
+    const [arg] = args;
+    const wanted = isManifestTarget(arg) ? arg.manifest.port : undefined;
+    // Asks only once for pods with the same ports.
+    const chosen = new Map<string, Ports>();
+    return startAll(deps, targets, present, async (target) => {
+      const declared = portsOf(target);
+      const key = JSON.stringify(declared);
+      const { remotePort, localPort } =
+        chosen.get(key) ??
+        (wanted === undefined ? await askPorts(declared, title) : portsFor(wanted, declared));
+      chosen.set(key, { remotePort, localPort: nextPort(localPort) });
+      return { identity: { ...identityOf(target), remotePort }, localPort };
+    });
+  },
+});
+
+/** *Port Forward All* forwards consecutive local ports to all pods of the selected sets. */
+export const portForwardAll: MakeVerb = (deps) => ({
+  id: 'kubesets.portForwardAll',
+  async run(...args) {
+    const title = vscode.l10n.t('Port Forward All');
+    const selected = rowsOf(args[0], args[1]).flatMap((row) =>
+      row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [],
+    );
+    const sets = selected.length > 0 ? selected : [await setTarget(deps.worker, args[0], title)];
+    return startAll(deps, sets, setLabel, async (ref) => {
+      const { set, ports: declared } = await deps.worker.request(requests.places, ref);
+      const { remotePort, localPort } = await askPorts(declared, title);
+      const place = { kind: 'set', setKind: set.kind, set: set.name } as const;
+      return { identity: { ...targetRef(set), namespace: set.namespace, place, remotePort }, localPort };
+    });
+  },
+});
+
+export const changeForwardPorts: MakeVerb = (deps) => ({
+  id: 'kubesets.changeForwardPorts',
+  async run(...args) {
+    const { worker } = deps;
+    const [row] = forwardsOf(args);
+    const known = row && worker.forwards.get(row.id);
+    if (!known) return undefined;
+    const { identity, localPort } = known;
+    const title = vscode.l10n.t('Change Ports');
+    const ports = await typePorts(title, { remotePort: identity.remotePort, localPort });
+    await worker.stopForward(row.id);
+    return startAll(deps, [row], present, () =>
+      Promise.resolve({
+        identity: { ...identity, remotePort: ports.remotePort },
+        localPort: ports.localPort,
+      }),
+    );
+  },
+});
+
+/** Starts a forward for each target and reveals the last one. */
+async function startAll<T>(
+  { worker, views }: VerbDeps,
+  targets: readonly T[],
+  present: (target: T) => { readonly label: string },
+  requestFor: (target: T) => Promise<StartForward>,
+): Promise<ForwardRow | ForwardSetRow | undefined> {
+  const started: (ForwardRow | ForwardSetRow)[] = [];
+  await forEachTarget(
+    targets,
+    (target) => present(target).label,
+    async (target) => {
+      started.push(await worker.startForward(await requestFor(target)));
+    },
+  );
+  const last = started.at(-1);
+  if (!last) return undefined;
+  completeStep('forward');
+  // A narrow sidebar cuts off the row's description.
+  const moved = started
+    .flatMap((row) => (row.kind === 'forwardSet' ? row.forwards : row))
+    .find(({ wantedPort }) => wantedPort !== undefined);
+  if (moved?.wantedPort)
+    showStatus(vscode.l10n.t('Port {0} was unavailable. Using {1}.', moved.wantedPort, moved.localPort));
+  await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
+  await views.reveal('forwards', last.key);
+  return last;
+}
+
+/** 0 means any free port. */
+const nextPort = (port: number) => (port === 0 ? 0 : (port + 1) % 65_536);
+const setLabel = ({ name }: SetRef) => ({ label: name });
+
+function portsOf(target: PlaceTarget): readonly PortFacts[] {
+  return target.kind === 'nodePod' ? target.pod.ports : (target.pod?.ports ?? target.ports);
+}
+
+function identityOf(target: PlaceTarget): Omit<Identity, 'remotePort'> {
+  const ref = target.kind === 'nodePod' ? target.pod.ref : target.set;
+  return { ...targetRef(ref), namespace: ref.namespace, place: placeOf(target) };
+}
+
+function placeOf(target: PlaceTarget): Identity['place'] {
+  if (target.kind === 'slot') return slot(target.set, target.ordinal);
+  if (target.kind === 'place') return node(target.set, target.node);
+  const { set, pod, ordinal } = target;
+  if (set && ordinal !== undefined) return slot(set, ordinal);
+  if (set && pod.node !== undefined) return node(set, pod.node);
+  return { kind: 'pod', name: pod.ref.name };
+}
+
+const slot = ({ name }: SetRef, ordinal: number) => ({ kind: 'slot', set: name, ordinal }) as const;
+const node = ({ name }: SetRef, node: string) => ({ kind: 'node', set: name, node }) as const;

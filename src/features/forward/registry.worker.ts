@@ -1,0 +1,185 @@
+import type { Disposable } from '../../base/disposable.ts';
+import { Emitter, type Event } from '../../base/emitter.ts';
+import { cancelled } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import type { ForwardRow } from '../../state/rows/rows.ts';
+import type { ForwardLimits } from './connections.worker.ts';
+import { Forward } from './forward.worker.ts';
+import { LOOPBACK, type WantedPort } from './listener.worker.ts';
+import { identityKey } from './member.worker.ts';
+import type { EveryPlace, ForwardCounts, ForwardIdentity, ForwardPlace, PlaceWatch, Reach } from './types.ts';
+
+export interface ForwardsHost {
+  readonly clock: Clock;
+  readonly log?: Log;
+  readonly limits?: Partial<ForwardLimits>;
+  /** Returns the address to listen on. Called whenever a forward starts. */
+  address(): string;
+  /** Starts a watch on the target pod. The forward disposes of the watch. */
+  watchPlace(identity: ForwardIdentity): PlaceWatch;
+  reach(identity: ForwardIdentity): Reach;
+}
+
+/** Reports a forward's new or changed row. `row` is undefined if the forward was removed. */
+export interface ForwardChange {
+  readonly id: string;
+  readonly row: ForwardRow | undefined;
+}
+
+/** All port forwards in this window. Starting a forward again returns the existing one, unless a different local port is requested. */
+export class Forwards implements Disposable {
+  readonly #host: ForwardsHost;
+  readonly #forwards = new Map<string, Forward>();
+  readonly #starting = new Map<string, Promise<string>>();
+  readonly #changed = new Emitter<ForwardChange>();
+  #disposed = false;
+
+  /** Fires for every change, without throttling. */
+  readonly onDidChange: Event<ForwardChange> = this.#changed.event;
+
+  constructor(host: ForwardsHost) {
+    this.#host = host;
+  }
+
+  /**
+   * Starts a forward unless it already exists, and returns its ID.
+   * If the local port is in use, takes the next free port that isn't `reserved`. With `isExact`, fails instead.
+   * @throws UserError
+   */
+  start(
+    identity: ForwardIdentity,
+    localPort: number,
+    isExact = false,
+    reserved: readonly number[] = [],
+  ): Promise<string> {
+    const existing = this.#find(identity, localPort);
+    if (existing !== undefined) return Promise.resolve(existing);
+    const key = forwardId(identity, localPort);
+    const running = this.#starting.get(key);
+    if (running) return running;
+    const start = this.#start(identity, { localPort, isExact, reserved }).finally(() =>
+      this.#starting.delete(key),
+    );
+    this.#starting.set(key, start);
+    return start;
+  }
+
+  get(id: string): Forward | undefined {
+    return this.#forwards.get(id);
+  }
+
+  list(): readonly ForwardRow[] {
+    return [...this.#forwards].map(([id, forward]) => toRow(id, forward));
+  }
+
+  /** Ends a forward and removes its row. Ignores unknown IDs. */
+  stop(id: string): void {
+    const forward = this.#forwards.get(id);
+    if (!forward) return;
+    this.#forwards.delete(id);
+    forward.dispose();
+    this.#changed.fire({ id, row: undefined });
+  }
+
+  stopAll(): void {
+    for (const id of [...this.#forwards.keys()]) this.stop(id);
+  }
+
+  dispose(): void {
+    this.#disposed = true;
+    this.stopAll();
+    this.#changed.dispose();
+  }
+
+  counts(): ForwardCounts {
+    const sum = { listeners: 0, connections: 0, websockets: 0, timers: 0 };
+    for (const forward of this.#forwards.values()) {
+      const counts = forward.counts();
+      sum.listeners += counts.listeners;
+      sum.connections += counts.connections;
+      sum.websockets += counts.websockets;
+      sum.timers += counts.timers;
+    }
+    return sum;
+  }
+
+  #find(identity: ForwardIdentity, localPort: number): string | undefined {
+    const key = identityKey(identity);
+    for (const [id, forward] of this.#forwards) {
+      if (forward.isClosed || identityKey(forward.identity) !== key) continue;
+      if ([0, forward.localPort, forward.wantedPort].includes(localPort)) return id;
+    }
+    return undefined;
+  }
+
+  async #start(identity: ForwardIdentity, wanted: WantedPort): Promise<string> {
+    if (this.#disposed) throw cancelled();
+    const address = this.#host.address() || LOOPBACK;
+    const forward = new Forward({
+      identity,
+      ...wanted,
+      address,
+      place: this.#host.watchPlace(identity),
+      reach: this.#host.reach(identity),
+      clock: this.#host.clock,
+      ...(this.#host.log ? { log: this.#host.log } : {}),
+      ...(this.#host.limits ? { limits: this.#host.limits } : {}),
+    });
+    try {
+      await forward.start();
+    } catch (error) {
+      forward.dispose();
+      throw error;
+    }
+    if (this.#disposed) {
+      forward.dispose();
+      throw cancelled();
+    }
+    const id = forwardId(identity, forward.localPort);
+    // Remove any closed forward that used the same port, even if it was for another server.
+    for (const [old, { isClosed, localPort }] of this.#forwards) {
+      if (isClosed && localPort === forward.localPort) this.stop(old);
+    }
+    this.#forwards.set(id, forward);
+    forward.onDidChange(() => {
+      if (this.#forwards.get(id) === forward) this.#changed.fire({ id, row: toRow(id, forward) });
+    });
+    this.#changed.fire({ id, row: toRow(id, forward) });
+    return id;
+  }
+}
+
+export function forwardId(
+  identity: ForwardIdentity<ForwardPlace | EveryPlace>,
+  localPort: number | string,
+): string {
+  return `${identityKey(identity)}@${localPort}`;
+}
+
+/** Returns whether the ID belongs to a forward with this identity, on any local port. */
+export function isForwardId(id: string, identity: ForwardIdentity<ForwardPlace | EveryPlace>): boolean {
+  return id.startsWith(forwardId(identity, ''));
+}
+
+export function toRow(id: string, forward: Forward): ForwardRow {
+  return {
+    kind: 'forward',
+    key: `forward:${id}`,
+    expandable: false,
+    id,
+    ...(forward.identity.memberOf === undefined ? {} : { memberOf: forward.identity.memberOf }),
+    context: forward.identity.context,
+    server: forward.server,
+    namespace: forward.identity.namespace,
+    place: forward.label,
+    remotePort: forward.identity.remotePort,
+    localPort: forward.localPort,
+    ...(forward.wantedPort === undefined ? {} : { wantedPort: forward.wantedPort }),
+    address: forward.address,
+    exposed: forward.exposed,
+    state: forward.state,
+    connections: forward.connections,
+    ...(forward.lastError === undefined ? {} : { lastError: forward.lastError }),
+  };
+}

@@ -1,0 +1,257 @@
+import * as l10n from '@vscode/l10n';
+import type { Disposable } from '../../base/disposable.ts';
+import { UserError } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import { forwardId, type Forwards } from './registry.worker.ts';
+import type { EveryPlace, ForwardIdentity, ForwardPlace } from '../forward/types.ts';
+import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import { isOutage, place as placeOn } from '../../state/members/placement.ts';
+import type { ForwardSetRow } from '../../state/rows/rows.ts';
+import type { StartForward } from '../../rpc/protocol.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { Sessions } from '../../state/session/sessions.ts';
+
+/** The maximum number of pods to forward to. Each one needs a local port. */
+const MAX_PODS = 100;
+/** The interval (ms) between checks for added and removed pods. */
+const INTERVAL = 1_000;
+const INTERVAL_AFTER_FAILURE = 60_000;
+
+interface Deps {
+  readonly sessions: Sessions;
+  readonly forwards: Forwards;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Forwards consecutive local ports to all pods of a set, including those that are added later. */
+export class SetForwards implements Disposable {
+  readonly #deps: Deps;
+  readonly #sets = new Map<string, SetForward>();
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  /** Starts a set's forwards if they don't exist yet, and returns the ID that they share. @throws UserError */
+  async start(session: Session, wanted: Wanted, isExact: boolean): Promise<string> {
+    const { identity, localPort } = wanted;
+    const id = forwardId(identity, localPort);
+    const known = this.#sets.get(id);
+    if (known && !known.isClosed) return id;
+    this.stop(id);
+    const live = session.store.setNamed(identity.place.setKind, identity.namespace, identity.place.set);
+    const replicas = live?.kind === 'StatefulSet' ? live.replicas : 0;
+    const count = Math.max(replicas, placesOf(session, identity)?.all.length ?? 0);
+    if (count > MAX_PODS) throw tooMany(identity.place.set, count);
+    const set = new SetForward(id, wanted, this.#deps, session);
+    this.#sets.set(id, set);
+    try {
+      await set.start(isExact);
+    } catch (error) {
+      this.stop(id);
+      throw error;
+    }
+    return id;
+  }
+
+  /** Stops a set's forwards. Ignores unknown IDs. */
+  stop(id: string): void {
+    this.#sets.get(id)?.dispose();
+    this.#sets.delete(id);
+  }
+
+  list(): readonly ForwardSetRow[] {
+    return [...this.#sets.values()].map((set) => set.row);
+  }
+
+  get count(): number {
+    return this.#sets.size;
+  }
+
+  dispose(): void {
+    for (const id of [...this.#sets.keys()]) this.stop(id);
+  }
+}
+
+interface Wanted extends Pick<StartForward, 'localPort' | 'memberPorts' | 'reserved'> {
+  readonly identity: ForwardIdentity<EveryPlace>;
+}
+
+class SetForward implements Disposable {
+  readonly #id: string;
+  readonly #wanted: Wanted;
+  readonly #deps: Deps;
+  /** The IDs of the forwards, by ordinal or node. */
+  readonly #members = new Map<string, string>();
+  /** The ports to restore, by ordinal or node. */
+  readonly #saved: ReadonlyMap<string, number>;
+  readonly #pin: Disposable;
+  #timer: Disposable | undefined;
+  #isRestoring = true;
+  #isStopped = false;
+
+  constructor(id: string, wanted: Wanted, deps: Deps, session: Session) {
+    this.#id = id;
+    this.#wanted = wanted;
+    this.#deps = deps;
+    this.#saved = new Map(Object.entries(wanted.memberPorts ?? {}));
+    this.#pin = deps.sessions.pin(session, wanted.identity.namespace);
+  }
+
+  get row(): ForwardSetRow {
+    const { identity, localPort } = this.#wanted;
+    const forwards = this.#deps.forwards.list().filter(({ memberOf }) => memberOf === this.#id);
+    const ports = new Map(this.#isRestoring ? this.#saved : []);
+    for (const member of forwards) {
+      const place = this.#deps.forwards.get(member.id)?.identity.place;
+      if (place) ports.set(memberKey(place), member.localPort);
+    }
+    return {
+      kind: 'forwardSet',
+      key: `forward:${this.#id}`,
+      expandable: forwards.length > 0,
+      id: this.#id,
+      context: identity.context,
+      namespace: identity.namespace,
+      place: identity.place.set,
+      remotePort: identity.remotePort,
+      localPort,
+      memberPorts: Object.fromEntries(ports),
+      forwards,
+    };
+  }
+
+  /** Whether a forward has ended on its own, for example because its context now refers to a different server or user. */
+  get isClosed(): boolean {
+    const { sessions, forwards } = this.#deps;
+    if (!sessions.get(this.#wanted.identity)) return true;
+    return [...this.#members.values()].some((id) => forwards.get(id)?.isClosed);
+  }
+
+  async start(isExact: boolean): Promise<void> {
+    // Don't wait until the set is listed, because other forwards could take these ports in the meantime.
+    for (const key of this.#saved.keys())
+      await this.#add(memberAt(this.#wanted.identity.place, key), isExact);
+    this.#isRestoring = false;
+    await this.#align(isExact && this.#saved.size === 0);
+    this.#followLater(INTERVAL);
+  }
+
+  #followLater(ms: number): void {
+    if (!this.#isStopped) this.#timer = this.#deps.clock.after(ms, () => void this.#follow());
+  }
+
+  async #follow(): Promise<void> {
+    try {
+      await this.#align(false);
+      this.#followLater(INTERVAL);
+    } catch (error) {
+      this.#deps.log('warn', `${this.#id}: ${String(error)}`);
+      this.#followLater(INTERVAL_AFTER_FAILURE);
+    }
+  }
+
+  /** Starts forwards for new pods. Stops any forward whose ordinal or node no longer belongs to the set. */
+  async #align(isExact: boolean): Promise<void> {
+    const { sessions, forwards } = this.#deps;
+    const { identity } = this.#wanted;
+    const session = sessions.get(identity);
+    const found = session && placesOf(session, identity);
+    if (!found) return;
+    const places = new Map(found.all.slice(0, MAX_PODS).map((place) => [memberKey(place), place]));
+    for (const [key, id] of found.isComplete ? this.#members : []) {
+      if (places.has(key)) continue;
+      this.#members.delete(key);
+      forwards.stop(id);
+    }
+    for (const place of places.values()) await this.#add(place, isExact);
+  }
+
+  async #add(place: ForwardPlace, isExact: boolean): Promise<void> {
+    const { forwards } = this.#deps;
+    const { identity, reserved } = this.#wanted;
+    const key = memberKey(place);
+    if (this.#isStopped || this.#members.has(key)) return;
+    const port = this.#saved.get(key) ?? this.#nextPort();
+    const id = await forwards.start({ ...identity, place, memberOf: this.#id }, port, isExact, reserved);
+    if (this.#isStopped) forwards.stop(id);
+    else this.#members.set(key, id);
+  }
+
+  #nextPort(): number {
+    const { forwards } = this.#deps;
+    const used = [...this.#members.values()].map((id) => forwards.get(id)?.localPort ?? 0);
+    let next = used.length === 0 ? this.#wanted.localPort : Math.max(...used) + 1;
+    while (this.#wanted.reserved?.includes(next)) next++;
+    return next < 65_536 ? next : 0;
+  }
+
+  dispose(): void {
+    this.#isStopped = true;
+    this.#timer?.dispose();
+    for (const id of this.#members.values()) this.#deps.forwards.stop(id);
+    this.#pin.dispose();
+  }
+}
+
+/** Returns the ordinal or node. Unlike a label, it doesn't depend on the display language. */
+function memberKey(place: ForwardPlace): string {
+  return place.kind === 'slot' ? String(place.ordinal) : place.kind === 'node' ? place.node : place.name;
+}
+
+/** Reverses {@link memberKey}. */
+function memberAt({ setKind, set }: EveryPlace, key: string): ForwardPlace {
+  return setKind === 'StatefulSet'
+    ? { kind: 'slot', set, ordinal: Number(key) }
+    : { kind: 'node', set, node: key };
+}
+
+interface Places {
+  readonly all: readonly ForwardPlace[];
+  /** Whether all nodes of a DaemonSet are known. If not, a node without a pod may still belong to the set. */
+  readonly isComplete: boolean;
+}
+
+/** Returns a set's ordinals or nodes, including those without a pod. Returns undefined if the set doesn't exist or is still loading. */
+function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryPlace>): Places | undefined {
+  const { setKind, set: name } = place;
+  const { store } = session;
+  const resource = setKind === 'StatefulSet' ? 'statefulsets' : 'daemonsets';
+  if (!session.listed([resource, 'pods'], namespace)) return undefined;
+  const set = store.setNamed(setKind, namespace, name);
+  if (!set) return undefined;
+  const pods = store.podsOf(set.meta.uid);
+  if (set.kind === 'StatefulSet') {
+    const range = Array.from({ length: Math.min(set.replicas, MAX_PODS) }, (_, i) => set.start + i);
+    // A removed pod keeps its connections while it terminates.
+    const existing = pods.flatMap((pod) => parseOrdinal(name, pod.meta.name) ?? []);
+    const ordinals = [...new Set([...range, ...existing])].sort((a, b) => a - b);
+    return {
+      all: ordinals.map((ordinal) => ({ kind: 'slot', set: name, ordinal })),
+      isComplete: true,
+    };
+  }
+  const eligible = (store.nodes ?? []).filter((node) => {
+    const { shouldRun, reasons } = placeOn(set.placement, node);
+    // A failed node keeps its port. Otherwise, another node could get it.
+    return shouldRun || isOutage(reasons);
+  });
+  const nodes = new Set([
+    ...eligible.map(({ meta }) => meta.name),
+    ...pods.flatMap(({ targetNode }) => targetNode ?? []),
+  ]);
+  return {
+    all: [...nodes].sort(compareNames).map((node) => ({ kind: 'node', set: name, node })),
+    isComplete: store.nodes !== undefined,
+  };
+}
+
+function tooMany(set: string, count: number): UserError {
+  return new UserError({
+    code: 'invalid',
+    message: l10n.t('{0} has {1} pods. Port Forward All supports up to {2}.', set, count, MAX_PODS),
+    remedy: l10n.t('Select some of its pods in the Sets view, then choose Port Forward.'),
+  });
+}

@@ -1,0 +1,38 @@
+import type { WebSocket } from 'ws';
+import type { Client } from '../../../kube/client.ts';
+import { podPath } from '../../../kube/api/objects.ts';
+import type { Reach } from '../types.ts';
+
+const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
+const CHANNELS = 'v4.channel.k8s.io';
+
+/**
+ * How long to wait (ms) before trying tunnels again after a rejection.
+ * The server may have been upgraded since, or the rejection may have come from a proxy.
+ */
+const ASK_AGAIN = 600_000;
+/** The time when each server last rejected a tunnel. The key is the server's address, because its API client may be replaced. */
+const rejections = new Map<string, number>();
+
+export function reachThrough(client: Pick<Client, 'server' | 'connect'>): Reach {
+  const { server } = client;
+  return {
+    server,
+    get hasTunnels() {
+      return performance.now() - (rejections.get(server) ?? -Infinity) >= ASK_AGAIN;
+    },
+    set hasTunnels(has) {
+      if (has) rejections.delete(server);
+      else rejections.set(server, performance.now());
+    },
+    openTunnel: async (pod, signal) =>
+      paused(await client.connect(podPath(pod, 'portforward'), {}, [TUNNEL], signal, true)),
+    openChannel: async (pod, port, signal) =>
+      paused(await client.connect(podPath(pod, 'portforward'), { ports: port }, [CHANNELS], signal)),
+  };
+}
+
+function paused(ws: WebSocket): WebSocket {
+  ws.pause();
+  return ws;
+}

@@ -1,0 +1,146 @@
+import type { WebSocket } from 'ws';
+import type { Disposable } from '../../../base/disposable.ts';
+import { cancelled } from '../../../base/errors.ts';
+import type { Clock } from '../../../base/timers.ts';
+import type { Carrier } from './carrier.worker.ts';
+import { Tunnel } from './tunnel.worker.ts';
+
+const IDLE = 30_000; // ms until an idle tunnel is closed
+const MAX_IDLE = 4;
+const STALE = 2_000; // ms for the kubelet to respond through an idle tunnel, whose connection may be dead
+
+interface Target {
+  readonly uid: string;
+}
+
+export interface TunnelPoolHost<P extends Target> {
+  readonly clock: Clock;
+  /** Opens a tunnel's WebSocket to a pod. @throws UserError */
+  open(pod: P, signal: AbortSignal): Promise<WebSocket>;
+}
+
+/** A pool of tunnels to a pod. Each tunnel carries one connection at a time and stays open for a while so that it can be reused. */
+export class TunnelPool<P extends Target> implements Disposable {
+  readonly #host: TunnelPoolHost<P>;
+  readonly #tunnels = new Map<Tunnel, string>();
+  /** Idle tunnels with their timers, in the order in which they became idle. */
+  readonly #idle = new Map<Tunnel, Disposable>();
+  #spare: { readonly uid: string; readonly tunnel: Promise<Tunnel | undefined> } | undefined;
+  #abort = new AbortController();
+
+  constructor(host: TunnelPoolHost<P>) {
+    this.#host = host;
+  }
+
+  get size(): number {
+    return this.#tunnels.size;
+  }
+
+  /** Opens a tunnel in advance, unless there is an idle one. */
+  warm(pod: P): void {
+    if (this.#spare || [...this.#idle.keys()].some((tunnel) => this.#tunnels.get(tunnel) === pod.uid)) return;
+    const tunnel = this.#open(pod, this.#abort.signal).then(
+      (opened) => {
+        if (this.#spare === spare) {
+          this.#spare = undefined;
+          this.#park(opened);
+        }
+        return opened;
+      },
+      () => {
+        // Ignore the error. The next connection will run into it again and report it.
+        if (this.#spare === spare) this.#spare = undefined;
+        return undefined;
+      },
+    );
+    const spare = { uid: pod.uid, tunnel };
+    this.#spare = spare;
+  }
+
+  /** Opens a connection to a pod's port. Rejects with a `UserError` or the signal's reason. */
+  async take(pod: P, port: number, signal: AbortSignal): Promise<Carrier> {
+    for (;;) {
+      const used = this.#takeIdle(pod.uid);
+      if (!used) break;
+      const carrier = await this.#tryOpen(used, port, signal);
+      if (carrier) return carrier;
+    }
+    const tunnel = (await this.#takeSpare(pod.uid, signal)) ?? (await this.#open(pod, signal));
+    return tunnel.open(port, signal);
+  }
+
+  /** Closes the tunnels to every pod except `uid`, once their connections have ended. */
+  keepOnly(uid: string | undefined): void {
+    for (const [tunnel, of] of [...this.#tunnels]) if (of !== uid) tunnel.retire();
+    if (!this.#spare || this.#spare.uid === uid) return;
+    this.#spare = undefined;
+    this.#abort.abort(cancelled());
+    this.#abort = new AbortController();
+  }
+
+  dispose(): void {
+    this.#spare = undefined;
+    this.#abort.abort(cancelled());
+    for (const tunnel of [...this.#tunnels.keys()]) tunnel.terminate();
+  }
+
+  async #open(pod: P, signal: AbortSignal): Promise<Tunnel> {
+    const ws = await this.#host.open(pod, signal);
+    const tunnel = new Tunnel(ws, {
+      clock: this.#host.clock,
+      onIdle: (idle) => this.#park(idle),
+      onClosed: (closed) => {
+        this.#idle.get(closed)?.dispose();
+        this.#idle.delete(closed);
+        this.#tunnels.delete(closed);
+      },
+    });
+    this.#tunnels.set(tunnel, pod.uid);
+    if (signal.aborted) {
+      tunnel.terminate();
+      throw signal.reason;
+    }
+    return tunnel;
+  }
+
+  /** Opens a connection in an idle tunnel. Returns undefined if the tunnel is dead. */
+  async #tryOpen(tunnel: Tunnel, port: number, signal: AbortSignal): Promise<Carrier | undefined> {
+    const stale = this.#host.clock.after(STALE, () => tunnel.terminate());
+    try {
+      return await tunnel.open(port, signal);
+    } catch {
+      // If the problem persists, the next tunnel reports it.
+      signal.throwIfAborted();
+      return undefined;
+    } finally {
+      stale.dispose();
+    }
+  }
+
+  #takeIdle(uid: string): Tunnel | undefined {
+    const found = [...this.#idle].reverse().find(([tunnel]) => this.#tunnels.get(tunnel) === uid);
+    if (!found) return undefined;
+    const [tunnel, expiry] = found;
+    expiry.dispose();
+    this.#idle.delete(tunnel);
+    return tunnel;
+  }
+
+  async #takeSpare(uid: string, signal: AbortSignal): Promise<Tunnel | undefined> {
+    const spare = this.#spare;
+    if (spare?.uid !== uid) return undefined;
+    this.#spare = undefined;
+    const tunnel = await spare.tunnel;
+    if (!signal.aborted) return tunnel;
+    if (tunnel) this.#park(tunnel);
+    throw signal.reason;
+  }
+
+  #park(tunnel: Tunnel): void {
+    if (this.#idle.size >= MAX_IDLE || this.#abort.signal.aborted) return tunnel.terminate();
+    this.#idle.set(
+      tunnel,
+      this.#host.clock.after(IDLE, () => tunnel.terminate()),
+    );
+  }
+}

@@ -1,0 +1,80 @@
+import type { WebSocket } from 'ws';
+import type { Event } from '../../base/emitter.ts';
+import type { PortFacts } from '../../state/objects/objects.ts';
+import type { TargetRef } from '../../state/rows/rows.ts';
+
+/** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
+export type ForwardPlace =
+  | { readonly kind: 'slot'; readonly set: string; readonly ordinal: number }
+  | { readonly kind: 'node'; readonly set: string; readonly node: string }
+  | { readonly kind: 'pod'; readonly name: string };
+
+export interface EveryPlace {
+  readonly kind: 'set';
+  readonly setKind: 'StatefulSet' | 'DaemonSet';
+  readonly set: string;
+}
+
+export interface ForwardIdentity<P extends ForwardPlace | EveryPlace = ForwardPlace> extends TargetRef {
+  readonly namespace: string;
+  readonly place: P;
+  /** A port number or the name of a container port. A name is looked up in the current pod. */
+  readonly remotePort: number | string;
+  /** The ID of the group that this forward belongs to, when all of a set's pods are forwarded. Undefined for a standalone forward. */
+  readonly memberOf?: string;
+}
+
+export interface PresentPod {
+  readonly name: string;
+  readonly uid: string;
+  readonly ports: readonly PortFacts[];
+}
+
+/**
+ * The pod that a forward currently targets, if any.
+ * - `unready`: the pod is running but not ready.
+ * It keeps its connections.
+ * It also accepts new connections, unless it is a successor that has never been ready.
+ * - `absent`: the pod doesn't exist, hasn't started or is being deleted.
+ * - `forGood`: there will never be a pod, so the forward ends.
+ * - `leaving`: the UIDs of terminating pods. They accept no new connections, but keep their open connections until they exit.
+ */
+export type Occupant = (
+  | ({ readonly is: 'ready' } & PresentPod)
+  | ({ readonly is: 'unready'; readonly why: string } & PresentPod)
+  | { readonly is: 'absent'; readonly why: string; readonly forGood?: true }
+) & { readonly leaving?: readonly string[] };
+
+/** Watches the worker's store for changes to a forward's pod. */
+export interface PlaceWatch {
+  readonly occupant: Occupant;
+  readonly onDidChange: Event<Occupant>;
+  dispose(): void;
+}
+
+/**
+ * Connects to pods through an API server. The WebSockets are open but **paused**, so that no early frame is lost. The caller must
+ * resume them. Rejects with UserErrors: `not-found` and `gone` mean that the pod doesn't exist any more.
+ */
+export interface Reach {
+  readonly server: string;
+  /** Whether to try tunnels. Becomes false if the server rejects a tunnel but accepts a channel. */
+  hasTunnels: boolean;
+  /** Opens a `SPDY/3.1+portforward.k8s.io` WebSocket for a pod. Doesn't connect to a port yet. */
+  openTunnel(pod: PodName, signal: AbortSignal): Promise<WebSocket>;
+  /** Opens a `v4.channel.k8s.io` WebSocket for one connection to a pod's port. */
+  openChannel(pod: PodName, port: number, signal: AbortSignal): Promise<WebSocket>;
+}
+
+export interface PodName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** Counts of open resources, used to test for leaks. */
+export interface ForwardCounts {
+  readonly listeners: number;
+  readonly connections: number;
+  readonly websockets: number;
+  readonly timers: number;
+}

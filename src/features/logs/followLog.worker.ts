@@ -1,0 +1,303 @@
+import * as l10n from '@vscode/l10n';
+import type { Event } from '../../base/emitter.ts';
+import { UserError } from '../../base/errors.ts';
+import { Backoff, delay, systemClock, type Clock } from '../../base/timers.ts';
+import { visible } from '../../base/visible.ts';
+import type { LogRange } from './logs.ts';
+import type { PodRef } from '../../state/rows/rows.ts';
+import type { Query } from '../../kube/api/api.ts';
+import type { Client } from '../../kube/client.ts';
+import { containerRun, type ContainerRun } from './containerRun.worker.ts';
+import { LineSplitter } from '../../kube/api/lines.ts';
+import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
+import { getObject, podPath } from '../../kube/api/objects.ts';
+import { MAX_DENIALS } from '../../kube/api/watch.ts';
+
+export interface LogListener {
+  /** Reading from the server pauses until the returned promise resolves. */
+  onLines(lines: readonly LogLine[]): void | Promise<void>;
+  /** Called once when the log ends, unless the signal was aborted. */
+  onEnd(error: UserError | undefined): void;
+}
+
+export interface LogOptions {
+  readonly clock?: Clock;
+  /** The name to show in front of each line when logs are merged. The default is the name of the pod. */
+  readonly name?: string;
+  /** Whether to read the log from its first line, for example after a pod was re-created. */
+  readonly fromStart?: boolean;
+  /** The number of existing lines to read at the start. */
+  readonly tail?: number;
+  readonly range?: LogRange;
+  /** Fires when the pod may have changed, so that a restart is noticed immediately. */
+  readonly onDidChangePod?: Event<void>;
+}
+
+/** The number of lines to reread after reconnecting. */
+const TAIL = 5_000;
+/** How far (ms) the clock of a node may be behind that of the API server. */
+const SKEW = 10_000;
+/** The maximum line length in characters. Longer lines are split to save memory. */
+const LONGEST_LINE = 256 << 10;
+
+/**
+ * Follows a container's log across reconnects and container restarts, without losing or repeating lines.
+ * Inserts bracketed notices about delays, restarts and missing lines.
+ * Ends when the pod has finished or is gone (`not-found`). Aborting the signal ends the log immediately, without an event.
+ */
+export async function followLog(
+  client: Client,
+  pod: PodRef,
+  container: string | undefined,
+  listener: LogListener,
+  signal: AbortSignal,
+  options: LogOptions = {},
+): Promise<void> {
+  const follower = new LogFollower(client, pod, container, listener, signal, options);
+  try {
+    await follower.follow();
+    if (!signal.aborted) listener.onEnd(undefined);
+  } catch (error) {
+    if (signal.aborted) return;
+    if (!(error instanceof UserError)) throw error;
+    listener.onEnd(error);
+  }
+}
+
+class LogFollower {
+  readonly #client: Client;
+  readonly #pod: PodRef;
+  readonly #container: string | undefined;
+  readonly #listener: LogListener;
+  readonly #signal: AbortSignal;
+  readonly #options: LogOptions;
+  readonly #name: string;
+  readonly #backoff = new Backoff(500, 10_000);
+  /** The number of the latest run whose log was read. */
+  #run: number | undefined;
+  #lines: LogLines;
+  /** Whether the log of `#run` was read completely. */
+  #complete = false;
+  /** True while only the latest lines are needed. After a restart, every line is new. */
+  #wantsTail = true;
+  /** The time of the first response for `#run`. No later line may be skipped. */
+  #openedAt: number | undefined;
+  #notice = '';
+  #denials = 0;
+  #wasAllowed: boolean;
+  #changed = new AbortController();
+
+  constructor(
+    client: Client,
+    pod: PodRef,
+    container: string | undefined,
+    listener: LogListener,
+    signal: AbortSignal,
+    options: LogOptions,
+  ) {
+    this.#client = client;
+    this.#pod = pod;
+    this.#container = container;
+    this.#listener = listener;
+    this.#signal = signal;
+    this.#options = options;
+    this.#wasAllowed = options.fromStart === true;
+    this.#name = options.name ?? pod.name;
+    this.#lines = new LogLines(this.#name, TAIL);
+  }
+
+  async follow(): Promise<void> {
+    const subscription = this.#options.onDidChangePod?.(() => this.#changed.abort());
+    try {
+      for (;;) {
+        this.#changed = new AbortController();
+        try {
+          if (await this.#next()) return;
+        } catch (error) {
+          if (this.#signal.aborted || !(error instanceof UserError) || !this.#isTemporary(error)) throw error;
+          await this.#report(error.message);
+        }
+        await this.#pause();
+      }
+    } finally {
+      subscription?.dispose();
+    }
+  }
+
+  #isTemporary(error: UserError): boolean {
+    if (error.code === 'forbidden') return this.#wasAllowed && ++this.#denials < MAX_DENIALS;
+    return isTemporary(error);
+  }
+
+  /** Reads all available lines. Returns true if there will be no more. */
+  async #next(): Promise<boolean> {
+    const pod = await getObject(this.#client, podPath(this.#pod), this.#signal);
+    if (pod?.metadata?.uid !== this.#pod.uid) throw podGone(this.#pod);
+    const { previous, until } = this.#options.range ?? {};
+    const run = containerRun(pod, this.#container);
+    if (previous) {
+      if (run.lastExit === undefined) throw neverRestarted();
+      await this.#resume({ previous });
+      return true;
+    }
+    if (run.hasLog && !(run.number === this.#run && this.#complete)) await this.#read(run);
+    else if (run.waitingFor !== undefined)
+      await this.#report(l10n.t('Waiting for {0}: {1}…', this.#name, run.waitingFor));
+    return run.isLast || until !== undefined;
+  }
+
+  get #beginning(): Query {
+    const { fromStart, tail = TAIL, range } = this.#options;
+    if (fromStart || range?.since === 0) return {};
+    if (range?.since !== undefined) return { sinceTime: seconds(range.since) };
+    return this.#wantsTail ? { tailLines: tail } : {};
+  }
+
+  async #read(run: ContainerRun): Promise<void> {
+    if (run.number !== this.#run) await this.#switchTo(run);
+    await this.#resume({ follow: this.#options.range?.until === undefined });
+    this.#complete = !run.running;
+  }
+
+  /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
+  async #switchTo(run: ContainerRun): Promise<void> {
+    const before = this.#run;
+    const hasUnread =
+      before === undefined ? this.#options.range !== undefined : !this.#complete || run.number !== before + 1;
+    if (hasUnread && run.hasPrevious) await this.#readPrevious();
+    else if (hasUnread && before !== undefined) await this.#reportGap();
+    if (run.hasPrevious && run.lastExit !== undefined)
+      await this.#report(l10n.t('{0} was restarted: {1}.', this.#name, run.lastExit));
+    this.#run = run.number;
+    this.#complete = false;
+    this.#wantsTail = before === undefined;
+    this.#openedAt = undefined;
+    this.#lines = new LogLines(this.#name, TAIL);
+  }
+
+  /**
+   * Reads the lines that haven't been received yet. After a broken connection, reads the latest lines again. If they don't overlap with
+   * the lines that were already received, reads all lines since the last known time.
+   */
+  async #resume(query: Query): Promise<void> {
+    const { latest } = this.#lines;
+    if (latest === undefined) {
+      const since = 'tailLines' in this.#beginning ? this.#openedAt : undefined;
+      if (since === undefined) await this.#stream({ ...query, ...this.#beginning }, 'ignore');
+      else if (!(await this.#stream({ ...query, ...this.#beginning }, 'stop')))
+        await this.#stream({ ...query, sinceTime: seconds(since) }, 'ignore');
+      return;
+    }
+    if (await this.#stream({ ...query, ...this.#beginning, tailLines: TAIL }, 'stop')) return;
+    await this.#stream({ ...query, sinceTime: seconds(latest) }, 'report');
+  }
+
+  async #readPrevious(): Promise<void> {
+    try {
+      await this.#resume({ previous: true });
+    } catch (error) {
+      // The kubelet has already deleted that log.
+      if (!(error instanceof UserError) || error.code !== 'invalid') throw error;
+    }
+  }
+
+  /** Delivers the new lines from one response. Returns false if reading stopped at a gap. */
+  async #stream(query: Query, gap: Gap): Promise<boolean> {
+    const chunks = await this.#client.stream({
+      path: podPath(this.#pod, 'log'),
+      query: { container: this.#container, timestamps: true, ...query },
+      accept: '*/*',
+      signal: this.#signal,
+    });
+    this.#wasAllowed = true;
+    this.#denials = 0;
+    this.#openedAt ??= this.#client.clock.date() - SKEW;
+    this.#lines.reconnected();
+    const splitter = new LineSplitter(LONGEST_LINE, CONTINUED);
+    const { until = Infinity } = this.#options.range ?? {};
+    let isFirst = true;
+    for await (const lines of linesOf(chunks, splitter)) {
+      const [first] = lines;
+      if (isFirst && first !== undefined && gap !== 'ignore' && this.#hasGapBefore(first)) {
+        if (gap === 'stop') return false;
+        await this.#reportGap();
+      }
+      isFirst &&= first === undefined;
+      const added = this.#lines.take(lines);
+      if (added.length === 0) continue;
+      this.#notice = '';
+      this.#backoff.reset();
+      await this.#listener.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
+      // Read one minute further: if the clock was set back, later lines can have earlier timestamps.
+      if ((added[0]?.at ?? 0) > until + 60_000) break;
+    }
+    return true;
+  }
+
+  #hasGapBefore(line: string): boolean {
+    if (this.#lines.latest !== undefined) return !this.#lines.isRepeated(line);
+    return Date.parse(parseLine(line).time) >= (this.#openedAt ?? 0);
+  }
+
+  #reportGap(): Promise<void> {
+    return this.#report(l10n.t('Some lines of {0} may be missing here.', this.#name));
+  }
+
+  async #report(notice: string): Promise<void> {
+    if (notice === this.#notice) return;
+    this.#notice = notice;
+    await this.#listener.onLines([noticeLine(notice)]);
+  }
+
+  /** Waits until the pod changes or the next back-off delay has passed. */
+  async #pause(): Promise<void> {
+    const changed = this.#changed.signal;
+    try {
+      const either = AbortSignal.any([this.#signal, changed]);
+      await delay(this.#options.clock ?? systemClock, this.#backoff.next(), either);
+    } catch (error) {
+      if (this.#signal.aborted || !changed.aborted) throw error;
+    }
+  }
+}
+
+/** What to do if a response doesn't begin with lines that were already received. */
+type Gap = 'ignore' | 'report' | 'stop';
+
+async function* linesOf(
+  chunks: AsyncIterable<Uint8Array>,
+  splitter: LineSplitter,
+): AsyncGenerator<readonly string[]> {
+  for await (const chunk of chunks) yield splitter.push(chunk);
+  const last = splitter.end();
+  if (last !== '') yield [last];
+}
+
+/** Formats a time for `sinceTime`. Rounds down, because the kubelet compares whole seconds. */
+function seconds(ms: number): string {
+  return new Date(Math.floor(ms / 1000) * 1000).toISOString();
+}
+
+/** Returns a notice: a bracketed line that comes from the extension rather than the pod. */
+export function noticeLine(text: string): LogLine {
+  return { name: '', at: 0, raw: `[${visible(text)}]` };
+}
+
+/** A 400 can mean that the container hasn't started yet, or that it doesn't exist. */
+function isTemporary(error: UserError): boolean {
+  if (error.code === 'invalid')
+    return /waiting to start|is terminated|not available|initializing/.test(error.message);
+  return ['unreachable', 'server', 'timeout'].includes(error.code);
+}
+
+function neverRestarted(): UserError {
+  return new UserError({ code: 'invalid', message: l10n.t("The container hasn't been restarted.") });
+}
+
+export function podGone(pod: PodRef): UserError {
+  return new UserError({
+    code: 'not-found',
+    message: l10n.t('Pod {0} no longer exists.', pod.name),
+    remedy: l10n.t('If it was re-created, try again with the new pod.'),
+  });
+}

@@ -1,0 +1,114 @@
+import * as vscode from 'vscode';
+import { UserError } from '../../base/errors.ts';
+import { showStatus, withStatus } from '../../host/notify.ts';
+import { askText, pick } from '../../host/quickInput.ts';
+import { parseFilter, parseRange, type LogRange } from './logs.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { MakeVerb } from '../../host/command.ts';
+
+// The commands in a log editor's title bar.
+
+export const filterLog: MakeVerb = ({ podLogs }) => ({
+  id: 'kubesets.filterLog',
+  async run(arg) {
+    const log = podLogs.find(arg);
+    const filter = await askText({
+      title: vscode.l10n.t('Filter Log'),
+      prompt: vscode.l10n.t('Text or /regular expression/. Start with ! to hide matching lines.'),
+      value: log.view.filter,
+      problemOf: filterProblem,
+    });
+    await withStatus(vscode.l10n.t('Searching the log…'), () => podLogs.show(log, { filter }));
+  },
+});
+
+export const pauseLog: MakeVerb = ({ podLogs }) => ({
+  id: 'kubesets.pauseLog',
+  run: (arg) => podLogs.show(podLogs.find(arg), { paused: true }),
+});
+
+export const resumeLog: MakeVerb = ({ podLogs }) => ({
+  id: 'kubesets.resumeLog',
+  run: (arg) => podLogs.show(podLogs.find(arg), { paused: false }),
+});
+
+export const toggleLogTimestamps: MakeVerb = ({ podLogs }) => ({
+  id: 'kubesets.toggleLogTimestamps',
+  async run(arg) {
+    const log = podLogs.find(arg);
+    await podLogs.show(log, { timestamps: !log.view.timestamps });
+  },
+});
+
+export const togglePreviousLog: MakeVerb = ({ podLogs }) => ({
+  id: 'kubesets.togglePreviousLog',
+  async run(arg) {
+    const log = podLogs.find(arg);
+    await podLogs.read(log, { ...log.range, previous: !log.range.previous });
+  },
+});
+
+export const selectLogRange: MakeVerb = ({ podLogs }) => ({
+  id: 'kubesets.selectLogRange',
+  async run(arg) {
+    const log = podLogs.find(arg);
+    const range = await pickRange(vscode.l10n.t('Select Log Time Range'));
+    await podLogs.read(log, { ...range, ...(log.range.previous ? { previous: true } : {}) });
+  },
+});
+
+export const saveLog: MakeVerb = ({ worker, podLogs }) => ({
+  id: 'kubesets.saveLog',
+  async run(arg) {
+    const { uri } = podLogs.find(arg);
+    const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file('/');
+    const target = await vscode.window.showSaveDialog({ defaultUri: vscode.Uri.joinPath(folder, uri.path) });
+    if (!target) return;
+    if (target.scheme !== 'file') {
+      const message = vscode.l10n.t(
+        "Can't save to {0}. Select a folder in the local file system.",
+        target.toString(true),
+      );
+      throw new UserError({ code: 'invalid', message });
+    }
+    await withStatus(vscode.l10n.t('Saving the log…'), () =>
+      worker.request(requests.saveLog, { id: uri.toString(), path: target.fsPath }),
+    );
+    showStatus(vscode.l10n.t('Saved {0}', target.fsPath));
+  },
+});
+
+function filterProblem(filter: string): string | undefined {
+  const { text, flags } = parseFilter(filter);
+  if (flags === undefined) return undefined;
+  try {
+    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax. The worker limits how long a search runs.
+    new RegExp(text, flags);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+async function pickRange(title: string): Promise<LogRange> {
+  const minutes = (count: number): LogRange => ({ since: Date.now() - count * 60_000 });
+  const ranges: readonly { readonly label: string; readonly range?: LogRange }[] = [
+    { label: vscode.l10n.t('Latest lines'), range: {} },
+    { label: vscode.l10n.t('Last 5 minutes'), range: minutes(5) },
+    { label: vscode.l10n.t('Last hour'), range: minutes(60) },
+    { label: vscode.l10n.t('Last 24 hours'), range: minutes(24 * 60) },
+    { label: vscode.l10n.t('Everything'), range: { since: 0 } },
+    { label: vscode.l10n.t('Other…') },
+  ];
+  const { range } = await pick(ranges, { title, placeHolder: vscode.l10n.t('Select a time range') });
+  if (range) return range;
+  const text = await askText({
+    title,
+    prompt: vscode.l10n.t('Start and end, for example 10:15 - 10:30 or 2026-05-01 22:00 - 2026-05-02 06:00'),
+    problemOf: (value) =>
+      parseRange(value, Date.now())
+        ? undefined
+        : vscode.l10n.t('Enter a start time, or a start and an end time.'),
+  });
+  return parseRange(text, Date.now()) ?? {};
+}

@@ -1,0 +1,176 @@
+import * as vscode from 'vscode';
+import type { LogPart } from './logs.ts';
+
+/** The maximum size of the text in the editor. Older lines are dropped. The character limit matters only for extremely long lines. */
+const KEPT = { lines: 5_000, characters: 2 << 20 };
+/** `interval` is the minimum time between updates. `timeout` is how long to wait for VS Code to process an update. Both are in ms. */
+const UPDATE = { interval: 250, timeout: 2_000 };
+
+/** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
+const MOVED = 20;
+
+/** The number of consecutive lines that identify a position. */
+const ANCHOR = 3;
+
+interface View {
+  /** The first visible line. */
+  readonly top: number;
+  readonly isFollowing: boolean;
+}
+
+/** Shows the latest lines of a log in a read-only document. Editors can follow the end of the log. */
+export class LogDocument {
+  readonly #update: () => void;
+  /** The view state of each editor column. It is keyed by column because VS Code creates a new editor whenever a tab is shown again. */
+  readonly #views = new Map<vscode.ViewColumn | undefined, View>();
+  /** The first line to show in each column after the text was replaced. */
+  readonly #anchors = new Map<vscode.ViewColumn | undefined, number>();
+  #lines: readonly string[] = [];
+  /** The number of lines that were dropped since the text was replaced. */
+  #dropped = 0;
+  /** Whether earlier lines are omitted. */
+  #isPartial = false;
+  #timer: NodeJS.Timeout | undefined;
+  /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */
+  #given = { isProcessed: true, isCurrent: true, dropped: 0, lines: [] as readonly string[] };
+  #processedAt = -Infinity;
+  /** The value of `#dropped` for the text that the editors show, and when that value last changed. */
+  #shown = { dropped: 0, at: -Infinity };
+  /** The editors that were asked to scroll, with one entry for each request that may not have taken effect yet. */
+  readonly #scrolling: vscode.TextEditor[] = [];
+
+  /** `update` makes VS Code ask for the text again. */
+  constructor(update: () => void) {
+    this.#update = update;
+  }
+
+  /** Returns the text for VS Code. */
+  give(): string {
+    const omitted = vscode.l10n.t(
+      'Earlier lines omitted. Pause the log to see more lines, or save it to get all lines.',
+    );
+    const lines = this.#isPartial ? [`[${omitted}]`, ...this.#lines] : this.#lines;
+    this.#given = { isProcessed: false, isCurrent: true, dropped: this.#dropped, lines };
+    return lines.map((line) => `${line}\n`).join('');
+  }
+
+  /** Appends or replaces whole lines. */
+  add({ text, starts, isNewView }: LogPart): void {
+    const added = text.split('\n').slice(0, -1);
+    if (isNewView) {
+      this.#replace(added, starts === 'later');
+      return;
+    }
+    const lines = starts ? added : this.#lines.concat(added);
+    const first = Math.max(0, lines.length - KEPT.lines);
+    let from = lines.length;
+    for (let size = 0; from > first; from--) {
+      size += lines[from - 1]?.length ?? 0;
+      if (size > KEPT.characters) break;
+    }
+    this.#dropped += from + (starts ? this.#lines.length : 0);
+    this.#isPartial = starts === 'later' || from > 0 || (this.#isPartial && !starts);
+    this.#lines = lines.slice(from);
+    this.#given.isCurrent = false;
+    this.#schedule();
+  }
+
+  /** Replaces all lines immediately. Editors that follow the log show its end. The others keep their first visible line. */
+  #replace(lines: readonly string[], isPartial: boolean): void {
+    this.#anchors.clear();
+    for (const [column, view] of this.#views) {
+      if (view.isFollowing) continue;
+      const at = findLines(lines, this.#given.lines.slice(view.top, view.top + ANCHOR));
+      if (at < 0) this.#views.delete(column);
+      else this.#anchors.set(column, at + (isPartial ? 1 : 0));
+    }
+    this.#shown.dropped = -1;
+    this.#lines = lines;
+    this.#dropped = 0;
+    this.#isPartial = isPartial;
+    // VS Code ignores the update if it is still opening the document. `processed` then repeats it.
+    this.#given.isCurrent = false;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#update();
+  }
+
+  /** Call this after the document has changed or editors were opened. Keeps the end visible in editors that follow the log. */
+  processed(editors: readonly vscode.TextEditor[]): void {
+    this.#given.isProcessed = true;
+    this.#processedAt = performance.now();
+    const { dropped } = this.#given;
+    if (dropped !== this.#shown.dropped) this.#shown = { dropped, at: performance.now() };
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#schedule();
+    for (const editor of editors) {
+      const anchor = this.#anchors.get(editor.viewColumn);
+      const view = this.#views.get(editor.viewColumn) ?? { top: topOf(editor), isFollowing: true };
+      this.#views.set(editor.viewColumn, { ...view, top: anchor ?? view.top });
+      if (anchor !== undefined) reveal(editor, anchor, vscode.TextEditorRevealType.AtTop);
+      else if (view.isFollowing) this.#revealEnd(editor);
+    }
+    this.#anchors.clear();
+  }
+
+  /**
+   * An editor stops following the log when the user scrolls up, and resumes when the user scrolls to the end.
+   * All other scrolling comes from layout changes, for example when a panel opens.
+   */
+  scrolled(editor: vscode.TextEditor): void {
+    const top = topOf(editor);
+    const bottom = editor.visibleRanges.at(-1)?.end.line ?? 0;
+    const now = performance.now();
+    const before = this.#views.get(editor.viewColumn) ?? { top, isFollowing: true };
+    const isAtEnd = bottom >= editor.document.lineCount - 2;
+    // Undo a request to show the end that took effect after the user scrolled up.
+    if (!before.isFollowing && top > before.top && this.#scrolling.includes(editor)) {
+      reveal(editor, before.top, vscode.TextEditorRevealType.AtTop);
+      return;
+    }
+    const isScrolledUp = top < before.top && now - this.#shown.at > MOVED;
+    const isFollowing = isAtEnd || (before.isFollowing && !isScrolledUp);
+    this.#views.set(editor.viewColumn, { top, isFollowing });
+    if (isFollowing && !isAtEnd) this.#revealEnd(editor);
+    if (isFollowing) this.#schedule();
+  }
+
+  #revealEnd(editor: vscode.TextEditor): void {
+    this.#scrolling.push(editor);
+    reveal(editor, editor.document.lineCount - 1);
+    // `revealRange` returns no promise. The window handles requests in order, so it has scrolled when it responds to the next one.
+    const done = (): void => void this.#scrolling.shift();
+    vscode.commands.executeCommand('noop').then(done, done);
+  }
+
+  #schedule(): void {
+    if (this.#given.isCurrent) return;
+    const idle = performance.now() - this.#processedAt;
+    this.#timer ??= setTimeout(
+      () => {
+        this.#timer = undefined;
+        // Dropping lines would move the text while a user reads it.
+        const isFollowed =
+          this.#views.size === 0 || [...this.#views.values()].some((view) => view.isFollowing);
+        if (isFollowed || this.#given.dropped === this.#dropped) this.#update();
+      },
+      this.#given.isProcessed ? Math.max(0, UPDATE.interval - idle) : UPDATE.timeout,
+    );
+  }
+}
+
+function topOf(editor: vscode.TextEditor): number {
+  return editor.visibleRanges[0]?.start.line ?? 0;
+}
+
+function reveal(editor: vscode.TextEditor, line: number, type?: vscode.TextEditorRevealType): void {
+  editor.revealRange(new vscode.Range(line, 0, line, 0), type);
+}
+
+/** Returns the last position of `wanted` in `lines`, or -1. */
+function findLines(lines: readonly string[], wanted: readonly string[]): number {
+  let at = lines.length - wanted.length;
+  while (at >= 0 && !wanted.every((line, i) => lines[at + i] === line)) at--;
+  return at;
+}

@@ -1,0 +1,104 @@
+import { withoutControls } from '../../base/visible.ts';
+
+/** The kubelet's timestamp in front of each line: RFC 3339 with nanoseconds. */
+const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-]\d\d:\d\d) ?/;
+/** The length of a timestamp without the fractional seconds and time zone. */
+const SECOND = 19;
+/** Marks the continuation of a long line, so that a container can't forge a timestamp or the name of another pod there. */
+export const CONTINUED = '... ';
+
+export interface LogLine {
+  /** The name of the pod, or '' if the line is a notice from the extension. */
+  readonly name: string;
+  /** The line's timestamp in fractional ms since 1970, or 0 if unknown. */
+  readonly at: number;
+  /** The line as the server sent it. See {@link parseLine}. */
+  readonly raw: string;
+}
+
+/**
+ * Reads a log's lines. After a reconnect, omits lines that were already received. Timestamps alone don't identify a line, because
+ * they can repeat or go backwards.
+ */
+export class LogLines {
+  readonly #name: string;
+  readonly #memory: number;
+  /** Hashes of the latest lines. */
+  #recent: number[] = [];
+  /** Maps the hash of a line to the number of duplicates that may still arrive after a reconnect. */
+  #repeated = new Map<number, number>();
+  #latest: number | undefined;
+  /** The last line's timestamp, truncated to seconds. Stored both as text and in ms since 1970. */
+  #second = { text: '?', at: 0 };
+
+  /** `memory` is the number of lines that a server may repeat. */
+  constructor(name: string, memory: number) {
+    this.#name = name;
+    this.#memory = memory;
+  }
+
+  /** The time of the last line, in ms since 1970. */
+  get latest(): number | undefined {
+    return this.#latest;
+  }
+
+  /** Call this after a reconnect. The new connection repeats the latest lines. */
+  reconnected(): void {
+    this.#repeated = new Map();
+    for (const key of this.#recent) this.#repeated.set(key, (this.#repeated.get(key) ?? 0) + 1);
+  }
+
+  isRepeated(line: string): boolean {
+    return (this.#repeated.get(keyOf(line)) ?? 0) > 0;
+  }
+
+  take(lines: readonly string[]): readonly LogLine[] {
+    const taken: LogLine[] = [];
+    for (const raw of lines) {
+      const key = keyOf(raw);
+      const repeated = this.#repeated.get(key) ?? 0;
+      if (repeated > 0) {
+        this.#repeated.set(key, repeated - 1);
+        continue;
+      }
+      this.#recent.push(key);
+      taken.push({ name: this.#name, at: this.#timeOf(raw), raw });
+    }
+    if (this.#recent.length > 2 * this.#memory) this.#recent = this.#recent.slice(-this.#memory);
+    return taken;
+  }
+
+  /** Parses a timestamp. Reuses the previous line's result if both lines are from the same second. */
+  #timeOf(raw: string): number {
+    if (!raw.startsWith(this.#second.text)) {
+      const [, second, , zone] = STAMP.exec(raw) ?? [];
+      if (second === undefined || zone === undefined) return 0;
+      this.#second = { text: second, at: Date.parse(second + zone) };
+    }
+    const fraction = raw[SECOND] === '.' ? parseFloat(raw.slice(SECOND, SECOND + 10)) : 0;
+    if (Number.isNaN(this.#second.at + fraction)) return 0;
+    this.#latest = this.#second.at + fraction * 1000;
+    return this.#latest;
+  }
+}
+
+/**
+ * Splits a line into its timestamp (to the millisecond) and its text (without control characters).
+ * `time` is '' for the continuation of a long line.
+ */
+export function parseLine(raw: string): { readonly time: string; readonly text: string } {
+  const [stamp = '', second = '', fraction = '', zone = ''] = STAMP.exec(raw) ?? [];
+  return { time: second + fraction.slice(0, 4) + zone, text: withoutControls(raw.slice(stamp.length)) };
+}
+
+/** Returns a 53-bit hash of a line. It fits in a number, which saves memory. */
+function keyOf(line: string): number {
+  let high = 0;
+  let low = 0;
+  for (let i = 0; i < line.length; i++) {
+    const code = line.charCodeAt(i) + 1;
+    high = Math.imul(high ^ code, 0x01000193);
+    low = Math.imul(low ^ code, 0x5bd1e995);
+  }
+  return (high >>> 0) * 2 ** 21 + (low >>> 11);
+}

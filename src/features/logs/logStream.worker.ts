@@ -1,0 +1,229 @@
+import * as l10n from '@vscode/l10n';
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { cancelled, UserError } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import { noticeLine } from './followLog.worker.ts';
+import type { LogLine } from './logLines.ts';
+import type { LogPart, LogView, OpenLog } from './logs.ts';
+import type { Pod, SetObject } from '../../state/objects/objects.ts';
+import { podRef } from '../../state/objects/refs.ts';
+import type { PodRef, SetRef } from '../../state/rows/rows.ts';
+import { followPlace } from './followMember.worker.ts';
+import { LogFile, save } from './logFile.worker.ts';
+import { LogMerge } from './logMerge.worker.ts';
+import { cannotStore, LogViewer } from './logViewer.worker.ts';
+import type { Session } from '../../state/session/session.ts';
+
+/** The maximum number of containers whose logs are merged. Each needs a connection. */
+const MOST = 100;
+/** The number of recent lines to load at the start. `all` is the total for all containers, and `each` is the minimum for one container. */
+const TAIL = { all: 5_000, each: 100 };
+
+interface Deps {
+  readonly session: Session;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly send: (part: LogPart) => Promise<void>;
+  /** Called once, after the last line. */
+  readonly onEnd: (error: UserError | undefined) => void;
+}
+
+interface Place {
+  /** An identifier that stays the same when the pod is re-created. */
+  readonly key: string;
+  readonly pod: PodRef;
+  readonly container: string | undefined;
+  /** For a DaemonSet pod, the node that it runs on. If the node is deleted, the pod isn't re-created. */
+  readonly node?: string | undefined;
+}
+
+/** The merged log of the given pods, or of all current and future pods of a set. */
+export class LogStream implements Disposable {
+  readonly #deps: Deps;
+  readonly #request: OpenLog;
+  readonly #own = new DisposableStore();
+  readonly #viewer: LogViewer;
+  readonly #merge: LogMerge;
+  readonly #places = new Map<string, Place & { readonly own: AbortController }>();
+  /** The places whose logs are still being followed. The merged log ends when none are left. */
+  readonly #running = new Set<Place>();
+  #error: UserError | undefined;
+  /** The text of the last line if it was a notice. */
+  #notice = '';
+  #reported = '';
+
+  constructor(deps: Deps, request: OpenLog, file: LogFile) {
+    const { clock, send } = deps;
+    this.#deps = deps;
+    this.#request = request;
+    const { of } = request;
+    const isMerged = 'set' in of || of.pods.length > 1 || (of.pods[0]?.containers.length ?? 0) > 1;
+    this.#viewer = new LogViewer({ file, clock, isMerged, send }, request.view);
+    this.#merge = this.#own.add(new LogMerge(clock, (lines) => this.#store(lines)));
+  }
+
+  /** Prepares a log. @throws UserError if the temporary file can't be created, or for an invalid filter */
+  static async open(deps: Deps, request: OpenLog): Promise<LogStream> {
+    try {
+      return new LogStream(deps, request, await LogFile.create(request.folder));
+    } catch (error) {
+      if (error instanceof UserError) throw error;
+      throw cannotStore(error as Error);
+    }
+  }
+
+  show(view: LogView): Promise<void> {
+    return this.#viewer.show(view);
+  }
+
+  save(path: string): Promise<void> {
+    return save(path, this.#viewer.all());
+  }
+
+  async flush(): Promise<void> {
+    await this.#merge.flush();
+    await this.#viewer.flush();
+  }
+
+  /** Stops reading. The lines that were already read can still be shown. */
+  stop(): void {
+    this.#own.dispose();
+  }
+
+  dispose(): void {
+    this.stop();
+    this.#viewer.dispose();
+  }
+
+  start(): void {
+    const { of } = this.#request;
+    if ('set' in of) {
+      const { store } = this.#deps.session;
+      const follow = (): void => this.#followSet(of.set, of.containers);
+      this.#own.add(store.onDidChange(follow));
+      this.#own.add(this.#deps.session.onDidChange(follow));
+      follow();
+      return;
+    }
+    const places = of.pods.flatMap(({ pod, containers }) => placesOf(pod.uid, pod, containers));
+    this.#follow(places);
+  }
+
+  #followSet(wanted: SetRef, containers: readonly string[]): void {
+    const { session } = this.#deps;
+    const { store } = session;
+    if (!session.listed(['pods'], wanted.namespace)) {
+      const failure = session.failure('pods', wanted.namespace);
+      if (failure && this.#places.size === 0) this.#report(failure.message);
+      return;
+    }
+    const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
+    const pods = set ? store.podsOf(set.meta.uid) : [];
+    this.#follow(
+      pods.flatMap((pod) => {
+        const node = wanted.kind === 'DaemonSet' ? pod.targetNode : undefined;
+        return placesOf(placeKey(pod, wanted), podRef(pod, store), containers, node);
+      }),
+    );
+    if (this.#places.size === 0) this.#report(whyEmpty(wanted, set, session));
+  }
+
+  #follow(places: readonly Place[]): void {
+    const added = places.filter(({ key }) => !this.#places.has(key));
+    const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, places.length)));
+    if (this.#places.size + added.length > MOST) this.#leaveGone(places);
+    for (const place of added) {
+      if (this.#places.size === MOST) {
+        this.#report(
+          l10n.t('Only the first {0} logs are shown. To see other logs, select only their pods.', MOST),
+        );
+        return;
+      }
+      const own = new AbortController();
+      this.#places.set(place.key, { ...place, own });
+      void this.#run(place, tail, AbortSignal.any([this.#deps.signal, own.signal]));
+    }
+  }
+
+  /** Stops waiting for pods on deleted nodes, to make room for other logs. */
+  #leaveGone(present: readonly Place[]): void {
+    const keys = new Set(present.map(({ key }) => key));
+    for (const { key, node, own } of this.#places.values()) {
+      if (node === undefined || keys.has(key) || this.#deps.session.store.node(node)) continue;
+      own.abort(cancelled());
+      this.#places.delete(key);
+    }
+  }
+
+  async #run(place: Place, tail: number, signal: AbortSignal): Promise<void> {
+    const { pod, container } = place;
+    const { session } = this.#deps;
+    const { range, of } = this.#request;
+    const source = this.#merge.add();
+    const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
+    const begin = (): void => void this.#running.add(place);
+    const end = (): void => {
+      if (this.#running.delete(place) && this.#running.size === 0) this.#deps.onEnd(this.#error);
+    };
+    const onError = async (error: UserError, { name }: PodRef): Promise<void> => {
+      if (this.#places.size > 1) await source.write([noticeLine(`${name}${suffix}: ${error.message}`)]);
+      else this.#error = error;
+      end();
+    };
+    const listener = { onLines: source.write, onError, onSuccessor: begin };
+    begin();
+    try {
+      await followPlace(session, { pod, container, tail, range, suffix, ...listener }, signal);
+    } catch (error) {
+      this.#running.delete(place);
+      if (!signal.aborted) throw error;
+    } finally {
+      source.dispose();
+    }
+    end();
+  }
+
+  async #store(lines: readonly LogLine[]): Promise<void> {
+    try {
+      // After a lost connection, all sources write the same notice. Show it only once.
+      const distinct = lines.filter(({ name, raw }) => {
+        const isNotice = name === '';
+        const isRepeated = isNotice && raw === this.#notice;
+        this.#notice = isNotice ? raw : '';
+        return !isRepeated;
+      });
+      await this.#viewer.write(distinct);
+    } catch (error) {
+      this.#deps.onEnd(error as UserError);
+    }
+  }
+
+  #report(text: string): void {
+    if (text === this.#reported) return;
+    this.#reported = text;
+    const source = this.#merge.add();
+    void source.write([noticeLine(text)]);
+    source.dispose();
+  }
+}
+
+function placesOf(key: string, pod: PodRef, containers: readonly string[], node?: string): readonly Place[] {
+  if (containers.length === 0) return [{ key, pod, container: undefined, node }];
+  return containers.map((container) => ({ key: `${key}/${container}`, pod, container, node }));
+}
+
+function placeKey(pod: Pod, { kind }: SetRef): string {
+  return kind === 'StatefulSet' ? pod.meta.name : `${pod.meta.owner?.uid}/${pod.targetNode}`;
+}
+
+/** Returns whether each line must be labeled with its container. */
+function isEachNamed(of: OpenLog['of']): boolean {
+  return 'set' in of ? of.containers.length > 1 : of.pods.some(({ containers }) => containers.length > 1);
+}
+
+function whyEmpty({ kind, name }: SetRef, set: SetObject | undefined, { store }: Session): string {
+  if (!set) return l10n.t("{0} {1} doesn't exist. Waiting for it…", kind, name);
+  const latest = [...store.warningsOf(set.meta.uid)].sort((a, b) => b.last - a.last)[0];
+  if (latest) return l10n.t('{0} {1} has no pods: {2}', kind, name, latest.message);
+  return l10n.t('{0} {1} has no pods.', kind, name);
+}

@@ -1,0 +1,199 @@
+import * as l10n from '@vscode/l10n';
+import type { Disposable } from '../../base/disposable.ts';
+import { UserError } from '../../base/errors.ts';
+import { Coalescer, type Clock } from '../../base/timers.ts';
+import { cutLine } from '../../kube/api/lines.ts';
+import { CONTINUED, parseLine, type LogLine } from './logLines.ts';
+import type { LogPart, LogView } from './logs.ts';
+import type { LogFile } from './logFile.worker.ts';
+import { compileFilter, type LineFilter } from './logFilter.worker.ts';
+
+/** The interval (ms) between updates of the editor. */
+const INTERVAL = 500;
+/**
+ * The maximum size of one update.
+ * Nobody can read more than this between updates, and replacing a lot of text several times per second would slow down the editor.
+ */
+const PART = { lines: 1_000, characters: 1 << 20 };
+/** The maximum size of the displayed text. The character limit matters only for extremely long lines. */
+const SHOWN = { lines: 5_000, characters: 2 << 20 };
+const PAUSED = { lines: 50_000, characters: 8 << 20 };
+
+/** The maximum number of characters in a line. VS Code doesn't render the rest. */
+const LONGEST_LINE = 10_000;
+
+interface Deps {
+  readonly file: LogFile;
+  readonly clock: Clock;
+  /** Whether the pod's name precedes each line. */
+  readonly isMerged: boolean;
+  /** Sends a part to the editor. Resolves once the part has been processed, and must not reject. */
+  readonly send: (part: LogPart) => Promise<void>;
+}
+
+/** A view of the log, and how much of it the editor has received. */
+interface Shown {
+  readonly view: LogView;
+  readonly filter: LineFilter | undefined;
+  /** The offset of the log's end when it was paused. */
+  readonly pausedAt?: number;
+  /** The offset after the last line that the editor has received. */
+  sent?: number;
+  /** True if lines were skipped because too many arrived at once. */
+  isBehind?: boolean;
+  /** True if the view has stopped showing new lines, because it is paused or its filter has failed. */
+  isStopped?: boolean;
+}
+
+/** Stores the lines of a log, and sends the editor the latest lines that match the user's filter. */
+export class LogViewer implements Disposable {
+  readonly #deps: Deps;
+  readonly #soon: Coalescer;
+  /** The current view. Undefined after `dispose`. */
+  #shown: Shown | undefined;
+  #sending = Promise.resolve();
+
+  constructor(deps: Deps, view: LogView) {
+    this.#deps = deps;
+    this.#soon = new Coalescer(deps.clock, INTERVAL, () => void this.flush());
+    this.#shown = { view, filter: compileFilter(view.filter, deps.clock) };
+  }
+
+  /** Stores lines. @throws UserError if that fails */
+  async write(lines: readonly LogLine[]): Promise<void> {
+    try {
+      await this.#deps.file.append(lines.map(({ name, raw }) => `${name}\t${raw}`));
+    } catch (error) {
+      throw cannotStore(error as Error);
+    }
+    this.#soon.request();
+  }
+
+  /** Applies a new view to the stored lines, and to lines that arrive later. @throws UserError for an invalid filter */
+  async show(view: LogView): Promise<void> {
+    const filter = compileFilter(view.filter, this.#deps.clock);
+    this.#shown?.filter?.dispose();
+    const pausedAt = this.#shown?.pausedAt ?? this.#deps.file.end;
+    this.#shown = { view, filter, ...(view.paused ? { pausedAt } : {}) };
+    await this.flush();
+  }
+
+  /** Returns the text of all stored lines that match the filter, in parts. @throws UserError if the filter takes too long */
+  async *all(): AsyncGenerator<string> {
+    if (!this.#shown) return;
+    const { view } = this.#shown;
+    const filter = compileFilter(view.filter, this.#deps.clock);
+    try {
+      for await (const records of this.#deps.file.forwards()) {
+        if (records) yield textOf(await this.#select(records, { view, filter }));
+        else yield `[${l10n.t('Earlier lines are no longer stored.')}]\n`;
+      }
+    } finally {
+      filter?.dispose();
+    }
+  }
+
+  /** Sends any lines that the editor hasn't received yet. */
+  flush(): Promise<void> {
+    this.#sending = this.#sending.then(() => this.#send());
+    return this.#sending;
+  }
+
+  dispose(): void {
+    this.#soon.dispose();
+    this.#shown?.filter?.dispose();
+    this.#shown = undefined;
+    this.#deps.file.dispose();
+  }
+
+  async #send(): Promise<void> {
+    const shown = this.#shown;
+    if (!shown || shown.isStopped) return;
+    const { filter, paused } = shown.view;
+    const isNewView = shown.sent === undefined;
+    let part: LogPart;
+    try {
+      part = await (isNewView ? this.#find(shown, 0, paused ? PAUSED : SHOWN) : this.#next(shown));
+      shown.isStopped = paused;
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      part = { text: `[${error.message} ${error.remedy}]\n`, ...(isNewView ? { starts: 'first' } : {}) };
+      shown.isStopped = true;
+    }
+    // Another view may have been requested in the meantime.
+    if (shown !== this.#shown || (part.text === '' && !isNewView)) return;
+    const head = part.starts && filter !== '' ? `[${l10n.t('Filter: {0}', filter)}]\n` : '';
+    await this.#deps.send({ ...part, text: head + part.text, isNewView });
+  }
+
+  /**
+   * Returns the next part for the editor. If too many lines arrive at once, the part contains only the latest lines.
+   * Once the editor has caught up, the next part contains the whole text, including the skipped lines.
+   */
+  async #next(shown: Shown): Promise<LogPart> {
+    const wasBehind = shown.isBehind;
+    const { text, starts } = await this.#find(shown, shown.sent ?? 0, PART);
+    shown.isBehind = starts === 'later';
+    if (shown.isBehind) this.#soon.request();
+    else if (wasBehind) return this.#find(shown, 0, SHOWN);
+    return shown.isBehind ? { text, starts: 'later' } : { text };
+  }
+
+  /** Returns the latest matching lines after an offset. */
+  async #find(shown: Shown, begin: number, limit: typeof SHOWN): Promise<LogPart> {
+    const { file, isMerged } = this.#deps;
+    const mark = isMerged ? CONTINUED : '';
+    const end = shown.pausedAt ?? file.end;
+    shown.sent = end;
+    let lines: readonly string[] = [];
+    for await (const records of file.backwards(begin, end)) {
+      const selected = await this.#select(records, shown);
+      const found = selected.flatMap((line) => cutLine(line, LONGEST_LINE, mark)).concat(lines);
+      lines = latestLines(found, limit);
+      if (lines.length < found.length) return { text: textOf(lines), starts: 'later' };
+    }
+    return { text: textOf(lines), starts: begin === 0 && file.isCut ? 'later' : 'first' };
+  }
+
+  /** Returns the lines that match the filter, and all notices. */
+  async #select(records: readonly string[], { view, filter }: Shown): Promise<string[]> {
+    const lines = records.map((record) => this.#parse(record));
+    const text = (line: StoredLine): string => `${line.name}${view.timestamps ? line.time : ''}${line.text}`;
+    if (!filter) return lines.map(text);
+    const selected = await filter.select(lines.map((line) => line.name + line.text));
+    return lines.filter((line, i) => line.isNotice || selected[i]).map(text);
+  }
+
+  #parse(record: string): StoredLine {
+    const end = record.indexOf('\t');
+    const name = this.#deps.isMerged && end > 0 ? `${record.slice(0, end)} ` : '';
+    const { time, text } = parseLine(record.slice(end + 1));
+    return { name, time: time === '' ? '' : `${time} `, text, isNotice: end === 0 };
+  }
+}
+
+export function cannotStore({ message }: Error): UserError {
+  return new UserError({ code: 'invalid', message: l10n.t("Can't store the log: {0}", message) });
+}
+
+/** The parts of a line. `name` and `time` end with a space unless they are empty. */
+interface StoredLine {
+  readonly name: string;
+  readonly time: string;
+  readonly text: string;
+  readonly isNotice: boolean;
+}
+
+function latestLines(lines: string[], limit: typeof SHOWN): string[] {
+  const first = Math.max(0, lines.length - limit.lines);
+  let from = lines.length;
+  for (let size = 0; from > first; from--) {
+    size += lines[from - 1]?.length ?? 0;
+    if (size > limit.characters) break;
+  }
+  return from === 0 ? lines : lines.slice(from);
+}
+
+function textOf(lines: readonly string[]): string {
+  return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
+}

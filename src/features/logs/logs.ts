@@ -1,0 +1,88 @@
+import type { PodRef, SetRef } from '../../state/rows/rows.ts';
+
+/** The names of containers. If empty, the first container of each pod is used. */
+type Containers = readonly string[];
+
+/** The pods whose logs are merged. These are either specific pods, or all current and future pods of a set. */
+export type LogPods =
+  | { readonly pods: readonly { readonly pod: PodRef; readonly containers: Containers }[] }
+  | { readonly set: SetRef; readonly containers: Containers };
+
+/** The lines that are requested from the server. Times in ms since 1970. */
+export interface LogRange {
+  /** The start time. If 0, all lines are requested. If omitted, only the latest lines are requested. */
+  readonly since?: number;
+  /** The end time. If omitted, new lines keep streaming. */
+  readonly until?: number;
+  /** Requests the log from before the container's last restart. */
+  readonly previous?: boolean;
+}
+
+/** Determines which lines are shown. */
+export interface LogView {
+  /** See {@link parseFilter}. */
+  readonly filter: string;
+  readonly timestamps: boolean;
+  /** While true, new lines aren't shown. Earlier lines can still be loaded. */
+  readonly paused: boolean;
+}
+
+export interface OpenLog {
+  readonly id: string;
+  readonly of: LogPods;
+  readonly range: LogRange;
+  readonly view: LogView;
+  /** The folder for the temporary file that stores the full log. */
+  readonly folder: string;
+}
+
+interface LogFilter {
+  /** Shows only lines that don't match. */
+  readonly isExcluding: boolean;
+  readonly text: string;
+  /** The regular expression's flags. Undefined if `text` is plain text. */
+  readonly flags?: string;
+}
+
+/** Parses a filter: a text or `/regular expression/flags`. A `!` at the start excludes matching lines. */
+export function parseFilter(filter: string): LogFilter {
+  const isExcluding = filter.startsWith('!');
+  const text = isExcluding ? filter.slice(1) : filter;
+  const end = text.lastIndexOf('/');
+  const flags = text.slice(end + 1);
+  if (end < 2 || !text.startsWith('/') || !/^[imsu]*$/.test(flags)) return { isExcluding, text };
+  return { isExcluding, text: text.slice(1, end), flags };
+}
+
+/** Text for the editor. */
+export interface LogPart {
+  readonly text: string;
+  /**
+   * If present, `text` replaces the whole log. The value is `first` if the text starts at the log's first line, and `later` if earlier
+   * lines are omitted.
+   */
+  readonly starts?: 'first' | 'later';
+  /** True if the user has changed the view. The text is then shown immediately. */
+  readonly isNewView?: boolean;
+}
+
+/** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. Returns undefined if they are invalid. */
+export function parseRange(text: string, now: number): LogRange | undefined {
+  const [start = '', end, ...more] = text.split(/ - |–/).map((part) => part.trim());
+  const since = [parseTime(start, now), parseTime(start, now, -1)].find((at) => at <= now);
+  if (since === undefined || more.length > 0) return undefined;
+  if (end === undefined) return { since };
+  // A range can include midnight, unless it starts today.
+  const days = parseTime('0:00', now) > since ? [0, 1] : [0];
+  const until = days.map((offset) => parseTime(end, since, offset)).find((at) => at > since);
+  return until === undefined ? undefined : { since, until };
+}
+
+/** Parses a time, or returns NaN. If the date is omitted, uses the date that is `days` after `base`. */
+function parseTime(text: string, base: number, days = 0): number {
+  const [, date, hour, rest = ''] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?)(:\d\d(?::\d\d)?)$/.exec(text) ?? [];
+  if (hour === undefined) return NaN;
+  const local = new Date(base);
+  const day = new Date(Date.UTC(local.getFullYear(), local.getMonth(), local.getDate() + days));
+  return Date.parse(`${date ?? day.toISOString().slice(0, 10)}T${hour.padStart(2, '0')}${rest}`);
+}

@@ -1,0 +1,104 @@
+import * as vscode from 'vscode';
+import { isManifestTarget } from '../../host/contributions.ts';
+import { pickSome } from '../../host/quickInput.ts';
+import { targetRef } from '../../state/objects/refs.ts';
+import type { PodFacts, Row, SetRef } from '../../state/rows/rows.ts';
+import { requests } from '../../rpc/protocol.ts';
+import { present } from '../../state/rows/present.ts';
+import { containersPicker } from '../../host/pickContainer.ts';
+import type { PodLogs } from './podLogs.ui.ts';
+import { rowsOf } from '../../host/selection.ts';
+import { isPlace, podTargets, setTarget } from '../../host/pickers.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+
+type Choice =
+  { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };
+
+/** *Show Pod Logs*: follows the log of a pod, or the merged logs of several pods or of a whole set. */
+export const showLogs: MakeVerb = ({ worker, podLogs }) => ({
+  id: 'kubesets.showLogs',
+  async run(...args) {
+    const title = vscode.l10n.t('Show Pod Logs');
+    const pickContainers = containersPicker();
+    const rows = rowsOf(args[0], args[1]);
+    const pods = rows.flatMap((row) => (isPlace(row) && row.pod ? [row.pod] : []));
+    const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
+    for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
+    if (choices.length === 0) choices.push(await choose(worker, args, title));
+    for (const choice of choices) {
+      if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice.containers));
+      else await openPods(podLogs, choice.pods, pickContainers);
+    }
+  },
+});
+
+function setOf(row: Row): readonly SetRef[] {
+  return row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [];
+}
+
+async function contentOf(worker: VerbDeps['worker'], set: SetRef) {
+  const { kind, namespace, name } = set;
+  const { places, containers } = await worker.request(requests.places, {
+    kind,
+    namespace,
+    name,
+    ...targetRef(set),
+  });
+  // Prefer a pod's containers to the template's, because they include injected containers.
+  return { places, containers: places.find(({ pod }) => pod)?.pod?.containers ?? containers };
+}
+
+/** Asks the user to choose pods, unless the command was invoked on tree rows. */
+async function choose(worker: VerbDeps['worker'], args: readonly unknown[], title: string): Promise<Choice> {
+  const [arg] = args;
+  const isOnePod = isManifestTarget(arg) && arg.manifest.ordinal !== undefined;
+  if (isOnePod || rowsOf(arg, args[1]).length > 0)
+    return { pods: (await podTargets(worker, args, title)).map(({ pod }) => pod) };
+  const set = await setTarget(worker, arg, title);
+  const { places, containers } = await contentOf(worker, set);
+  const choices = places.flatMap((row) => {
+    const { label, description } = present(row);
+    return row.pod ? [{ label, description, pod: row.pod }] : [];
+  });
+  const placeHolder = vscode.l10n.t('Select pods of {0}', set.name);
+  const some = await pickSome(choices, { label: vscode.l10n.t('All pods') }, { title, placeHolder });
+  return some.length > 0 ? { pods: some.map(({ pod }) => pod) } : { set, containers };
+}
+
+function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): Promise<void> {
+  const { context, namespace, kind, name } = set;
+  return podLogs.open({
+    name: `${name}.pods.log`,
+    key: keyOf(context, namespace, kind, ...containers),
+    of: { set, containers },
+  });
+}
+
+async function openPods(
+  podLogs: PodLogs,
+  pods: readonly PodFacts[],
+  pickContainers: (containers: readonly string[]) => Promise<readonly string[]>,
+): Promise<void> {
+  const chosen: { pod: PodFacts['ref']; containers: readonly string[] }[] = [];
+  for (const pod of pods) chosen.push({ pod: pod.ref, containers: await pickContainers(pod.containers) });
+  const [first] = chosen;
+  if (!first) return;
+  const { context, namespace, name } = first.pod;
+  const isMerged = chosen.length > 1 || first.containers.length > 1;
+  const only = !isMerged && (pods[0]?.containers.length ?? 0) > 1 ? first.containers : [];
+  await podLogs.open({
+    name: isMerged
+      ? `${name}${chosen.length > 1 ? `+${chosen.length - 1}` : ''}.pods.log`
+      : `${[name, ...only].join('.')}.log`,
+    key: keyOf(
+      context,
+      namespace,
+      ...(isMerged ? chosen.map(({ pod, containers }) => [pod.uid, ...containers].join('/')) : []),
+    ),
+    of: { pods: chosen },
+  });
+}
+
+function keyOf(...parts: readonly string[]): string {
+  return parts.map(encodeURIComponent).join('&');
+}

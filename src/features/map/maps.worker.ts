@@ -1,0 +1,126 @@
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { Coalescer, type Clock } from '../../base/timers.ts';
+import { formatKey } from '../../state/rows/keys.ts';
+import type { MapContent, MapQuery, MapUpdate } from './map.ts';
+import { parseOrdinal } from '../../state/objects/names.ts';
+import type { PodHistory } from '../../state/members/podHistory.ts';
+import type { RowSources } from '../../state/rows/storeView.ts';
+import { Alarm } from '../../base/deadlineTimer.ts';
+import { currentSet, MapView } from './mapView.worker.ts';
+import type { ResourceName } from '../../state/store/resources.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { Sessions } from '../../state/session/sessions.ts';
+
+/** The interval (ms) between updates. */
+const INTERVAL = 100;
+
+interface Deps {
+  readonly sessions: Sessions;
+  sources(session: Session): RowSources;
+  history(session: Session): PodHistory;
+  readonly clock: Clock;
+  send(update: MapUpdate): void;
+}
+
+/** Tracks the visible maps for the window's session, and sends throttled updates. */
+export class Maps implements Disposable {
+  readonly #deps: Deps;
+  readonly #store = new DisposableStore();
+  readonly #queries = new Map<string, MapQuery>();
+  readonly #views = new Map<string, MapView>();
+  readonly #update: Coalescer;
+  readonly #alarm: Alarm;
+  #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
+  #listed = '';
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#update = this.#store.add(new Coalescer(deps.clock, INTERVAL, () => this.#flush()));
+    this.#alarm = this.#store.add(new Alarm(deps.clock, () => this.#update.request()));
+    const request = (): void => {
+      if (this.#queries.size > 0) this.#update.request();
+    };
+    this.#store.add(deps.sessions.onDidChange(request));
+    this.#store.add(deps.sessions.onDidReplace(request));
+    this.#store.add({ dispose: () => this.#watched?.subscription.dispose() });
+  }
+
+  /** Returns the content of a map and starts sending its changes. Returns undefined if no cluster is selected. */
+  open(query: MapQuery): MapContent | undefined {
+    this.#queries.set(query.id, query);
+    this.#watch();
+    this.#update.request();
+    return this.#content(query);
+  }
+
+  close(id: string): void {
+    this.#queries.delete(id);
+    this.#views.delete(id);
+  }
+
+  rowKey(id: string, name: string): string | undefined {
+    const query = this.#queries.get(id);
+    const store = this.#watched?.session.store;
+    if (!query || !store) return undefined;
+    const { context } = store;
+    if (!query.set) return formatKey({ kind: 'node', context, name });
+    const set = currentSet(query.set, store);
+    if (!set) return undefined;
+    const { kind, meta } = set;
+    if (kind === 'DaemonSet') return formatKey({ kind: 'place', context, uid: meta.uid, node: name });
+    const ordinal = parseOrdinal(meta.name, name);
+    return ordinal === undefined ? undefined : formatKey({ kind: 'slot', context, uid: meta.uid, ordinal });
+  }
+
+  #content(query: MapQuery): MapContent | undefined {
+    const session = this.#watched?.session;
+    if (!session) return undefined;
+    const view = new MapView(query, () => this.#deps.sources(session), this.#deps.history(session));
+    this.#views.set(query.id, view);
+    const content = view.content();
+    this.#alarm.request(view.until);
+    return content;
+  }
+
+  #flush(): void {
+    this.#watch();
+    for (const [id, query] of this.#queries) {
+      const view = this.#views.get(id);
+      const content = view ? undefined : this.#content(query);
+      const change = view?.change();
+      if (content) this.#deps.send({ id, content });
+      if (change) this.#deps.send({ id, change });
+      if (view) this.#alarm.request(view.until);
+    }
+  }
+
+  /** Watches the window's session. Drops the computed maps when they are completely outdated. */
+  #watch(): void {
+    const session = this.#deps.sessions.current;
+    const listed = JSON.stringify([
+      session?.namespaces,
+      RESOURCES.map((resource) =>
+        (session?.namespaces ?? [undefined]).map((namespace) => session?.unlisted(resource, namespace)),
+      ),
+    ]);
+    const isSame = this.#watched?.session === session;
+    if (isSame && this.#listed === listed) return;
+    this.#listed = listed;
+    this.#views.clear();
+    if (isSame) return;
+    this.#watched?.subscription.dispose();
+    const subscription = session?.store.onDidChange((touched) => {
+      if (this.#views.size === 0) return;
+      for (const view of this.#views.values()) view.touch(touched);
+      this.#update.request();
+    });
+    this.#watched = session && subscription && { session, subscription };
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+}
+
+/** The resources that must be listed before a map is complete. */
+const RESOURCES: readonly ResourceName[] = ['nodes', 'pods', 'statefulsets', 'daemonsets'];

@@ -1,0 +1,88 @@
+import * as vscode from 'vscode';
+import { pick } from '../../host/quickInput.ts';
+import { requireTrust } from '../../host/trust.ts';
+import type { SetRef } from '../../state/rows/rows.ts';
+import { requests, type ConnectionState } from '../../rpc/protocol.ts';
+import { timeText } from '../../base/timeText.ts';
+import { MapPanel } from './mapPanel.ui.ts';
+import { rowsOf } from '../../host/selection.ts';
+import type { MakeVerb } from '../../host/command.ts';
+
+/** *Show Map* shows the cluster's nodes, a DaemonSet's nodes, or a timeline of a StatefulSet's pods. */
+export const showMap: MakeVerb = (deps) => {
+  const { worker, log } = deps;
+  /** The open maps by {@link mapId}. */
+  const panels = new Map<string, MapPanel>();
+  let status = '';
+
+  worker.onMapChanged(({ id, ...message }) => panels.get(id)?.post(message));
+  worker.onConnection((state) => {
+    status = statusText(state);
+    for (const panel of panels.values()) panel.post({ status });
+  });
+  worker.onDidRestore(() => {
+    for (const panel of panels.values()) panel.reload().catch((error: unknown) => log.error(String(error)));
+  });
+
+  const show = async (set: SetRef | undefined): Promise<void> => {
+    const id = mapId(set);
+    const known = panels.get(id);
+    if (known) return known.focus();
+    await worker.show('maps', true);
+    const panel = new MapPanel(id, set, { ...deps, status: () => status });
+    panels.set(id, panel);
+    panel.onDidChange((isClosed) => {
+      if (isClosed) panels.delete(id);
+      const isVisible = [...panels.values()].some((other) => other.isVisible);
+      worker.show('maps', isVisible).catch((error: unknown) => log.error(String(error)));
+    });
+  };
+
+  return {
+    id: 'kubesets.showMap',
+    async run(...[clicked, selected]) {
+      requireTrust();
+      const rows = rowsOf(clicked, selected);
+      const sets = rows.flatMap((row) =>
+        row.kind === 'statefulset' || row.kind === 'daemonset' ? row.set : [],
+      );
+      if (sets.length > 0) for (const set of sets) await show(set);
+      else await show(rows.length > 0 ? undefined : await choose());
+    },
+  };
+
+  /** Asks for a set. Returns undefined for a map of all nodes. */
+  async function choose(): Promise<SetRef | undefined> {
+    const load = async () => [
+      { label: vscode.l10n.t('All nodes'), set: undefined },
+      ...(await worker.request(requests.sets)).map((set) => ({
+        label: set.name,
+        description: `${set.kind} · ${set.namespace}`,
+        set,
+      })),
+    ];
+    const placeHolder = vscode.l10n.t('Select what to show');
+    return (await pick(load(), { title: vscode.l10n.t('Show Map'), placeHolder })).set;
+  }
+};
+
+/** Returns an ID that stays the same when the set is re-created. '' is the map of all nodes. */
+function mapId(set: SetRef | undefined): string {
+  return set ? [set.context, set.targetId, set.kind, set.namespace, set.name].join('/') : '';
+}
+
+function statusText({ watch, error, server, liveAt }: ConnectionState): string {
+  if (error) return error.message;
+  switch (watch.is) {
+    case 'connecting':
+      return server === undefined ? '' : vscode.l10n.t('Connecting to {0}…', server);
+    case 'retrying':
+      return liveAt === undefined
+        ? vscode.l10n.t('Disconnected: {0}', watch.why.message)
+        : vscode.l10n.t('Disconnected since {0}: {1}', timeText(liveAt), watch.why.message);
+    case 'denied':
+      return watch.what.message;
+    default:
+      return '';
+  }
+}

@@ -1,0 +1,21 @@
+import * as vscode from 'vscode';
+
+const SCHEME = 'kubesets-install';
+
+export function registerInstallGuides(): vscode.Disposable {
+  return vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
+    async provideTextDocumentContent({ query }) {
+      const { installGuides } = await import('../../manifests/scaffold/installGuides.ts');
+      return installGuides().find(({ id }) => id === query)?.text;
+    },
+  });
+}
+
+/** Opens a read-only shell script with the commands for installing a system. */
+export async function showInstallGuide(id: string, title: string): Promise<void> {
+  const path = `/${vscode.l10n.t('Install {0}', title)}.sh`;
+  const document = await vscode.workspace.openTextDocument(
+    vscode.Uri.from({ scheme: SCHEME, path, query: id }),
+  );
+  await vscode.window.showTextDocument(document, { preview: false });
+}

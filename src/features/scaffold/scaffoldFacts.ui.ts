@@ -1,0 +1,68 @@
+import * as l10n from '@vscode/l10n';
+import { visible } from '../../base/visible.ts';
+import type { LiveCluster } from '../../host/liveCluster.ts';
+import { parse } from '../../manifests/yaml/parse.ts';
+import type { KnownObject } from '../../manifests/scaffold/existingObjects.ts';
+import { scaffold } from '../../manifests/scaffold/scaffold.ts';
+import type { Answers, ChoiceQuestion, System } from '../../manifests/scaffold/system.ts';
+import { landingText } from '../../state/members/placementText.ts';
+
+// Facts from the connected cluster, used in scaffold questions. These functions never reject.
+// If the cluster doesn't respond within a second, they return partial or empty results.
+
+type Cluster = Pick<LiveCluster, 'live' | 'names' | 'landing'>;
+
+/** Returns the cluster's namespaces and storage classes, plus the StatefulSets, DaemonSets and Secrets in `namespace`. */
+export async function liveObjects(
+  cluster: Cluster,
+  namespace: string | undefined,
+): Promise<readonly KnownObject[]> {
+  const context = cluster.live?.context;
+  if (context === undefined) return [];
+  const where = l10n.t('context {0}', visible(context));
+  const found = await Promise.all(
+    kinds.map(async ({ apiVersion, kind, isClusterWide }) => {
+      const scope = isClusterWide ? undefined : namespace;
+      if (!isClusterWide && !scope) return [];
+      const names = await cluster.names({ apiVersion, kind }, scope);
+      return (names?.items ?? []).map((name) => ({ kind, name, namespace: scope, where }));
+    }),
+  );
+  return found.flat();
+}
+
+const kinds = [
+  { apiVersion: 'v1', kind: 'Namespace', isClusterWide: true },
+  { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', isClusterWide: true },
+  { apiVersion: 'v1', kind: 'Secret', isClusterWide: false },
+  { apiVersion: 'apps/v1', kind: 'StatefulSet', isClusterWide: false },
+  { apiVersion: 'apps/v1', kind: 'DaemonSet', isClusterWide: false },
+];
+
+/** For a question about where a DaemonSet runs, adds the number of matching nodes to each option. */
+export async function withReach(
+  cluster: Cluster,
+  system: System,
+  answers: Answers,
+  question: ChoiceQuestion,
+): Promise<ChoiceQuestion['options']> {
+  if (!cluster.live) return question.options;
+  return Promise.all(
+    question.options.map(async (option) => {
+      const { text } = scaffold(system, { ...answers, [question.id]: option.value }, zeroes);
+      const landing = await cluster.landing(daemonPodSpec(text));
+      if (!landing) return option;
+      return { ...option, detail: `${visible(landingText(landing))} — ${option.detail}` };
+    }),
+  );
+}
+
+const zeroes = (count: number): Uint8Array => new Uint8Array(count);
+
+function daemonPodSpec(text: string): unknown {
+  for (const { objects } of parse(text).documents) {
+    const set = objects.find(({ kind }) => kind === 'DaemonSet');
+    if (set) return (set.toJs() as unknown as { spec: { template: { spec: unknown } } }).spec.template.spec;
+  }
+  return undefined;
+}

@@ -1,0 +1,203 @@
+import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.js';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { PodRef } from '../../state/rows/rows.ts';
+import type { RawData, WebSocket } from 'ws';
+import type { Client } from '../../kube/client.ts';
+import { podGone } from '../logs/followLog.worker.ts';
+import { getObject, podPath } from '../../kube/api/objects.ts';
+
+// Channels of the remote command protocol: k8s.io/kubernetes/…/remotecommand, versions 4 and 5.
+const STDIN = 0;
+const STDOUT = 1;
+const STDERR = 2;
+const ERROR = 3;
+const RESIZE = 4;
+const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
+
+/** The command is a constant, so text from the cluster can never become part of it. */
+const COMMAND = [
+  '/bin/sh',
+  '-c',
+  'export TERM=xterm-256color; command -v bash >/dev/null 2>&1 && exec bash || exec sh',
+];
+const MAX_BUFFERED = 1 << 20;
+
+const CTRL_C = '\x03';
+/** How many characters of the output backlog to show after Ctrl-C. */
+const SHOWN = 4_000;
+/** After Ctrl-C, output is treated as backlog until it pauses for `silence` ms, or until `most` ms have passed. */
+const ARRIVED = { silence: 200, most: 1_000 };
+
+export interface ShellListener {
+  /** Reading from the server pauses until the returned promise resolves. */
+  onText(text: string): void | Promise<void>;
+  /** Called once with the exit status or an error. Never called after `close()`. */
+  onEnd(end: { readonly exitCode: number } | { readonly error: UserError }): void;
+}
+
+export interface Shell {
+  /** Resolves when more text can be written. */
+  write(text: string): Promise<void>;
+  resize(columns: number, rows: number): void;
+  close(): void;
+}
+
+/** Opens an interactive shell (bash, or else sh) in a container. Rejects if the pod was replaced or has no shell. */
+export async function openShell(
+  client: Client,
+  pod: PodRef,
+  container: string | undefined,
+  size: { readonly columns: number; readonly rows: number },
+  listener: ShellListener,
+  signal?: AbortSignal,
+): Promise<Shell> {
+  const live = await getObject(client, podPath(pod), signal);
+  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
+  const query = { container, stdin: true, stdout: true, stderr: false, tty: true, command: COMMAND };
+  const socket = await client.connect(podPath(pod, 'exec'), query, PROTOCOLS, signal);
+  const shell = new RemoteShell(socket, listener);
+  shell.resize(size.columns, size.rows);
+  return shell;
+}
+
+interface Interrupted {
+  readonly since: number;
+  readonly timer: NodeJS.Timeout;
+  /** The last characters of the output since Ctrl-C. */
+  text: string;
+}
+
+class RemoteShell implements Shell {
+  readonly #socket: WebSocket;
+  readonly #listener: ShellListener;
+  readonly #decoder = new TextDecoder();
+  #ended = false;
+  #status: V1Status | undefined;
+  /** The number of output chunks that the listener hasn't processed yet. */
+  #pending = 0;
+  /** When the listener last finished a chunk that had paused the socket. */
+  #processedAt = -Infinity;
+  #interrupted: Interrupted | undefined;
+
+  constructor(socket: WebSocket, listener: ShellListener) {
+    this.#socket = socket;
+    this.#listener = listener;
+    socket.on('message', (data) => this.#receive(data));
+    socket.once('close', () => this.#end());
+  }
+
+  async write(text: string): Promise<void> {
+    if (this.#ended) return;
+    if (text.includes(CTRL_C)) this.#interrupt();
+    this.#send(STDIN, text);
+    while (!this.#ended && this.#socket.bufferedAmount > MAX_BUFFERED) {
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+  }
+
+  resize(columns: number, rows: number): void {
+    if (!this.#ended) this.#send(RESIZE, JSON.stringify({ Width: columns, Height: rows }));
+  }
+
+  close(): void {
+    this.#ended = true;
+    this.#socket.close();
+    // The server might not respond to the closing handshake.
+    setTimeout(() => this.#socket.terminate(), 2000).unref();
+  }
+
+  #send(channel: number, text: string): void {
+    this.#socket.send(Buffer.concat([Buffer.of(channel), Buffer.from(text, 'utf8')]));
+  }
+
+  #receive(data: RawData): void {
+    if (this.#ended) return;
+    const frame = Array.isArray(data) ? Buffer.concat(data) : Buffer.from(data as Buffer);
+    const [channel] = frame;
+    const payload = frame.subarray(1);
+    if (channel === STDOUT || channel === STDERR) this.#emit(this.#decoder.decode(payload, { stream: true }));
+    else if (channel === ERROR && payload.length > 0) this.#status = parse(payload.toString('utf8'));
+  }
+
+  #emit(text: string): void {
+    if (this.#interrupted) return this.#skip(this.#interrupted, text);
+    const taken = text === '' ? undefined : this.#listener.onText(text);
+    if (!taken) return;
+    this.#pending++;
+    this.#socket.pause();
+    void taken.finally(() => {
+      this.#processedAt = performance.now();
+      if (--this.#pending === 0) this.#socket.resume();
+    });
+  }
+
+  /** Skips output that was written before Ctrl-C, as a local terminal does. A slow listener can be megabytes behind. */
+  #interrupt(): void {
+    // Between two chunks, nothing is pending even if there is a backlog.
+    const isBehind = this.#pending > 0 || performance.now() - this.#processedAt < ARRIVED.silence;
+    if (!isBehind || this.#interrupted) return;
+    const timer = setTimeout(() => this.#showRest(), ARRIVED.silence);
+    this.#interrupted = { since: performance.now(), timer, text: '' };
+    this.#socket.resume();
+  }
+
+  #skip(interrupted: Interrupted, text: string): void {
+    interrupted.text = (interrupted.text + text).slice(-SHOWN);
+    if (performance.now() - interrupted.since > ARRIVED.most) this.#showRest();
+    else interrupted.timer.refresh();
+  }
+
+  #showRest(): void {
+    if (!this.#interrupted) return;
+    const { text, timer } = this.#interrupted;
+    clearTimeout(timer);
+    this.#interrupted = undefined;
+    // Resume at the start of a line, because truncating the text may have split a control sequence.
+    if (!this.#ended) this.#emit(text.length < SHOWN ? text : text.slice(text.indexOf('\n') + 1));
+  }
+
+  #end(): void {
+    if (this.#ended) return;
+    this.#showRest();
+    this.#ended = true;
+    this.#listener.onEnd(endOf(this.#status));
+  }
+}
+
+function parse(text: string): V1Status {
+  try {
+    return JSON.parse(text) as V1Status;
+  } catch {
+    return { status: 'Failure', message: text }; // Older servers send plain text.
+  }
+}
+
+function endOf(status: V1Status | undefined): { exitCode: number } | { error: UserError } {
+  if (status?.status === 'Success') return { exitCode: 0 };
+  const exitCode = exitCodeOf(status);
+  if (exitCode !== undefined) return { exitCode };
+  if (!status) {
+    return {
+      error: new UserError({ code: 'unreachable', message: l10n.t('Lost connection to the shell.') }),
+    };
+  }
+  const message = status.message ?? '';
+  const none = /no such file|not found|executable/i.test(message);
+  return {
+    error: new UserError({
+      code: none ? 'invalid' : 'server',
+      message: none
+        ? l10n.t('This container has no shell: {0}', message)
+        : l10n.t("Can't start a shell: {0}", message),
+      ...(none ? { remedy: l10n.t('Use `kubectl debug` instead.') } : {}),
+    }),
+  };
+}
+
+function exitCodeOf(status: V1Status | undefined): number | undefined {
+  const cause = status?.details?.causes?.find((c) => c.reason === 'ExitCode')?.message;
+  // Some kubelets mention the exit code only in the message.
+  const code = cause ?? /\bexit (?:status|code) (\d+)$/.exec(status?.message ?? '')?.[1];
+  return code !== undefined && /^\d+$/.test(code) ? Number(code) : undefined;
+}

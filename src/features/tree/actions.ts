@@ -1,0 +1,38 @@
+import * as l10n from '@vscode/l10n';
+import type { CommandId } from '../../host/contributions.ts';
+
+/**
+ * A tree row that runs a command. Used instead of a welcome view button, because VS Code hides the welcome view while the tree shows a
+ * message.
+ */
+export interface Action {
+  readonly label: string;
+  readonly icon: string;
+  readonly command: CommandId | 'workbench.action.openSettings';
+  readonly args: readonly string[];
+}
+
+/** The kind of problem to offer actions for. */
+export type Remedies = 'kubeconfig' | 'connection' | 'signIn';
+
+export function actionsFor(remedies: Remedies | undefined): readonly Action[] {
+  if (remedies === undefined) return [];
+  const settings = action(
+    l10n.t('Choose Kubeconfig in Settings'),
+    'gear',
+    'workbench.action.openSettings',
+    'kubesets.kubeconfig',
+  );
+  return [
+    remedies === 'signIn'
+      ? action(l10n.t('Sign In'), 'sign-in', 'kubesets.refresh')
+      : action(l10n.t('Try Again'), 'refresh', 'kubesets.refresh'),
+    action(l10n.t('Select Context'), 'plug', 'kubesets.selectContext'),
+    ...(remedies === 'kubeconfig' ? [settings] : []),
+    action(l10n.t('Show Extension Log'), 'output', 'kubesets.showLog'),
+  ];
+}
+
+function action(label: string, icon: string, command: Action['command'], ...args: string[]): Action {
+  return { label, icon, command, args };
+}

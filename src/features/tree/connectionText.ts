@@ -1,0 +1,107 @@
+import * as l10n from '@vscode/l10n';
+import type { ErrorData } from '../../base/errors.ts';
+import type { Problem } from '../../host/contributions.ts';
+import type { ConnectionState } from '../../rpc/protocol.ts';
+import { timeText } from '../../base/timeText.ts';
+import type { Remedies } from './actions.ts';
+
+export interface ConnectionText {
+  /** Displayed next to the title of the view. */
+  readonly description: string;
+  /** Displayed above the rows. Must be undefined if `problem` has a welcome view, because VS Code doesn't show both. */
+  readonly message: string | undefined;
+  readonly problem: Problem;
+  /** The actions to show below the message if there are no rows. */
+  readonly remedies?: Remedies;
+}
+
+/** `now` and `watch.at` must come from the same clock. `hasRows` is also true for outdated rows. */
+export function connectionText(state: ConnectionState, hasRows: boolean, now: number): ConnectionText {
+  const readOnly = state.readOnly ? l10n.t('read-only') : '';
+  const where = [state.context ?? '', readOnly, namespacesText(state.namespaces)].filter(Boolean).join(' · ');
+  if (state.error) return failed(state.error, where, hasRows);
+  switch (state.watch.is) {
+    case 'idle':
+      return { description: where, message: undefined, problem: 'none' };
+    case 'connecting':
+      return {
+        description: l10n.t('{0} · connecting', where),
+        message: waitingFor(state.watch.plugin, state.server, hasRows),
+        problem: 'none',
+      };
+    case 'retrying': {
+      const { at, why } = state.watch;
+      if (why.reason === 'SignInRequired') return signIn(why, where, state, hasRows);
+      const text = failed(why, l10n.t('{0} · disconnected', where), hasRows);
+      if (text.message === undefined) return text;
+      const shown = hasRows ? disconnected(state, text.message) : text.message;
+      return { ...text, message: `${shown} ${nextTry(at - now)}` };
+    }
+    case 'denied':
+      return failed(state.watch.what, where, hasRows);
+    case 'live':
+      return { description: where, message: undefined, problem: state.empty && !hasRows ? 'empty' : 'none' };
+  }
+}
+
+function disconnected({ liveAt }: ConnectionState, why: string): string {
+  return liveAt === undefined
+    ? l10n.t('Disconnected: {0}', why)
+    : l10n.t('Disconnected since {0}: {1}', timeText(liveAt), why);
+}
+
+/** Credential plugins may open a login page, so they only run again on request. */
+function signIn(error: ErrorData, where: string, state: ConnectionState, hasRows: boolean): ConnectionText {
+  const description = l10n.t('{0} · sign-in required', where);
+  const text = failed(error, description, hasRows);
+  const message = hasRows
+    ? l10n.t('Sign-in required: select Refresh. {0}', disconnected(state, text.message ?? ''))
+    : l10n.t('Sign-in required. {0}', text.message ?? '');
+  return { ...text, message, ...(hasRows ? {} : { remedies: 'signIn' }) };
+}
+
+function namespacesText(namespaces: readonly string[] | undefined): string {
+  if (!namespaces) return '';
+  return namespaces.length === 1 ? (namespaces[0] ?? '') : l10n.t('{0} namespaces', namespaces.length);
+}
+
+function failed(error: ErrorData, description: string, hasRows: boolean): ConnectionText {
+  if (hasRows) return { description, message: sentence(error.message), problem: 'none' };
+  const problem = welcomeView(error);
+  if (problem) return { description, message: undefined, problem };
+  // Remove backticks, because the message isn't rendered as Markdown.
+  const message = [sentence(error.message), error.remedy].filter(Boolean).join(' ').replaceAll('`', '');
+  const remedies = error.code === 'bad-kubeconfig' ? 'kubeconfig' : 'connection';
+  return { description, message, problem: 'none', remedies };
+}
+
+function waitingFor(
+  plugin: string | undefined,
+  server: string | undefined,
+  hasRows: boolean,
+): string | undefined {
+  if (plugin !== undefined) {
+    return l10n.t('Waiting for credential plugin {0}. If it opens a browser, sign in there.', plugin);
+  }
+  return hasRows || server === undefined ? undefined : l10n.t('Connecting to {0}…', server);
+}
+
+function nextTry(ms: number): string {
+  const seconds = Math.ceil(ms / 1000);
+  return seconds > 0 ? l10n.t('Retrying in {0} s.', seconds) : l10n.t('Retrying…');
+}
+
+function sentence(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}
+
+function welcomeView(error: ErrorData): Problem | undefined {
+  switch (error.code) {
+    case 'no-kubeconfig':
+      return error.reason === 'NoCurrentContext' ? 'noContext' : 'noKubeconfig';
+    case 'forbidden':
+      return 'forbidden';
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,62 @@
+import { isProblem } from '../../state/causes/podReasons.ts';
+import { WORST_FIRST, type PlaceState, type Row } from '../../state/rows/rows.ts';
+
+const HEALTHY: ReadonlySet<PlaceState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
+
+/** Returns the rows that *Show Only Problems* keeps, with the worst first. */
+export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[]): readonly T[] {
+  return nodes
+    .filter(({ row }) => problemRank(row) !== undefined)
+    .sort((a, b) => (problemRank(a.row) ?? 0) - (problemRank(b.row) ?? 0));
+}
+
+/**
+ * Returns whether a row is listed before its siblings while all rows are shown. Pods that start or terminate don't count, so that rows
+ * stay in place during a rollout. The pods of a StatefulSet keep their order. `children` is undefined if they aren't known.
+ */
+export function comesFirst(row: Row, children?: readonly Row[]): boolean {
+  switch (row.kind) {
+    case 'namespace':
+      return row.notReady > 0 && (children?.some((child) => comesFirst(child)) ?? true);
+    case 'statefulset':
+    case 'daemonset':
+      return row.unready?.isProblem === true || row.terminatingClaim !== undefined;
+    case 'place':
+      return isProblem(row) || row.terminatingClaim !== undefined;
+    default:
+      return false;
+  }
+}
+
+/** Returns a lower number for a worse problem, and undefined for rows without a problem. */
+export function problemRank(row: Row): number | undefined {
+  return 'terminatingClaim' in row ? 0 : readinessRank(row);
+}
+
+function readinessRank(row: Row): number | undefined {
+  switch (row.kind) {
+    case 'namespace':
+      // The more workloads aren't ready, the worse the problem.
+      return row.notReady > 0 ? 1 / row.notReady : undefined;
+    case 'statefulset':
+      return row.unready || row.ready < row.replicas ? stateRank(row.unready?.state) : undefined;
+    case 'daemonset':
+      return row.unready || row.ready < (row.eligible ?? row.desired)
+        ? stateRank(row.unready?.state)
+        : undefined;
+    case 'slot':
+    case 'place':
+    case 'nodePod':
+      return HEALTHY.has(row.state) ? undefined : stateRank(row.state);
+    case 'fold':
+      return HEALTHY.has(row.of) ? undefined : stateRank(row.of);
+    case 'group':
+      return undefined;
+    default:
+      return 0;
+  }
+}
+
+function stateRank(state: PlaceState | undefined): number {
+  return state === undefined ? WORST_FIRST.length : WORST_FIRST.indexOf(state);
+}

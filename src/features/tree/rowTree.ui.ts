@@ -1,0 +1,305 @@
+import * as vscode from 'vscode';
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { Coalescer, systemClock } from '../../base/timers.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import type { Row, SetRef } from '../../state/rows/rows.ts';
+import { requests, type ConnectionState, type RowChange, type ViewName } from '../../rpc/protocol.ts';
+import { present } from '../../state/rows/present.ts';
+import type { Action } from './actions.ts';
+import { comesFirst, onlyProblems, problemRank } from './problems.ts';
+
+/** VS Code identifies tree elements by reference, so a node stays the same when its row changes. */
+export interface RowNode {
+  row: Row;
+  readonly parent: RowNode | undefined;
+  /** Whether the row was listed first when its parent was last loaded. */
+  isFirst?: boolean;
+}
+
+export interface ActionNode {
+  readonly action: Action;
+}
+
+export type TreeNode = RowNode | ActionNode;
+
+/** VS Code shows updates only after 200 ms without another update, so this interval must be longer. */
+const UPDATE_INTERVAL = 220;
+
+/** Displays rows from the worker and updates only those that change. */
+export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
+  readonly #view: ViewName;
+  readonly #worker: WorkerClient;
+  readonly #onFailure: (error: unknown) => void;
+  readonly #changed = new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>();
+  readonly #nodes = new Map<string, RowNode>();
+  /** The keys of each row's children. '' is the root. */
+  readonly #childKeys = new Map<string, readonly string[]>();
+  /** Collapsed rows. VS Code keeps their children, but the worker no longer updates them. */
+  readonly #collapsed = new Set<string>();
+  readonly #store = new DisposableStore();
+  readonly #rootLoaded = new vscode.EventEmitter<void>();
+  /** The rows to update next. `undefined` stands for all rows. */
+  readonly #outdated = new Set<TreeNode | undefined>();
+  readonly #updates = this.#store.add(
+    new Coalescer(systemClock, UPDATE_INTERVAL, () => {
+      const nodes = [...this.#outdated].filter((node) => node !== undefined);
+      const all = this.#outdated.has(undefined);
+      this.#outdated.clear();
+      this.#changed.fire(all ? undefined : nodes);
+    }),
+  );
+  readonly onDidChangeTreeData = this.#changed.event;
+  /** Fires after {@link hasRows} or {@link problems} may have changed. */
+  readonly onDidLoadRoot = this.#rootLoaded.event;
+  #rows = 0;
+  #onlyProblems = false;
+  #denied: NonNullable<ConnectionState['denied']> = {};
+  #actions: readonly ActionNode[] = [];
+
+  constructor(view: ViewName, worker: WorkerClient, onFailure: (error: unknown) => void) {
+    this.#view = view;
+    this.#worker = worker;
+    this.#onFailure = onFailure;
+    this.#store.add(this.#changed);
+    this.#store.add(this.#rootLoaded);
+    this.#store.add(worker.onRowsChanged((e) => e.view === view && this.#apply(e.changes)));
+    this.#store.add(worker.onDidDie(() => this.reset()));
+  }
+
+  async getChildren(node?: TreeNode): Promise<TreeNode[]> {
+    if (node && 'action' in node) return [];
+    // Don't start the worker here: VS Code requests rows even for hidden views.
+    if (!node && !this.#worker.running) {
+      this.#loaded(0);
+      return [];
+    }
+    const key = node?.row.key ?? '';
+    this.#collapsed.delete(key);
+    try {
+      const rows = await this.#worker.request(requests.children, {
+        view: this.#view,
+        key,
+      });
+      this.#setChildKeys(
+        key,
+        rows.map((row) => row.key),
+      );
+      const nodes = rows.map((row) => this.#node(row, node));
+      if (!node) this.#loaded(rows.length);
+      if (!node && rows.length === 0) return [...this.#actions];
+      this.#update(...this.#unsortedParents([node]));
+      return this.#arrange(nodes);
+    } catch (error) {
+      if (!node) this.#loaded(0);
+      this.#onFailure(error);
+      return node ? [] : [...this.#actions];
+    }
+  }
+
+  #arrange(nodes: RowNode[]): RowNode[] {
+    if (this.#onlyProblems) return [...onlyProblems(nodes)];
+    for (const node of nodes) node.isFirst = this.#comesFirst(node);
+    return nodes.sort((a, b) => Number(b.isFirst) - Number(a.isFirst));
+  }
+
+  #comesFirst({ row, parent, isFirst }: RowNode): boolean {
+    if (row.kind === 'problem') return !parent;
+    // A namespace stays first until it is ready. Otherwise, it could move away as the user expands it.
+    if (row.kind !== 'namespace' || isFirst || this.#collapsed.has(row.key)) return comesFirst(row);
+    const keys = this.#childKeys.get(row.key);
+    return comesFirst(
+      row,
+      keys?.flatMap((key) => this.#nodes.get(key)?.row ?? []),
+    );
+  }
+
+  /** Returns the parents of the nodes that must move because a problem has appeared or disappeared. */
+  #unsortedParents(nodes: readonly (RowNode | undefined)[]): readonly (RowNode | undefined)[] {
+    if (this.#onlyProblems) return [];
+    return [...new Set(nodes)].flatMap((node) =>
+      node && node.isFirst !== this.#comesFirst(node) ? [node.parent] : [],
+    );
+  }
+
+  getTreeItem(node: TreeNode): vscode.TreeItem {
+    if ('action' in node) return actionItem(node.action);
+    const p = present(node.row);
+    const item = new vscode.TreeItem(
+      p.label,
+      node.row.expandable
+        ? node.row.kind === 'namespace'
+          ? vscode.TreeItemCollapsibleState.Expanded
+          : vscode.TreeItemCollapsibleState.Collapsed
+        : vscode.TreeItemCollapsibleState.None,
+    );
+    item.id = node.row.key;
+    item.description = p.description;
+    item.iconPath = new vscode.ThemeIcon(p.icon, p.color ? new vscode.ThemeColor(p.color) : undefined);
+    item.contextValue = [p.contextValue, ...this.#deniedFor(node.row).map((name) => `no-${name}`)].join('+');
+    item.accessibilityInformation = { label: p.accessibilityLabel };
+    item.tooltip = p.tooltip.join('\n');
+    return item;
+  }
+
+  getParent(node: TreeNode): RowNode | undefined {
+    return 'action' in node ? undefined : node.parent;
+  }
+
+  /** Hides the menu items of operations that the user isn't allowed to perform. */
+  deny(denied: ConnectionState['denied'] = {}): void {
+    if (JSON.stringify(denied) === JSON.stringify(this.#denied)) return;
+    this.#denied = denied;
+    this.#update(undefined);
+  }
+
+  #deniedFor(row: Row): readonly string[] {
+    if (row.kind === 'node') return this.#denied[''] ?? [];
+    if (row.kind === 'claim') return this.#denied[row.namespace] ?? [];
+    const namespace = 'set' in row ? row.set?.namespace : undefined;
+    return (namespace === undefined ? undefined : this.#denied[namespace]) ?? [];
+  }
+
+  collapsed({ row: { key } }: RowNode): void {
+    this.#collapsed.add(key);
+    this.#worker.collapsed(this.#view, key);
+  }
+
+  /** Reloads the children, which weren't updated while the row was collapsed. */
+  expanded(node: RowNode): void {
+    if (this.#collapsed.delete(node.row.key)) this.#update(node);
+  }
+
+  /** Shows actions while there are no rows. */
+  setActions(actions: readonly Action[]): void {
+    if (JSON.stringify(actions) === JSON.stringify(this.#actions.map(({ action }) => action))) return;
+    this.#actions = actions.map((action) => ({ action }));
+    if (this.#rows === 0) this.#update(undefined);
+  }
+
+  showOnlyProblems(only: boolean): void {
+    if (only === this.#onlyProblems) return;
+    this.#onlyProblems = only;
+    this.#update(undefined);
+  }
+
+  /** The number of sets that have unready pods. */
+  get problems(): number {
+    const roots = (this.#childKeys.get('') ?? []).map((key) => this.#nodes.get(key)?.row);
+    return roots.reduce((sum, row) => sum + (row?.kind === 'namespace' ? row.notReady : 0), 0);
+  }
+
+  get hasRows(): boolean {
+    return this.#rows > 0;
+  }
+
+  /** Returns the node with this key, or undefined if its parent was never expanded. */
+  find(key: string): RowNode | undefined {
+    return this.#nodes.get(key);
+  }
+
+  /** Finds a loaded set that can be expanded. Doesn't need the UID, which is still unknown right after a manifest is applied. */
+  findSet({ context, kind, namespace, name }: Omit<SetRef, 'uid'>): RowNode | undefined {
+    return [...this.#nodes.values()].find(({ row }) => {
+      if ((row.kind !== 'statefulset' && row.kind !== 'daemonset') || !row.expandable) return false;
+      const { set } = row;
+      return set.name === name && set.namespace === namespace && set.kind === kind && set.context === context;
+    });
+  }
+
+  /** Returns the node for the last key in `path`. Loads its parents if necessary. */
+  async load(path: readonly string[]): Promise<RowNode | undefined> {
+    let node: RowNode | undefined;
+    for (const key of path) {
+      if (!this.#nodes.has(key)) await this.getChildren(node);
+      node = this.#nodes.get(key);
+      if (!node) return undefined;
+    }
+    return node;
+  }
+
+  #update(...nodes: readonly (TreeNode | undefined)[]): void {
+    for (const node of nodes) this.#outdated.add(node);
+    if (nodes.length > 0) this.#updates.request();
+  }
+
+  /** Loads the initial rows. Skips the update if the view stays empty, because it would delay the next update. */
+  async loadFirst(): Promise<void> {
+    try {
+      const rows = await this.#worker.request(requests.children, { view: this.#view, key: '' });
+      if (rows.length > 0 || this.#rows > 0) this.#update(undefined);
+    } catch (error) {
+      this.#onFailure(error);
+    }
+  }
+
+  reset(): void {
+    this.#nodes.clear();
+    this.#childKeys.clear();
+    this.#collapsed.clear();
+    this.#update(undefined);
+  }
+
+  #setChildKeys(key: string, keys: readonly string[]): void {
+    const kept = new Set(keys);
+    for (const old of this.#childKeys.get(key) ?? []) if (!kept.has(old)) this.#forget(old);
+    this.#childKeys.set(key, keys);
+  }
+
+  #forget(key: string): void {
+    for (const child of this.#childKeys.get(key) ?? []) this.#forget(child);
+    this.#childKeys.delete(key);
+    this.#collapsed.delete(key);
+    this.#nodes.delete(key);
+  }
+
+  #loaded(rows: number): void {
+    this.#rows = rows;
+    this.#rootLoaded.fire();
+  }
+
+  #node(row: Row, parent: RowNode | undefined): RowNode {
+    const known = this.#nodes.get(row.key);
+    if (known && known.parent === parent) {
+      known.row = row;
+      return known;
+    }
+    const node: RowNode = { row, parent };
+    this.#nodes.set(row.key, node);
+    return node;
+  }
+
+  #apply(changes: readonly RowChange[]): void {
+    if (changes.some((change) => change.key === '' && change.children)) {
+      if (this.#rows > 0) this.#update(undefined);
+      else void this.loadFirst();
+      return;
+    }
+    const changed: RowNode[] = [];
+    for (const change of changes) {
+      const node = this.#nodes.get(change.key);
+      if (!node) continue;
+      const isMoved = change.row && problemRank(change.row) !== problemRank(node.row);
+      if (change.row) node.row = change.row;
+      if (this.#onlyProblems && isMoved && !node.parent) {
+        this.#update(undefined);
+        return;
+      }
+      changed.push(this.#onlyProblems && isMoved && node.parent ? node.parent : node);
+    }
+    this.#update(...changed, ...this.#unsortedParents(changed.flatMap((node) => [node, node.parent])));
+    if (changed.some(({ parent }) => !parent)) this.#rootLoaded.fire();
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+    this.#nodes.clear();
+  }
+}
+
+function actionItem({ label, icon, command, args }: Action): vscode.TreeItem {
+  const item = new vscode.TreeItem(label);
+  item.iconPath = new vscode.ThemeIcon(icon);
+  item.command = { command, title: label, arguments: [...args] };
+  item.accessibilityInformation = { label, role: 'button' };
+  return item;
+}

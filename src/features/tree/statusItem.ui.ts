@@ -1,0 +1,63 @@
+import * as vscode from 'vscode';
+import type { Disposable } from '../../base/disposable.ts';
+import { withoutIcons } from '../../base/visible.ts';
+import type { CommandId } from '../../host/contributions.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import type { ConnectionState } from '../../rpc/protocol.ts';
+
+export class StatusItem implements Disposable {
+  readonly #item: vscode.StatusBarItem;
+  readonly #subscriptions: readonly Disposable[];
+
+  constructor(worker: Pick<WorkerClient, 'onConnection' | 'onDidDie'>) {
+    this.#item = vscode.window.createStatusBarItem('kubesets.context', vscode.StatusBarAlignment.Left);
+    this.#subscriptions = [
+      worker.onConnection((state) => this.#update(state)),
+      worker.onDidDie(() => this.#item.hide()),
+    ];
+  }
+
+  #update(state: ConnectionState): void {
+    const { context, namespace, namespaces, watch, readOnly, isProtected, isOutdated, error } = state;
+    if (context === undefined || error || watch.is === 'idle') {
+      this.#item.hide();
+      return;
+    }
+    const shown = namespaces === undefined ? namespace : namespaces.join(', ');
+    const place = withoutIcons([context, shown].filter(Boolean).join(' · '));
+    const notes = [
+      ...(isOutdated ? [vscode.l10n.t('kubeconfig changed')] : []),
+      ...(isProtected ? [vscode.l10n.t('protected')] : []),
+      ...(readOnly ? [vscode.l10n.t('read-only')] : []),
+    ];
+    this.#item.text = [
+      isOutdated ? '$(refresh)' : readOnly ? '$(lock)' : '$(server-environment)',
+      place,
+      ...notes.map((note) => `(${note})`),
+    ].join(' ');
+    const command: CommandId = isOutdated ? 'kubesets.refresh' : 'kubesets.selectContext';
+    this.#item.command = command;
+    this.#item.tooltip = isOutdated
+      ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.')
+      : tooltipOf(state);
+    this.#item.accessibilityInformation = {
+      label: [vscode.l10n.t('Kubernetes context {0}', place), ...notes].join(', '),
+      role: 'button',
+    };
+    this.#item.backgroundColor = isProtected
+      ? new vscode.ThemeColor('statusBarItem.warningBackground')
+      : undefined;
+    this.#item.show();
+  }
+
+  dispose(): void {
+    for (const subscription of this.#subscriptions) subscription.dispose();
+    this.#item.dispose();
+  }
+}
+
+function tooltipOf({ namespace, namespaces }: ConnectionState): string {
+  const command = vscode.l10n.t('Kube Sets: Select Context');
+  if (namespaces !== undefined || namespace === undefined) return command;
+  return `${command}\n${vscode.l10n.t('Showing all namespaces. The default namespace is {0}.', namespace)}`;
+}

@@ -1,0 +1,276 @@
+import * as vscode from 'vscode';
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { systemClock } from '../../base/timers.ts';
+import { viewIds, type Problem } from '../../host/contributions.ts';
+import { lostForwardsText } from '../../host/errors.ts';
+import type { Restored, WorkerClient } from '../../host/workerClient.ts';
+import { formatKey } from '../../state/rows/keys.ts';
+import type { SetRef } from '../../state/rows/rows.ts';
+import type { ConnectionState, ViewName } from '../../rpc/protocol.ts';
+import { actionsFor } from './actions.ts';
+import { connectionText, type ConnectionText } from './connectionText.ts';
+import { StatusItem } from './statusItem.ui.ts';
+import { RowTree, type RowNode, type TreeNode } from './rowTree.ui.ts';
+
+/** How long (ms) views show the notice that the worker was restarted. */
+const NOTICE = 60_000;
+
+/** How long views wait for a connection before they show that they are connecting, in ms. */
+const PATIENCE = 500;
+
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly log: vscode.LogOutputChannel;
+}
+
+/** Manages the three views. The worker starts when one of them becomes visible in a trusted workspace. */
+export class Views implements Disposable {
+  readonly #store = new DisposableStore();
+  readonly #trees = new Map<ViewName, { tree: RowTree; view: vscode.TreeView<TreeNode> }>();
+  readonly #deps: Deps;
+  #connection: ConnectionState | undefined;
+  #notice: string | undefined;
+  #onlyProblems = false;
+  #ticker: NodeJS.Timeout | undefined;
+  #noticeTimer: NodeJS.Timeout | undefined;
+  #connecting: NodeJS.Timeout | undefined;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    for (const name of ['sets', 'nodes', 'forwards'] as const) this.#create(name);
+    if (!vscode.workspace.isTrusted) this.#setProblem('untrusted');
+    this.#store.add(deps.worker.onConnection((state) => this.#setConnection(state)));
+    this.#store.add(
+      deps.worker.onDidDie(({ gaveUp }) => {
+        this.#connection = undefined;
+        this.#notify(
+          gaveUp
+            ? vscode.l10n.t('The cluster worker keeps crashing. Select Refresh to restart it.')
+            : vscode.l10n.t('The cluster worker crashed and is restarting.'),
+          false,
+        );
+      }),
+    );
+    this.#store.add(deps.worker.onDidRestore((restored) => this.#restoredTo(restored)));
+    this.#store.add(vscode.workspace.onDidGrantWorkspaceTrust(() => this.#onTrusted()));
+    this.#store.add(new StatusItem(deps.worker));
+    this.#store.add({ dispose: () => clearInterval(this.#ticker) });
+    this.#store.add({ dispose: () => clearTimeout(this.#noticeTimer) });
+    this.#store.add({ dispose: () => clearTimeout(this.#connecting) });
+  }
+
+  #restoredTo({ forwards, lost }: Restored): void {
+    const restarted =
+      forwards > 0
+        ? vscode.l10n.t('The cluster worker crashed. It was restarted, and port forwards were restored.')
+        : vscode.l10n.t('The cluster worker crashed and was restarted.');
+    this.#notify([restarted, lostForwardsText(lost)].join(' ').trim(), lost.length === 0);
+  }
+
+  /** Shows a message above the views until the next refresh. A temporary message disappears after a minute at the latest. */
+  #notify(text: string | undefined, isTemporary: boolean): void {
+    clearTimeout(this.#noticeTimer);
+    this.#notice = text;
+    if (isTemporary) this.#noticeTimer = setTimeout(() => this.#notify(undefined, false), NOTICE);
+    this.#update();
+  }
+
+  #onTrusted(): void {
+    this.#setProblem('none');
+    this.refreshVisibility();
+  }
+
+  /** Starts the worker if a view is visible. */
+  refreshVisibility(): void {
+    this.#notify(undefined, false);
+    for (const [name, { view }] of this.#trees) if (view.visible) this.#visible(name, true);
+  }
+
+  showOnlyProblems(only: boolean): void {
+    this.#onlyProblems = only;
+    this.#trees.get('sets')?.tree.showOnlyProblems(only);
+    void vscode.commands.executeCommand('setContext', 'kubesets.onlyProblems', only);
+    this.#update();
+  }
+
+  reset(): void {
+    for (const { tree } of this.#trees.values()) tree.reset();
+  }
+
+  /**
+   * Returns the selected rows. If the focused row is outside the selection, returns only that row. Extensions can't read the focus, so this
+   * method finds the focused row by toggling its selection.
+   */
+  async chosenRows(name: ViewName): Promise<readonly RowNode[]> {
+    const view = this.#trees.get(name)?.view;
+    const before = view?.selection ?? [];
+    await vscode.commands.executeCommand('list.toggleSelection');
+    const after = view?.selection ?? [];
+    const focused = after.find((node) => !before.includes(node));
+    if (view && focused) await view.reveal(focused, { select: true, focus: true });
+    else if (after.length < before.length) await vscode.commands.executeCommand('list.toggleSelection');
+    return (focused ? [focused] : before).filter((node) => 'row' in node);
+  }
+
+  /** Selects a row if its view is visible and its parent has been expanded. */
+  async reveal(name: ViewName, key: string): Promise<void> {
+    const entry = this.#trees.get(name);
+    if (!entry) return;
+    const node = entry.tree.find(key);
+    if (node && entry.view.visible) await entry.view.reveal(node, { select: true, focus: false });
+  }
+
+  /** Selects and expands a set. Returns false if it doesn't appear within a few seconds. */
+  async revealSet({ context, namespace, uid }: SetRef): Promise<boolean> {
+    const path = [
+      formatKey({ kind: 'namespace', context, name: namespace }),
+      formatKey({ kind: 'set', context, uid }),
+    ];
+    return this.revealRow('sets', path, true);
+  }
+
+  /** Selects the row identified by the last key in `path`. Returns false if the row doesn't appear within a few seconds. */
+  async revealRow(name: 'sets' | 'nodes', path: readonly string[], expand = false): Promise<boolean> {
+    const entry = this.#trees.get(name);
+    if (!entry) return false;
+    if (this.#onlyProblems) this.showOnlyProblems(false);
+    for (let tries = 0; tries < 30; tries++) {
+      const node = entry.view.visible ? await entry.tree.load(path) : undefined;
+      if (node) {
+        await entry.view.reveal(node, { select: true, focus: false, expand });
+        return true;
+      }
+      await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+    return false;
+  }
+
+  /** Expands sets when they appear. Stops waiting after a few seconds. */
+  async openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> {
+    const entry = this.#trees.get('sets');
+    if (this.#onlyProblems) this.showOnlyProblems(false);
+    let pending = sets;
+    for (let tries = 0; entry && pending.length > 0 && tries < 30; tries++) {
+      const missing: Omit<SetRef, 'uid'>[] = [];
+      for (const set of pending) {
+        const node = entry.view.visible ? entry.tree.findSet(set) : undefined;
+        if (node) await entry.view.reveal(node, { select: false, focus: false, expand: true });
+        else missing.push(set);
+      }
+      pending = missing;
+      if (pending.length > 0) await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+  }
+
+  #create(name: ViewName): void {
+    const { worker, log } = this.#deps;
+    const tree = this.#store.add(
+      new RowTree(name, worker, (error) => log.error(`${name}: ${String(error)}`)),
+    );
+    const view = this.#store.add(
+      vscode.window.createTreeView(viewIds[name], { treeDataProvider: tree, canSelectMany: true }),
+    );
+    this.#trees.set(name, { tree, view });
+    this.#store.add(tree.onDidLoadRoot(() => this.#update()));
+    this.#store.add(view.onDidChangeVisibility((e) => this.#visible(name, e.visible)));
+    this.#store.add(
+      worker.onRowsChanged((e) => {
+        // VS Code doesn't reload a hidden view, but the badge needs the current namespaces.
+        if (name === 'sets' && e.view === name && !view.visible) void tree.getChildren();
+      }),
+    );
+    this.#store.add(view.onDidCollapseElement((e) => 'row' in e.element && tree.collapsed(e.element)));
+    this.#store.add(view.onDidExpandElement((e) => 'row' in e.element && tree.expanded(e.element)));
+    if (view.visible) this.#visible(name, true);
+  }
+
+  #visible(name: ViewName, visible: boolean): void {
+    if (!vscode.workspace.isTrusted) return;
+    const { worker, log } = this.#deps;
+    const started = worker.running;
+    void worker.show(name, visible).then(
+      () => {
+        if (visible && !started) for (const { tree } of this.#trees.values()) void tree.loadFirst();
+      },
+      (error: unknown) => log.error(`${name}: ${String(error)}`),
+    );
+  }
+
+  #setConnection(state: ConnectionState): void {
+    clearTimeout(this.#connecting);
+    // Most connections succeed quickly. An immediate message would only flicker and delay the first rows (see `setMessage`).
+    const isBrief = state.watch.is === 'connecting' && state.watch.plugin === undefined;
+    if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), PATIENCE);
+    else this.#showConnection(state);
+  }
+
+  #showConnection(state: ConnectionState): void {
+    const { watch, retryIn = 0 } = state;
+    this.#connection =
+      watch.is === 'retrying' ? { ...state, watch: { ...watch, at: systemClock.now() + retryIn } } : state;
+    for (const { tree } of this.#trees.values()) tree.deny(state.denied);
+    void vscode.commands.executeCommand('setContext', 'kubesets.readOnly', state.readOnly === true);
+    void vscode.commands.executeCommand('setContext', 'kubesets.protected', state.isProtected === true);
+    this.#update();
+    // The message contains a countdown, so update it regularly.
+    clearInterval(this.#ticker);
+    if (state.watch.is === 'retrying') this.#ticker = setInterval(() => this.#update(), 1000);
+  }
+
+  #update(): void {
+    const state = this.#connection;
+    const forwards = this.#trees.get('forwards');
+    if (forwards) setMessage(forwards.view, this.#notice);
+    if (!state && this.#notice === undefined) return;
+    let problem: Problem = 'none';
+    for (const name of ['sets', 'nodes'] as const) {
+      const entry = this.#trees.get(name);
+      if (!entry) continue;
+      const text: ConnectionText = state
+        ? connectionText(state, entry.tree.hasRows, systemClock.now())
+        : { description: '', message: this.#notice, problem: 'none' };
+      const isFiltered = name === 'sets' && this.#onlyProblems;
+      entry.view.description = text.description;
+      entry.tree.setActions(actionsFor(text.remedies));
+      const notice = entry.tree.hasRows ? this.#notice : undefined;
+      setMessage(entry.view, text.message ?? notice ?? (isFiltered ? filterMessage(entry.tree) : undefined));
+      if (name === 'sets') problem = text.problem;
+    }
+    this.#updateProblems();
+    this.#setProblem(problem);
+  }
+
+  #updateProblems(): void {
+    const entry = this.#trees.get('sets');
+    if (!entry) return;
+    const { tree, view } = entry;
+    const isLive = this.#connection?.watch.is === 'live' && !this.#connection.error;
+    view.badge = isLive && tree.problems > 0 ? badge(tree.problems) : undefined;
+  }
+
+  #setProblem(problem: Problem): void {
+    void vscode.commands.executeCommand('setContext', 'kubesets.problem', problem);
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+}
+
+/** Sets the message only if it has changed. Setting it makes VS Code delay the next row update by 200 ms. */
+function setMessage(view: vscode.TreeView<TreeNode>, message = ''): void {
+  if ((view.message ?? '') !== message) view.message = message;
+}
+
+function filterMessage({ hasRows, problems }: RowTree): string | undefined {
+  if (!hasRows) return undefined;
+  return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
+}
+
+function badge(problems: number): vscode.ViewBadge {
+  const tooltip =
+    problems === 1
+      ? vscode.l10n.t("1 workload isn't ready")
+      : vscode.l10n.t("{0} workloads aren't ready", problems);
+  return { value: problems, tooltip };
+}

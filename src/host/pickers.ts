@@ -1,0 +1,185 @@
+import * as vscode from 'vscode';
+import { UserError } from '../base/errors.ts';
+import { isManifestTarget, type ManifestTarget } from '../host/contributions.ts';
+import { withStatus } from '../host/notify.ts';
+import { pick } from '../host/quickInput.ts';
+import type { WorkerClient } from '../host/workerClient.ts';
+import { targetRef } from '../state/objects/refs.ts';
+import type { NodePodRow, PlaceRow, PodFacts, Row, SetRef, SlotRow } from '../state/rows/rows.ts';
+import { requests, type Permission } from '../rpc/protocol.ts';
+import { present } from '../state/rows/present.ts';
+import { rowOf, rowsOf } from './selection.ts';
+
+/** A row for one ordinal of a StatefulSet or one node of a DaemonSet. */
+export type PlaceTarget = SlotRow | PlaceRow | NodePodRow;
+
+export type PodTarget = PlaceTarget & { readonly pod: PodFacts };
+
+/** Describes which rows a command accepts. */
+export interface PlaceFilter {
+  readonly title: string;
+  /** If true, a set's only accepted row is used without asking. */
+  readonly skipsSingleChoice?: boolean;
+  accepts(row: PlaceTarget): boolean;
+  /** Returns the error message to show if the command accepts none of a set's rows. */
+  none(set: string): string;
+}
+
+/**
+ * Returns the clicked row, or asks for one if the command runs from a set, a manifest or the palette.
+ * @throws UserError if there is none, or `cancelled`
+ */
+async function placeTarget(worker: WorkerClient, arg: unknown, filter: PlaceFilter): Promise<PlaceTarget> {
+  const row = rowOf(arg);
+  if (row && isPlace(row)) return row;
+  if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return pickPlace(worker, row.set, filter);
+  if (isManifestTarget(arg)) return pickPlace(worker, arg.manifest, filter);
+  return pickPlace(worker, await pickSet(worker, filter.title), filter);
+}
+
+/**
+ * Returns the selected rows that a command accepts.
+ * If a set is selected without any of its rows, asks the user to pick a row. Without a selection, falls back to {@link placeTarget}.
+ */
+export async function placeTargets(
+  worker: WorkerClient,
+  [clicked, selected]: readonly unknown[],
+  filter: PlaceFilter,
+): Promise<readonly PlaceTarget[]> {
+  const rows = rowsOf(clicked, selected);
+  if (rows.length > 1) {
+    const places = rows.filter(isPlace);
+    const chosen = places.filter((row) => filter.accepts(row));
+    for (const row of rows) {
+      if (row.kind !== 'statefulset' && row.kind !== 'daemonset') continue;
+      if (places.some((place) => place.set?.uid === row.set.uid)) continue;
+      chosen.push(await pickPlace(worker, row.set, filter));
+    }
+    if (chosen.length > 0) return chosen;
+  }
+  return [await placeTarget(worker, clicked, filter)];
+}
+
+/** Returns the set for the row or manifest on which the command was invoked. Otherwise, asks the user to pick a set. */
+export async function setTarget(
+  worker: WorkerClient,
+  arg: unknown,
+  title: string,
+  kind?: SetRef['kind'],
+): Promise<SetRef> {
+  const row = rowOf(arg);
+  if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return row.set;
+  if (isManifestTarget(arg)) return (await worker.request(requests.places, arg.manifest)).set;
+  return pickSet(worker, title, kind);
+}
+
+export async function setTargets(
+  worker: WorkerClient,
+  [clicked, selected]: readonly unknown[],
+  title: string,
+): Promise<readonly [SetRef, ...SetRef[]]> {
+  const [first, ...more] = rowsOf(clicked, selected).flatMap(setOf);
+  return first ? [first, ...more] : [await setTarget(worker, clicked, title)];
+}
+
+export function setOf(row: Row): readonly SetRef[] {
+  return row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [];
+}
+
+/** Returns a set's name for kubectl: `statefulset/web`. */
+export function setPath({ kind, name }: SetRef): string {
+  return `${kind.toLowerCase()}/${name}`;
+}
+
+export function setPermission(set: SetRef, verb: string, subresource?: string): Permission {
+  const resource = set.kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets';
+  const permission = { verb, group: 'apps', resource, namespace: set.namespace, name: set.name };
+  return subresource === undefined ? permission : { ...permission, subresource };
+}
+
+/**
+ * Like {@link placeTargets}, but returns only rows that have a pod.
+ * @throws UserError if there are none
+ */
+export async function podTargets(
+  worker: WorkerClient,
+  args: readonly unknown[],
+  title: string,
+): Promise<readonly PodTarget[]> {
+  const places = await placeTargets(worker, args, {
+    title,
+    accepts: hasPod,
+    none: (set) => vscode.l10n.t('{0} currently has no pod.', set),
+  });
+  const pods = places.filter(hasPod);
+  const [place] = places;
+  if (pods.length > 0 || !place) return pods;
+  throw new UserError({
+    code: 'no-such-place',
+    message: vscode.l10n.t('{0} currently has no pod.', present(place).label),
+    remedy: vscode.l10n.t('Its row in the Sets view shows the reason.'),
+  });
+}
+
+function hasPod(row: PlaceTarget): row is PodTarget {
+  return row.pod !== undefined;
+}
+
+export function isPlace(row: Row): row is PlaceTarget {
+  return row.kind === 'slot' || row.kind === 'place' || row.kind === 'nodePod';
+}
+
+async function pickSet(worker: WorkerClient, title: string, kind?: SetRef['kind']): Promise<SetRef> {
+  const choices = async () => {
+    const all = await worker.request(requests.sets);
+    const sets = all.filter((set) => kind === undefined || set.kind === kind);
+    if (sets.length > 0) {
+      return sets.map((set) => ({ label: set.name, description: `${set.kind} · ${set.namespace}`, set }));
+    }
+    throw new UserError({
+      code: 'no-such-place',
+      message: vscode.l10n.t('No StatefulSets or DaemonSets in the selected namespaces.'),
+      remedy: vscode.l10n.t('Select other namespaces, or create a workload with Scaffold StatefulSet.'),
+    });
+  };
+  const placeHolder = vscode.l10n.t('Select a StatefulSet or DaemonSet');
+  return (await pick(choices(), { title, placeHolder })).set;
+}
+
+async function pickPlace(
+  worker: WorkerClient,
+  set: SetRef | ManifestTarget['manifest'],
+  filter: PlaceFilter,
+): Promise<PlaceTarget> {
+  const { kind, namespace, name } = set;
+  const target = 'context' in set ? targetRef(set) : {};
+  const load = async () => {
+    const found = await worker.request(requests.places, { kind, namespace, name, ...target });
+    const accepted = found.places.filter((row) => filter.accepts(row));
+    if (accepted.length > 0) return accepted;
+    throw new UserError({ code: 'no-such-place', message: filter.none(found.set.name) });
+  };
+  const rows = load();
+  const wanted = 'ordinal' in set ? set.ordinal : undefined;
+  if (wanted !== undefined || filter.skipsSingleChoice) {
+    const loaded = await withStatus(vscode.l10n.t('Loading pods of {0}…', name), () => rows);
+    const exact = loaded.find((row) => row.kind === 'slot' && row.ordinal === wanted);
+    if (exact) return exact;
+    // Don't substitute another pod for the requested one.
+    if (wanted === undefined && loaded.length === 1 && loaded[0]) return loaded[0];
+  }
+  const choices = rows.then((all) =>
+    all.map((row) => {
+      const { label, description } = present(row);
+      return { label, description, row };
+    }),
+  );
+  const chosen = await pick(choices, {
+    title: filter.title,
+    placeHolder:
+      kind === 'StatefulSet'
+        ? vscode.l10n.t('Select a pod of {0}', name)
+        : vscode.l10n.t('Select a node of {0}', name),
+  });
+  return chosen.row;
+}

@@ -1,0 +1,56 @@
+import * as vscode from 'vscode';
+import { UserError } from '../base/errors.ts';
+import type { Row } from '../state/rows/rows.ts';
+import type { RowNode } from '../features/tree/rowTree.ui.ts';
+
+/** Returns the row on which a tree menu command was invoked. */
+export function rowOf(arg: unknown): Row | undefined {
+  if (typeof arg !== 'object' || arg === null || !('row' in arg)) return undefined;
+  return (arg as RowNode).row;
+}
+
+/**
+ * Returns the rows on which a tree menu command was invoked.
+ * VS Code always passes the clicked row. It also passes the selection if the clicked row is part of it.
+ */
+export function rowsOf(clicked: unknown, selected: unknown): readonly Row[] {
+  const nodes = Array.isArray(selected) && selected.length > 0 ? (selected as unknown[]) : [clicked];
+  return nodes.flatMap((node) => rowOf(node) ?? []);
+}
+
+/**
+ * Runs an operation for each target in sequence. Continues after errors, but not after a cancellation.
+ * @throws UserError with the names and errors of all failed targets
+ */
+export async function forEachTarget<T>(
+  targets: readonly T[],
+  nameOf: (target: T) => string,
+  run: (target: T) => Promise<unknown>,
+): Promise<void> {
+  const failures: { readonly name: string; readonly error: UserError }[] = [];
+  for (const target of targets) {
+    try {
+      await run(target);
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      if (error.code === 'cancelled') break;
+      failures.push({ name: nameOf(target), error });
+    }
+  }
+  const [first] = failures;
+  if (!first) return;
+  if (targets.length === 1) throw first.error;
+  const remedies = new Set(failures.map(({ error }) => error.remedy));
+  throw new UserError({
+    code: first.error.code,
+    message: failures.map(({ name, error }) => `${name}: ${error.message}`).join('; '),
+    // Show a remedy only if it applies to all targets.
+    ...(remedies.size === 1 && first.error.remedy !== undefined ? { remedy: first.error.remedy } : {}),
+  });
+}
+
+/** Returns a short list of names, such as `web-0, web-1, web-2 and 3 more`. */
+export function listNames(names: readonly string[]): string {
+  const shown = names.slice(0, 3).join(', ');
+  return names.length > 3 ? vscode.l10n.t('{0} and {1} more', shown, names.length - 3) : shown;
+}

@@ -1,0 +1,74 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { Message } from './protobuf.ts';
+import type { ResponseBuffer } from '../http/response.ts';
+import type { ServerClock } from '../http/serverClock.ts';
+
+export type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+export interface ApiRequest {
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** The path relative to the server's address, with URL-encoded segments, for example `/api/v1/pods`. */
+  readonly path: string;
+  /** Uses the connection of the streams, which saves a handshake for each concurrent request. */
+  readonly multiplexed?: boolean;
+  readonly query?: Query;
+  /** The request body. A string is sent unchanged, and anything else is sent as JSON. */
+  readonly body?: unknown;
+  readonly contentType?: string;
+  readonly accept?: string;
+  /** If set, the list is requested as protobuf, and only these fields of each item are decoded. The server may still return JSON. */
+  readonly protobuf?: Message;
+  /** Receives the response. The items of a protobuf list must be read before the buffer is used again. */
+  readonly buffer?: ResponseBuffer;
+  readonly signal?: AbortSignal;
+  /** How long (ms) to wait for the headers, and then for each chunk of the body. Default: 25 s. */
+  readonly timeout?: number;
+}
+
+export interface ApiResponse<T> {
+  readonly status: number;
+  readonly body: T;
+  /** The messages from the server's `Warning` headers. */
+  readonly warnings: readonly string[];
+}
+
+export interface Api {
+  readonly server: string;
+  readonly clock: ServerClock;
+  json<T>(request: ApiRequest): Promise<T>;
+  request<T>(request: ApiRequest): Promise<ApiResponse<T>>;
+}
+
+/** Returns a client that sends every change as a dry run. */
+export function dryRun(api: Api): Api {
+  const dry = (request: ApiRequest): ApiRequest => {
+    if (!changes(request)) return request;
+    const { method, query, body } = request;
+    // The server ignores the query parameters of a DELETE request with a body.
+    // See DeleteResource in k8s.io/apiserver/pkg/endpoints/handlers/delete.go.
+    const options = method === 'DELETE' ? { body: { ...(body as object), dryRun: ['All'] } } : {};
+    return { ...request, ...options, query: { ...query, dryRun: 'All' } };
+  };
+  return {
+    server: api.server,
+    clock: api.clock,
+    json: (request) => api.json(dry(request)),
+    request: (request) => api.request(dry(request)),
+  };
+}
+
+/** Returns whether a request can change the cluster. Permission checks use POST, but change nothing. */
+export function changes({ method = 'GET', path, query }: ApiRequest): boolean {
+  const isReview = path.startsWith('/apis/authorization.k8s.io/');
+  return method !== 'GET' && !isReview && query?.['dryRun'] === undefined;
+}
+
+export function readOnlyError(context: string): UserError {
+  return new UserError({
+    code: 'forbidden',
+    reason: 'ReadOnlyContext',
+    message: l10n.t('Context {0} is read-only.', context),
+    remedy: l10n.t('To allow changes, edit the setting kubesets.readOnlyContexts.'),
+  });
+}

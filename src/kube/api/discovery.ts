@@ -1,0 +1,113 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { Client } from '../client.ts';
+import { ApiError } from '../http/serverErrors.ts';
+import type { ManifestObject } from '../auth/types.ts';
+
+export interface Resource {
+  /** The path prefix: `/api/v1` or `/apis/<group>/<version>`. */
+  readonly root: string;
+  /** The plural name, as used in API paths. */
+  readonly name: string;
+  readonly namespaced: boolean;
+}
+
+interface ResourceList {
+  readonly resources?: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly namespaced: boolean;
+  }[];
+}
+
+/** How long (ms) a response is cached. A custom kind can be reinstalled with a different scope or plural name. */
+const KEPT = 10_000;
+
+// Each client has its own cache, because API servers serve different resources.
+const cache = new WeakMap<Client, Map<string, { readonly list: ResourceList; readonly at: number }>>();
+
+/** Clears a server's cache. Call this when a CustomResourceDefinition has changed. */
+export function forgetResources(client: Client): void {
+  cache.delete(client);
+}
+
+/**
+ * Looks up the resource for a kind with the discovery API. Refreshes the cache before reporting a kind as unknown.
+ * @throws UserError (`invalid`) for an unknown apiVersion or kind
+ */
+export async function resourceOf(
+  client: Client,
+  object: { readonly apiVersion: string; readonly kind: string },
+  signal?: AbortSignal,
+): Promise<Resource> {
+  const { apiVersion, kind } = object;
+  if (!/^([a-z0-9.-]+\/)?[a-z0-9]+$/.test(apiVersion)) throw unknownVersion(apiVersion);
+  const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
+  const lists = cache.get(client) ?? new Map<string, { list: ResourceList; at: number }>();
+  cache.set(client, lists);
+  const last = lists.get(root);
+  for (const kept of [last && performance.now() - last.at < KEPT ? last.list : undefined, undefined]) {
+    const list = kept ?? (await fetchResources(client, root, apiVersion, signal));
+    if (!kept) lists.set(root, { list, at: performance.now() });
+    const found = list.resources?.find((r) => r.kind === kind && !r.name.includes('/'));
+    if (found) return { root, name: found.name, namespaced: found.namespaced };
+    if (!kept) break;
+  }
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t('Unknown kind "{0}" in {1}.', kind, apiVersion),
+    remedy: l10n.t('Check the spelling. For a custom resource, apply its CustomResourceDefinition first.'),
+    reason: 'UnknownKind',
+  });
+}
+
+/**
+ * Returns the path of an object. `defaultNamespace` applies to namespaced objects without a namespace.
+ * @throws UserError (`invalid`) for names that would change the path, such as `configmaps/..`
+ */
+export async function objectPath(
+  client: Client,
+  object: Pick<ManifestObject, 'apiVersion' | 'kind' | 'name' | 'namespace'>,
+  defaultNamespace: string,
+  signal?: AbortSignal,
+): Promise<{ readonly path: string; readonly namespace: string | undefined }> {
+  const resource = await resourceOf(client, object, signal);
+  for (const part of [object.name, object.namespace]) if (part !== undefined) assertPathSegment(part);
+  const namespace = resource.namespaced ? (object.namespace ?? defaultNamespace) : undefined;
+  const folder = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  return { path: `${resource.root}${folder}/${resource.name}/${encodeURIComponent(object.name)}`, namespace };
+}
+
+/** Validates a name with the same rules as `ValidatePathSegmentName` in k8s.io/apimachinery/pkg/api/validation/path. */
+function assertPathSegment(name: string): void {
+  if (name !== '' && name !== '.' && name !== '..' && !/[/%]/.test(name)) return;
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t('Invalid name "{0}".', name),
+    remedy: l10n.t('A name can\'t be empty, "." or "..", and can\'t contain "/" or "%".'),
+    reason: 'BadName',
+  });
+}
+
+async function fetchResources(
+  client: Client,
+  root: string,
+  apiVersion: string,
+  signal?: AbortSignal,
+): Promise<ResourceList> {
+  try {
+    return await client.json<ResourceList>({ path: root, ...(signal ? { signal } : {}) });
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) throw unknownVersion(apiVersion);
+    throw error;
+  }
+}
+
+function unknownVersion(apiVersion: string): UserError {
+  return new UserError({
+    code: 'invalid',
+    message: l10n.t('Unknown apiVersion "{0}".', apiVersion),
+    remedy: l10n.t('Check the spelling. `kubectl api-versions` lists the supported versions.'),
+    reason: 'UnknownVersion',
+  });
+}

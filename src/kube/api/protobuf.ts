@@ -1,0 +1,199 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+
+// Decodes Kubernetes' protobuf format, which servers and clients process several times faster than JSON.
+
+/** The fields to decode, keyed by their field numbers in the generated.proto files of k8s.io/api. All other fields are skipped. */
+export type Message = Readonly<Record<number, Field>>;
+
+/** A field of a message. If the name is empty, the nested message's fields are inlined into the parent. */
+type Field = readonly [name: string, type: Type, repeated?: 'repeated'];
+
+/**
+ * A `time` is decoded to ms since 1970, and a `range` to its position in the response. `strings` and `quantities` are maps. Empty values
+ * are omitted, except for a `stringOrEmpty`.
+ */
+type Type =
+  'string' | 'stringOrEmpty' | 'number' | 'boolean' | 'time' | 'strings' | 'quantities' | 'range' | Message;
+
+type Value = Record<string, unknown>;
+type Range = readonly [start: number, end: number];
+
+/** A field while one response is being decoded. */
+interface Slot {
+  readonly name: string;
+  readonly type: Exclude<Type, Message> | 'message';
+  readonly repeated: boolean;
+  readonly fields: Slots;
+  /** The field's latest value of each length, and where it starts in the response. */
+  readonly latest: ({ start: number; value: unknown } | undefined)[];
+}
+
+type Slots = readonly (Slot | undefined)[];
+
+/** Longer values rarely repeat. */
+const MAX_REUSED_BYTES = 128;
+
+export const PROTOBUF = 'application/vnd.kubernetes.protobuf';
+
+/** The magic bytes that precede the `Unknown` message in a response (k8s.io/apimachinery/pkg/runtime/generated.proto). */
+const PREFIX = Buffer.from('k8s\0');
+const UNKNOWN = (raw: Message): Message => ({ 2: ['raw', raw] });
+
+const LIST = UNKNOWN({
+  1: ['metadata', { 2: ['resourceVersion', 'string'], 3: ['continue', 'string'] }],
+  2: ['items', 'range', 'repeated'],
+});
+
+const STATUS = UNKNOWN({
+  3: ['message', 'string'],
+  4: ['reason', 'string'],
+  5: ['details', { 5: ['retryAfterSeconds', 'number'] }],
+  6: ['code', 'number'],
+});
+
+const NESTED: Readonly<Record<string, Message>> = {
+  strings: { 1: ['key', 'string'], 2: ['value', 'string'] },
+  quantities: { 1: ['key', 'string'], 2: ['', { 1: ['value', 'string'] }] },
+  time: { 1: ['seconds', 'number'] },
+};
+
+export function isProtobuf(response: Buffer): boolean {
+  return response.subarray(0, PREFIX.length).equals(PREFIX);
+}
+
+/**
+ * Decodes a list into the same shape as its JSON form, except that times are numbers.
+ * `items` is decoded lazily and can be iterated only once. Items share equal parts, so they must not be modified.
+ */
+export function decodeList(response: Buffer, item: Message): Value {
+  const reader = new Reader(response);
+  const raw = reader.read(slotsOf(LIST), [PREFIX.length, response.length])['raw'] as Value | undefined;
+  if (!raw) throw malformed();
+  const ranges = (raw['items'] ?? []) as readonly Range[];
+  const slots = slotsOf(item);
+  function* items(): Generator<Value> {
+    for (const range of ranges) yield reader.read(slots, range);
+  }
+  return { ...raw, items: items() };
+}
+
+/** Returns an error response as JSON. */
+export function decodeStatus(response: Buffer): string {
+  const { raw } = new Reader(response).read(slotsOf(STATUS), [PREFIX.length, response.length]);
+  return JSON.stringify({ kind: 'Status', ...(raw as Value) });
+}
+
+function malformed(): UserError {
+  return new UserError({
+    code: 'server',
+    message: l10n.t("The server's response isn't valid protobuf."),
+    remedy: l10n.t('Check whether a proxy changes the responses of the API server.'),
+  });
+}
+
+function slotsOf(message: Message): Slots {
+  const slots: Slot[] = [];
+  for (const [number, [name, type, repeated]] of Object.entries(message)) {
+    slots[Number(number)] = {
+      name,
+      type: typeof type === 'string' ? type : 'message',
+      repeated: repeated !== undefined,
+      fields: slotsOf(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
+      latest: [],
+    };
+  }
+  return slots;
+}
+
+class Reader {
+  readonly #bytes: Buffer;
+  #at = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+  }
+
+  /** @throws UserError if the message is malformed */
+  read(slots: Slots, [start, end]: Range): Value {
+    this.#at = start;
+    return this.#message(slots, end, {});
+  }
+
+  #message(slots: Slots, end: number, value: Value): Value {
+    while (this.#at < end) {
+      const tag = this.#number();
+      const slot = slots[tag >>> 3];
+      // Kubernetes uses only two wire types: 0 for numbers, and 2 for strings, bytes and messages.
+      if ((tag & 7) === 0) {
+        const number = this.#number();
+        if (slot) value[slot.name] = slot.type === 'boolean' ? number !== 0 : number;
+        continue;
+      }
+      const next = this.#number() + this.#at;
+      if (!((tag & 7) === 2 && next >= this.#at && next <= end)) throw malformed();
+      if (slot && (next > this.#at || slot.type === 'stringOrEmpty')) this.#add(value, slot, next);
+      this.#at = next;
+    }
+    return value;
+  }
+
+  #add(to: Value, slot: Slot, end: number): void {
+    const { name, type } = slot;
+    if (name === '') {
+      this.#message(slot.fields, end, to);
+      return;
+    }
+    const value = this.#reused(slot, end);
+    if (type === 'strings' || type === 'quantities') {
+      const entry = value as { key?: string; value?: string };
+      ((to[name] ??= {}) as Value)[entry.key ?? ''] = entry.value ?? '';
+    } else if (!slot.repeated) to[name] = value;
+    else if (to[name]) (to[name] as unknown[]).push(value);
+    else to[name] = [value];
+  }
+
+  /** Decodes a value unless it repeats. The pods of a set are listed together and mostly equal, and comparing is faster than decoding. */
+  #reused(slot: Slot, end: number): unknown {
+    const start = this.#at;
+    if (end - start > MAX_REUSED_BYTES) return this.#value(slot, end);
+    const latest = (slot.latest[end - start] ??= { start, value: this.#value(slot, end) });
+    const bytes = this.#bytes;
+    const distance = start - latest.start;
+    let at = end - 1;
+    while (at >= start && bytes[at] === bytes[at - distance]) at--;
+    if (at >= start) latest.value = this.#value(slot, end);
+    latest.start = start;
+    return latest.value;
+  }
+
+  #value({ type, fields }: Slot, end: number): unknown {
+    if (type === 'string' || type === 'stringOrEmpty') return this.#bytes.toString(undefined, this.#at, end);
+    if (type === 'range') return [this.#at, end];
+    const value = this.#message(fields, end, {});
+    return type === 'time' ? (value['seconds'] as number) * 1000 : value;
+  }
+
+  /** Reads a varint, exact up to 2^53. */
+  #number(): number {
+    const first = this.#bytes[this.#at++] ?? 0;
+    return first < 128 ? first : this.#longNumber(first);
+  }
+
+  #longNumber(first: number): number {
+    let value = first & 127;
+    for (let factor = 128; ; factor *= 128) {
+      const byte = this.#bytes[this.#at++] ?? 0;
+      value += (byte & 127) * factor;
+      if (byte < 128) return factor < 2 ** 63 ? value : this.#negative();
+    }
+  }
+
+  /** Decodes the previous ten bytes as a negative number. */
+  #negative(): number {
+    let complement = 0;
+    for (let i = 2; i <= 10; i++)
+      complement = complement * 128 + 127 - ((this.#bytes[this.#at - i] ?? 0) & 127);
+    return -1 - complement;
+  }
+}

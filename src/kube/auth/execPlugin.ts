@@ -1,0 +1,237 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { access, constants } from 'node:fs/promises';
+import { delimiter, extname, isAbsolute, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { ClusterEntry, Env, ExecEntry } from './types.ts';
+
+const MAX_OUTPUT = 1 << 20;
+const STDERR_TAIL = 1000;
+const VERSIONS = ['client.authentication.k8s.io/v1', 'client.authentication.k8s.io/v1beta1'];
+
+/** The `reason` of a failure that the user may be able to resolve by signing in. */
+export const SIGN_IN = 'SignInRequired';
+
+/** The result of a plugin. `expires` is in ms since 1970. */
+export interface ExecCredential {
+  readonly token?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly expires?: number;
+}
+
+export interface ExecDeps {
+  readonly env: Env;
+  /** The time limit in ms. */
+  readonly timeout: number;
+  /** The cluster's certificate authority as PEM, for plugins that need it. */
+  readonly ca: string | undefined;
+  /** Rejects if the program at this absolute path isn't allowed to run. */
+  readonly check?: (path: string) => Promise<void>;
+}
+
+/**
+ * Runs a credential plugin once, without a shell, and returns its credential. Aborting the signal kills the plugin and its child processes.
+ * @throws UserError (`credentials`) with the plugin's install hint and the end of its error output
+ * Contract: https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
+ */
+export async function runExecPlugin(
+  entry: ExecEntry,
+  cluster: ClusterEntry,
+  deps: ExecDeps,
+  signal: AbortSignal,
+): Promise<ExecCredential> {
+  if (!VERSIONS.includes(entry.apiVersion)) {
+    throw failed(entry, l10n.t('unsupported apiVersion "{0}"', entry.apiVersion));
+  }
+  if (entry.interactiveMode === 'Always') {
+    throw failed(
+      entry,
+      l10n.t('it requires a terminal'),
+      undefined,
+      l10n.t(
+        'If the plugin can run without a terminal, set its interactiveMode to IfAvailable in the kubeconfig.',
+      ),
+    );
+  }
+  const env = { ...deps.env, ...entry.env };
+  const command = await findCommand(entry.command, env);
+  if (command === undefined) throw failed(entry, l10n.t('command not found'));
+  await deps.check?.(command);
+  const info = JSON.stringify({
+    kind: 'ExecCredential',
+    apiVersion: entry.apiVersion,
+    spec: {
+      interactive: false,
+      ...(entry.provideClusterInfo ? { cluster: clusterInfo(cluster, deps.ca) } : {}),
+    },
+  });
+  const output = await run(entry, command, { ...env, KUBERNETES_EXEC_INFO: info }, deps.timeout, signal);
+  return readCredential(entry, output);
+}
+
+function clusterInfo(cluster: ClusterEntry, ca: string | undefined): object {
+  return {
+    server: cluster.server,
+    ...(cluster.tlsServerName === undefined ? {} : { 'tls-server-name': cluster.tlsServerName }),
+    ...(cluster.insecure ? { 'insecure-skip-tls-verify': true } : {}),
+    ...(ca === undefined ? {} : { 'certificate-authority-data': Buffer.from(ca).toString('base64') }),
+    ...(cluster.proxyUrl === undefined ? {} : { 'proxy-url': cluster.proxyUrl }),
+    ...(cluster.disableCompression ? { 'disable-compression': true } : {}),
+    ...(cluster.execConfig === undefined ? {} : { config: cluster.execConfig }),
+  };
+}
+
+/** Returns the absolute path of a command, or undefined. Searches PATH, but never the current folder. */
+export async function findCommand(command: string, env: Env): Promise<string | undefined> {
+  const windows = process.platform === 'win32';
+  const pathKey = windows ? (Object.keys(env).find((k) => k.toUpperCase() === 'PATH') ?? 'PATH') : 'PATH';
+  if (!isAbsolute(command) && /[/\\]/.test(command)) return undefined;
+  const folders = isAbsolute(command) ? [''] : (env[pathKey] ?? '').split(delimiter).filter(isAbsolute);
+  const endings = windows && extname(command) === '' ? ['.exe', '.com'] : [''];
+  for (const folder of folders) {
+    for (const ending of endings) {
+      const path = folder === '' ? command + ending : join(folder, command + ending);
+      if (await executable(path)) return path;
+    }
+  }
+  return undefined;
+}
+
+async function executable(path: string): Promise<boolean> {
+  try {
+    await access(path, constants.X_OK);
+    return true;
+  } catch {
+    return false; // Missing or not executable: try the next folder.
+  }
+}
+
+function run(
+  entry: ExecEntry,
+  command: string,
+  env: Env,
+  timeout: number,
+  signal: AbortSignal,
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    if (signal.aborted) return reject(signal.reason as Error);
+    const child = spawn(command, [...entry.args], {
+      env,
+      cwd: entry.folder,
+      shell: false,
+      windowsHide: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      // Use a separate process group, so that killing the plugin also kills its child processes.
+      detached: process.platform !== 'win32',
+    });
+    const stdout: Buffer[] = [];
+    let size = 0;
+    let stderr = '';
+    let settled = false;
+    const settle = (error: Error | undefined): void => {
+      if (settled) return;
+      settled = true;
+      clearTimeout(timer);
+      signal.removeEventListener('abort', onAbort);
+      if (error) {
+        kill(child);
+        reject(error);
+      } else resolve(Buffer.concat(stdout).toString('utf8'));
+    };
+    const onAbort = (): void => settle(signal.reason as Error);
+    const timer = setTimeout(() => {
+      settle(failed(entry, l10n.t('no response within {0} s', timeout / 1000), stderr));
+    }, timeout);
+    signal.addEventListener('abort', onAbort, { once: true });
+    child.stdout.on('data', (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > MAX_OUTPUT) settle(failed(entry, l10n.t('its output is too large'), stderr));
+      else stdout.push(chunk);
+    });
+    child.stderr.on(
+      'data',
+      (chunk: Buffer) => (stderr = (stderr + chunk.toString('utf8')).slice(-STDERR_TAIL)),
+    );
+    child.once('error', (error: NodeJS.ErrnoException) => {
+      settle(failed(entry, l10n.t("it couldn't be started ({0})", error.code ?? error.message), ''));
+    });
+    child.once('close', (code, signalName) => {
+      if (code === 0) settle(undefined);
+      else if (signalName) settle(failed(entry, l10n.t('it was terminated by {0}', signalName), stderr));
+      else settle(failed(entry, l10n.t('exit code {0}', code ?? ''), stderr));
+    });
+  });
+}
+
+function kill(child: ChildProcess): void {
+  child.stdout?.destroy();
+  child.stderr?.destroy();
+  if (child.pid === undefined) return;
+  try {
+    if (process.platform === 'win32') child.kill();
+    else process.kill(-child.pid, 'SIGKILL');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+  }
+}
+
+interface ExecOutput {
+  readonly kind?: unknown;
+  readonly apiVersion?: unknown;
+  readonly status?: {
+    readonly token?: string;
+    readonly clientCertificateData?: string;
+    readonly clientKeyData?: string;
+    readonly expirationTimestamp?: string;
+  };
+}
+
+function readCredential(entry: ExecEntry, output: string): ExecCredential {
+  let answer: ExecOutput;
+  try {
+    answer = JSON.parse(output) as ExecOutput;
+  } catch {
+    // The output may contain a secret, so only its length is shown.
+    throw failed(entry, l10n.t("its output ({0} characters) isn't an ExecCredential", output.length), '');
+  }
+  if (answer?.kind !== 'ExecCredential' || answer.apiVersion !== entry.apiVersion) {
+    throw failed(
+      entry,
+      l10n.t("its output isn't an ExecCredential with apiVersion {0}", entry.apiVersion),
+      '',
+    );
+  }
+  const { token, clientCertificateData: cert, clientKeyData: key, expirationTimestamp } = answer.status ?? {};
+  if (!token && !(cert && key)) {
+    throw failed(entry, l10n.t('its output has neither a token nor a client certificate and key'), '');
+  }
+  const expires = expirationTimestamp === undefined ? NaN : Date.parse(expirationTimestamp);
+  return {
+    ...(token ? { token } : {}),
+    ...(cert && key ? { cert, key } : {}),
+    ...(Number.isNaN(expires) ? {} : { expires }),
+  };
+}
+
+/** `stderr` is undefined if the plugin didn't run. In that case, signing in doesn't help. */
+function failed(entry: ExecEntry, why: string, stderr?: string, remedy = entry.installHint): UserError {
+  const output = withoutSecrets(stderr ?? '').trim();
+  const message = l10n.t('Credential plugin {0} failed: {1}.', entry.command, why);
+  return new UserError({
+    code: 'credentials',
+    message: output === '' ? message : `${message}\n${output}`,
+    remedy: remedy ?? l10n.t('Run `kubectl auth whoami` in a terminal. It uses the same plugin.'),
+    ...(stderr === undefined ? {} : { reason: SIGN_IN }),
+  });
+}
+
+/** Removes control characters, and masks what looks like a token. */
+function withoutSecrets(text: string): string {
+  return text
+
+    .replace(/\x1b\[[0-9;?]*[A-Za-z]|[\x00-\x08\x0b-\x1f\x7f]/g, '')
+    .replace(/(?<![\w-])[\w-]{16,}\.[\w-]{8,}\.[\w-]*/g, '***')
+    .replace(/(bearer\s+)[^\s"',}]+/gi, '$1***')
+    .replace(/((?:token|password|secret|key)["']?\s*[:=]\s*["']?)[^\s"',}]+/gi, '$1***');
+}

@@ -1,0 +1,176 @@
+import { stat } from 'node:fs/promises';
+import { delimiter, join, resolve } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { parseKubeconfigFile, type KubeconfigFile } from './kubeconfigFile.ts';
+import type { ClusterEntry, ContextInfo, Env, Kubeconfig, Target, UserEntry } from './types.ts';
+
+export interface KubeconfigDeps {
+  /** Reads a UTF-8 file. Rejects with code `ENOENT` if it doesn't exist. */
+  readFile(path: string): Promise<string>;
+}
+
+/**
+ * Returns the kubeconfig paths from the setting.
+ * If the setting is empty, falls back to `KUBECONFIG` and then to `~/.kube/config`, as kubectl does.
+ */
+export function kubeconfigPaths(setting: readonly string[], env: Env, home: string): readonly string[] {
+  if (setting.length > 0) return setting.map((path) => path.replace(/^~(?=$|[\\/])/, () => home));
+  const listed = (env.KUBECONFIG ?? '').split(delimiter).filter((path) => path !== '');
+  return listed.length > 0 ? listed : [join(home, '.kube', 'config')];
+}
+
+/** Returns a string that changes when one of the files is created, changed, replaced or removed. Follows symbolic links. */
+export async function modifiedAt(paths: readonly string[]): Promise<string> {
+  const stats = await Promise.allSettled(paths.map((path) => stat(path)));
+  return stats
+    .map((one) => (one.status === 'fulfilled' ? `${one.value.mtimeMs} ${one.value.ino}` : 'missing'))
+    .join();
+}
+
+/**
+ * Reads and merges the files by kubectl's rules: each value and each entry comes from the first file that has it. Missing files
+ * are ignored if at least one file exists.
+ * Rules: https://kubernetes.io/docs/concepts/configuration/organize-cluster-access-kubeconfig/#merging-kubeconfig-files
+ * @throws UserError `no-kubeconfig` if there is no file or no content, `bad-kubeconfig` for an invalid file
+ */
+export async function loadKubeconfig(paths: readonly string[], deps: KubeconfigDeps): Promise<Kubeconfig> {
+  const read: KubeconfigFile[] = [];
+  const empty: string[] = [];
+  for (const path of [...new Set(paths.map((p) => resolve(p)))]) {
+    const text = await readIfExists(path, deps);
+    if (text === undefined) continue;
+    const parsed = parseKubeconfigFile(path, text);
+    if (parsed) read.push(parsed);
+    else empty.push(path);
+  }
+  if (read.length === 0) throw notFound(paths, empty);
+  return new Merged(read, [...read.map((f) => f.file), ...empty]);
+}
+
+class Merged implements Kubeconfig {
+  readonly contexts: readonly ContextInfo[];
+  readonly currentContext: string | undefined;
+  readonly files: readonly string[];
+  readonly #clusters: ReadonlyMap<string, ClusterEntry>;
+  readonly #users: ReadonlyMap<string, UserEntry>;
+
+  constructor(read: readonly KubeconfigFile[], files: readonly string[]) {
+    this.files = files;
+    this.currentContext = read.find((f) => f.currentContext !== undefined)?.currentContext;
+    this.#clusters = firstByName(read.flatMap((f) => f.clusters));
+    this.#users = firstByName(read.flatMap((f) => f.users));
+    this.contexts = [...firstByName(read.flatMap((f) => f.contexts)).values()].map((context) => ({
+      name: context.name,
+      cluster: context.cluster,
+      server: this.#clusters.get(context.cluster)?.server ?? '',
+      user: context.user ?? '',
+      namespace: context.namespace ?? 'default',
+      current: context.name === this.currentContext,
+    }));
+  }
+
+  target(contextName?: string): Target {
+    const name = contextName ?? this.currentContext;
+    if (name === undefined) throw this.#noContext();
+    const context = this.contexts.find((c) => c.name === name);
+    if (!context) {
+      throw this.#bad(l10n.t('Context "{0}" doesn\'t exist in {1}.', name, this.files.join(', ')));
+    }
+    const cluster = this.#clusters.get(context.cluster);
+    if (!cluster) {
+      throw this.#bad(
+        l10n.t('Cluster "{0}" of context "{1}" is missing or has no server.', context.cluster, name),
+      );
+    }
+    if (!URL.canParse(cluster.server) || !/^https?:/.test(cluster.server)) {
+      throw this.#bad(
+        l10n.t('Cluster "{0}" has an invalid server address. Use an https:// URL.', cluster.name),
+      );
+    }
+    const user = context.user === '' ? { name: '' } : this.#users.get(context.user);
+    if (!user) {
+      throw this.#bad(l10n.t('User "{0}" of context "{1}" is missing.', context.user, name));
+    }
+    const conflict = contradiction(cluster, user);
+    if (conflict !== undefined) throw this.#bad(conflict);
+    return { context, cluster, user };
+  }
+
+  #noContext(): UserError {
+    if (this.contexts.length === 0) {
+      return new UserError({
+        code: 'no-kubeconfig',
+        message: l10n.t('No contexts in {0}.', this.files.join(', ')),
+        remedy: l10n.t(
+          'Add your cluster to the kubeconfig. The documentation of your Kubernetes provider explains how.',
+        ),
+      });
+    }
+    return new UserError({
+      code: 'no-kubeconfig',
+      message: l10n.t('No current context in {0}.', this.files.join(', ')),
+      remedy: l10n.t('Choose one with Kube Sets: Select Context.'),
+      reason: 'NoCurrentContext',
+    });
+  }
+
+  #bad(message: string): UserError {
+    return new UserError({
+      code: 'bad-kubeconfig',
+      message,
+      remedy: l10n.t('Correct the kubeconfig, or choose another context with Kube Sets: Select Context.'),
+    });
+  }
+}
+
+/** Returns an error message if fields contradict each other. kubectl rejects the same combinations. */
+function contradiction(cluster: ClusterEntry, user: UserEntry): string | undefined {
+  const hasAuthority = cluster.caData !== undefined || cluster.caFile !== undefined;
+  if (cluster.insecure && hasAuthority && cluster.server.startsWith('https:')) {
+    return l10n.t(
+      'Cluster "{0}" has both a certificate authority and insecure-skip-tls-verify. Only one is allowed.',
+      cluster.name,
+    );
+  }
+  const hasToken = user.token !== undefined || user.tokenFile !== undefined;
+  if (hasToken && user.username !== undefined) {
+    return l10n.t('User "{0}" has both a token and a password. Only one is allowed.', user.name);
+  }
+  return undefined;
+}
+
+function firstByName<T extends { readonly name: string }>(all: readonly T[]): Map<string, T> {
+  const byName = new Map<string, T>();
+  for (const one of all) if (!byName.has(one.name)) byName.set(one.name, one);
+  return byName;
+}
+
+async function readIfExists(path: string, deps: KubeconfigDeps): Promise<string | undefined> {
+  try {
+    return await deps.readFile(path);
+  } catch (error) {
+    const code = (error as NodeJS.ErrnoException).code;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    throw new UserError(
+      {
+        code: 'bad-kubeconfig',
+        message: l10n.t("Can't read kubeconfig {0}: {1}.", path, code ?? 'unknown error'),
+        remedy: l10n.t('Check the file and its permissions.'),
+        ...(code === undefined ? {} : { reason: code }),
+      },
+      { cause: error },
+    );
+  }
+}
+
+function notFound(paths: readonly string[], empty: readonly string[]): UserError {
+  return new UserError({
+    code: 'no-kubeconfig',
+    message:
+      empty.length > 0
+        ? l10n.t('Empty kubeconfig: {0}.', empty.join(', '))
+        : l10n.t('No kubeconfig found at {0}.', paths.join(', ')),
+    remedy: l10n.t('Create ~/.kube/config, or set KUBECONFIG or the setting kubesets.kubeconfig.'),
+  });
+}

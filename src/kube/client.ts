@@ -1,0 +1,394 @@
+import { readFile } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
+import type { Dispatcher } from 'undici';
+import type { WebSocket } from 'ws';
+import { Emitter, type Event } from '../base/emitter.ts';
+import { UserError, cancelled } from '../base/errors.ts';
+import { systemClock, type Clock } from '../base/timers.ts';
+import { Agents } from './http/agents.ts';
+import {
+  changes,
+  readOnlyError,
+  type Api,
+  type ApiRequest,
+  type ApiResponse,
+  type Query,
+} from './api/api.ts';
+import { changeError, incompleteResponse } from './http/networkErrors.ts';
+import { decodeList, decodeStatus, isProtobuf, PROTOBUF } from './api/protobuf.ts';
+import { readBody, warningsOf } from './http/response.ts';
+import { Credentials, type Credential } from './auth/credentials.ts';
+import { Dialer } from './http/dialer.ts';
+import type { CredentialsDeps } from './auth/pluginCredential.ts';
+import { proxyFor } from './http/proxy.ts';
+import { ServerClock } from './http/serverClock.ts';
+import { ApiError, fromResponse, fromFailure } from './http/serverErrors.ts';
+import { destroyWhenDead } from './http/silence.ts';
+import type { Env, Log, Target } from './auth/types.ts';
+
+const TIMEOUT = 25_000;
+/** How long (ms) a result of {@link Client.isReachable} is reused. */
+const REACHABLE = 4_000;
+const USER_AGENT = 'kube-sets';
+
+export interface ClientDeps {
+  readonly env: Env;
+  readonly log: Log;
+  readonly clock?: Clock;
+  readonly readFile?: CredentialsDeps['readFile'];
+  /** While this function returns true, the client rejects requests that would change the cluster. */
+  readonly isReadOnly?: () => boolean;
+}
+
+/** Counts of open connections. Idle connections are closed after 4 s. */
+export interface ClientCounts {
+  readonly sockets: number;
+  readonly streams: number;
+  readonly webSockets: number;
+}
+
+/**
+ * Connects to one API server as one user. Most requests and all WebSockets use HTTP/1.1. Streams can be quiet for hours, so they use HTTP/2
+ * if possible: its pings detect dead connections. Connections are reused until the client certificate changes. Every failure is a
+ * UserError. A 401 renews the credentials once.
+ */
+export class Client implements Api {
+  readonly target: Target;
+  readonly clock: ServerClock;
+  readonly #credentials: Credentials;
+  readonly #dialer: Dialer;
+  readonly #agents: Agents;
+  readonly #base: URL;
+  readonly #compress: boolean;
+  readonly #sockets = new Set<WebSocket>();
+  readonly #isReadOnly: () => boolean;
+  readonly #abort = new AbortController();
+  readonly #pluginChanged = new Emitter<void>();
+  #plugin: string | undefined;
+  #reachable: { readonly at: number; readonly answer: Promise<boolean> } | undefined;
+  #streams = 0;
+
+  constructor(target: Target, deps: ClientDeps) {
+    this.target = target;
+    this.#isReadOnly = deps.isReadOnly ?? (() => false);
+    const clock = deps.clock ?? systemClock;
+    this.clock = new ServerClock(clock);
+    this.#base = new URL(target.cluster.server);
+    this.#dialer = new Dialer(this.#base, proxyFor(this.#base, target.cluster.proxyUrl, deps.env));
+    this.#agents = new Agents(this.#dialer, () => this.isReachable());
+    // If the server is on this machine, compression costs more than it saves.
+    const isLocal = /^(localhost|127\..*|\[::1\])$/.test(this.#base.hostname);
+    this.#compress = !isLocal && !target.cluster.disableCompression;
+    this.#credentials = new Credentials(target, {
+      clock,
+      env: deps.env,
+      log: deps.log,
+      readFile: deps.readFile ?? ((path) => readFile(path, 'utf8')),
+      onPlugin: (command) => {
+        this.#plugin = command;
+        this.#pluginChanged.fire();
+      },
+    });
+  }
+
+  get server(): string {
+    return this.target.cluster.server;
+  }
+
+  /** The credential plugin that is currently running, if any. All requests wait for it. */
+  get plugin(): string | undefined {
+    return this.#plugin;
+  }
+
+  get onDidChangePlugin(): Event<void> {
+    return this.#pluginChanged.event;
+  }
+
+  /** Allows a credential plugin to open a login page. Call this when the user has requested something. */
+  allowSignIn(): void {
+    this.#credentials.allowSignIn();
+  }
+
+  counts(): ClientCounts {
+    return { sockets: this.#dialer.open, streams: this.#streams, webSockets: this.#sockets.size };
+  }
+
+  async json<T>(request: ApiRequest): Promise<T> {
+    return (await this.request<T>(request)).body;
+  }
+
+  async text(request: ApiRequest): Promise<string> {
+    return (await this.#read(request)).body.toString('utf8');
+  }
+
+  async request<T>(request: ApiRequest): Promise<ApiResponse<T>> {
+    const { answer, body } = await this.#read(request);
+    const status = answer.statusCode;
+    try {
+      return { status, warnings: warningsOf(answer), body: parse(body, request) as T };
+    } catch {
+      // A canceled HTTP/2 stream ends like a complete one.
+      if (request.multiplexed && /json|protobuf/.test(String(answer.headers['content-type'])))
+        throw incompleteResponse(this.server);
+      throw fromResponse({ status, contentType: 'text/html', text: '' }, this.server);
+    }
+  }
+
+  /**
+   * Returns the body in chunks, for as long as the server keeps the connection open. A dead connection fails within 20 s.
+   * Resolves after the headers have arrived, and rejects for an error response. The request ends when the iteration stops or the
+   * signal aborts.
+   */
+  async stream(request: ApiRequest): Promise<AsyncIterable<Uint8Array>> {
+    const scope = this.#scope(request);
+    try {
+      const answer = await this.#send(request, scope, 0);
+      scope.clearTimeout();
+      return this.#chunks(answer.body, scope);
+    } catch (error) {
+      scope.end();
+      throw fromFailure(error, this.server, scope.signal);
+    }
+  }
+
+  /**
+   * Opens a WebSocket, which the caller must close. If the server rejects the upgrade, the error has the server's message.
+   * `signal` can cancel the opening, but doesn't close an open WebSocket.
+   * Pass `neverStalls` if the server keeps reading even when the pod doesn't. In that case, a silent connection is treated as
+   * dead.
+   */
+  async connect(
+    path: string,
+    query: Query,
+    subprotocols: readonly string[],
+    signal?: AbortSignal,
+    neverStalls = false,
+  ): Promise<WebSocket> {
+    if (path.endsWith('/exec')) this.#assertWritable();
+    const scope = this.#scope({ path, ...(signal ? { signal } : {}) });
+    try {
+      const { openWebSocket } = await import('./http/webSocket.ts');
+      let credential = await this.#credential(scope);
+      for (let renewed = false; ; renewed = true) {
+        const socket = await this.#dialer.dial(credential.tls, scope.signal);
+        const headers = { ...credential.headers, 'user-agent': USER_AGENT };
+        const url = this.#url(path, query);
+        const opened = await openWebSocket({ socket, url, subprotocols, headers, signal: scope.signal });
+        if ('open' in opened) {
+          this.#sockets.add(opened.open);
+          destroyWhenDead(opened.open, socket, neverStalls ? undefined : () => this.isReachable());
+          opened.open.once('close', () => this.#sockets.delete(opened.open));
+          return opened.open;
+        }
+        const next =
+          opened.refused.status === 401 && !renewed ? await this.#renew(credential, scope) : undefined;
+        if (!next) throw fromResponse(opened.refused, this.server);
+        credential = next;
+      }
+    } catch (error) {
+      throw fromFailure(error, this.server, scope.signal);
+    } finally {
+      scope.end();
+    }
+  }
+
+  dispose(): void {
+    if (this.#abort.signal.aborted) return;
+    this.#abort.abort(cancelled());
+    this.#credentials.dispose();
+    for (const socket of this.#sockets) socket.terminate();
+    this.#agents.dispose();
+    this.#dialer.dispose();
+  }
+
+  /** @throws UserError (`forbidden`) if the context is read-only */
+  #assertWritable(): void {
+    if (this.#isReadOnly()) throw readOnlyError(this.target.context.name);
+  }
+
+  async #read(request: ApiRequest): Promise<{ answer: Dispatcher.ResponseData; body: Buffer }> {
+    if (changes(request)) this.#assertWritable();
+    const scope = this.#scope(request);
+    try {
+      const answer = await this.#send(request, scope, request.timeout ?? TIMEOUT);
+      // A long list may take longer than the timeout. From now on, the timeout applies to each chunk.
+      scope.clearTimeout();
+      return { answer, body: await readBody(answer, request.buffer) };
+    } catch (error) {
+      const failure = fromFailure(error, this.server, scope.signal);
+      throw changes(request) ? changeError(failure) : failure;
+    } finally {
+      scope.end();
+    }
+  }
+
+  async *#chunks(body: Dispatcher.ResponseData['body'], scope: Scope): AsyncGenerator<Uint8Array> {
+    this.#streams++;
+    try {
+      for await (const chunk of body) yield chunk as Uint8Array;
+    } catch (error) {
+      throw fromFailure(error, this.server, scope.signal);
+    } finally {
+      this.#streams--;
+      scope.end();
+      body.destroy();
+    }
+  }
+
+  /** Sends a request. After a 401, sends it again with new credentials. Rejects unless the status is 2xx. */
+  async #send(request: ApiRequest, scope: Scope, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
+    const { signal } = scope;
+    let credential = await this.#credential(scope);
+    for (let renewed = false; ; renewed = true) {
+      const answer = await this.#dispatch(request, credential, signal, bodyTimeout);
+      this.clock.update(answer.headers.date?.toString());
+      if (answer.statusCode >= 200 && answer.statusCode < 300) return answer;
+      const body = await readBody(answer);
+      const failed = {
+        status: answer.statusCode,
+        contentType: String(answer.headers['content-type'] ?? ''),
+        text: isProtobuf(body) ? decodeStatus(body) : body.toString('utf8'),
+        retryAfter: answer.headers['retry-after']?.toString(),
+      };
+      const next = failed.status === 401 && !renewed ? await this.#renew(credential, scope) : undefined;
+      if (!next) throw fromResponse(failed, this.server);
+      credential = next;
+    }
+  }
+
+  async #dispatch(
+    request: ApiRequest,
+    credential: Credential,
+    signal: AbortSignal,
+    bodyTimeout: number,
+  ): Promise<Dispatcher.ResponseData> {
+    const { method = 'GET', body } = request;
+    const url = this.#url(request.path, request.query ?? {});
+    const { requests, streams } = this.#agents.of(credential.tls);
+    const send = async (): Promise<Dispatcher.ResponseData> => {
+      const answer = await (bodyTimeout > 0 && !request.multiplexed ? requests : streams).request({
+        origin: url.origin,
+        path: url.pathname + url.search,
+        method,
+        headers: {
+          ...credential.headers,
+          accept: request.protobuf ? `${PROTOBUF}, application/json` : (request.accept ?? 'application/json'),
+          'user-agent': USER_AGENT,
+          ...(this.#compress && bodyTimeout > 0 ? { 'accept-encoding': 'gzip' } : {}),
+          ...(body === undefined ? {} : { 'content-type': request.contentType ?? 'application/json' }),
+        },
+        body: body === undefined ? null : typeof body === 'string' ? body : JSON.stringify(body),
+        signal,
+        headersTimeout: 0,
+        bodyTimeout,
+      });
+      // Without a listener, an error could crash the thread. Code that reads the body also receives the error.
+      answer.body.on('error', () => undefined);
+      return answer;
+    };
+    try {
+      return await send();
+    } catch (error) {
+      // The server may have closed the idle connection just as this request reused it.
+      const code = (error as NodeJS.ErrnoException).code;
+      if (method !== 'GET' || signal.aborted || (code !== 'UND_ERR_SOCKET' && code !== 'ECONNRESET'))
+        throw error;
+      return send();
+    }
+  }
+
+  /** Returns whether the server responds at all. Checks at most every 4 s. */
+  isReachable(): Promise<boolean> {
+    const now = performance.now();
+    if (!this.#reachable || now - this.#reachable.at > REACHABLE) {
+      const answer = this.text({ path: '/version', timeout: 2 * REACHABLE }).then(
+        () => true,
+        (error: unknown) => error instanceof ApiError,
+      );
+      this.#reachable = { at: now, answer };
+    }
+    return this.#reachable.answer;
+  }
+
+  async #credential(scope: Scope): Promise<Credential> {
+    const credential = await orAborted(this.#credentials.current(), scope.signal);
+    scope.startTimeout();
+    return credential;
+  }
+
+  async #renew(rejected: Credential, scope: Scope): Promise<Credential | undefined> {
+    scope.clearTimeout();
+    const credential = await orAborted(this.#credentials.renew(rejected), scope.signal);
+    scope.startTimeout();
+    return credential;
+  }
+
+  #url(path: string, query: Query): URL {
+    const url = new URL(this.#base);
+    url.pathname = url.pathname.replace(/\/$/, '') + path;
+    for (const [key, value] of Object.entries(query)) {
+      if (value === undefined) continue;
+      for (const one of Array.isArray(value) ? (value as readonly string[]) : [value]) {
+        url.searchParams.append(key, String(one));
+      }
+    }
+    return url;
+  }
+
+  /** Returns a scope that aborts when the caller's signal aborts, the client is disposed or the request times out. */
+  #scope(request: ApiRequest): Scope {
+    const { signal, timeout = TIMEOUT } = request;
+    let timer: NodeJS.Timeout | undefined;
+    const controller = new AbortController();
+    const own = this.#abort.signal;
+    const onCaller = (): void => controller.abort(cancelled());
+    const onDispose = (): void => controller.abort(cancelled());
+    if (signal?.aborted) onCaller();
+    if (own.aborted) onDispose();
+    signal?.addEventListener('abort', onCaller, { once: true });
+    own.addEventListener('abort', onDispose, { once: true });
+    return {
+      signal: controller.signal,
+      startTimeout: () => {
+        timer = setTimeout(() => controller.abort(timedOut(this.server, timeout)), timeout);
+      },
+      clearTimeout: () => clearTimeout(timer),
+      end: () => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', onCaller);
+        own.removeEventListener('abort', onDispose);
+      },
+    };
+  }
+}
+
+function parse(body: Buffer, { protobuf, multiplexed }: ApiRequest): unknown {
+  if (protobuf && isProtobuf(body)) return decodeList(body, protobuf);
+  return body.length === 0 && !multiplexed ? undefined : JSON.parse(body.toString('utf8'));
+}
+
+interface Scope {
+  readonly signal: AbortSignal;
+  /** Starts the timeout. The time that a credential plugin takes doesn't count. */
+  startTimeout(): void;
+  clearTimeout(): void;
+  end(): void;
+}
+
+/** Returns the result of `work`, or rejects as soon as the signal aborts. */
+function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
+    else signal.addEventListener('abort', onAbort, { once: true });
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
+  });
+}
+
+function timedOut(server: string, ms: number): UserError {
+  return new UserError({
+    code: 'timeout',
+    message: l10n.t('No response from {0} within {1} s.', server, ms / 1000),
+    remedy: l10n.t('Try again. If this keeps happening, the server is overloaded or the network is slow.'),
+  });
+}

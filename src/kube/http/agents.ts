@@ -1,0 +1,62 @@
+import { Agent } from 'undici';
+import { cancelled } from '../../base/errors.ts';
+import type { Dialer, TlsMaterial } from './dialer.ts';
+import { destroyWhenSilent, PING_INTERVAL } from './silence.ts';
+
+/** The HTTP/2 flow control window. It fits 100 streams of 256 KB each, so an unread stream can't block the others. */
+const CONNECTION_WINDOW = 32 << 20;
+
+interface Pair {
+  readonly tls: TlsMaterial;
+  /** The agent for ordinary requests. It uses HTTP/1.1. */
+  readonly requests: Agent;
+  /** The agent for streams. It uses HTTP/2 if the server supports it. */
+  readonly streams: Agent;
+}
+
+/** The connections to an API server. They are replaced when the TLS material changes. */
+export class Agents {
+  readonly #dialer: Dialer;
+  readonly #isReachable: () => Promise<boolean>;
+  readonly #abort = new AbortController();
+  #pair: Pair | undefined;
+
+  /** If a connection goes quiet, `isReachable` decides whether it is still alive. */
+  constructor(dialer: Dialer, isReachable: () => Promise<boolean>) {
+    this.#dialer = dialer;
+    this.#isReachable = isReachable;
+  }
+
+  of(tls: TlsMaterial): Pair {
+    if (this.#pair?.tls === tls) return this.#pair;
+    // Let requests that are in progress finish with the old certificate.
+    void this.#pair?.requests.close();
+    void this.#pair?.streams.close();
+    this.#pair = { tls, requests: this.#agent(tls, false), streams: this.#agent(tls, true) };
+    return this.#pair;
+  }
+
+  dispose(): void {
+    this.#abort.abort(cancelled());
+    void this.#pair?.requests.destroy();
+    void this.#pair?.streams.destroy();
+  }
+
+  #agent(tls: TlsMaterial, allowH2: boolean): Agent {
+    return new Agent({
+      pipelining: 1,
+      allowH2,
+      h2Options: { pingInterval: PING_INTERVAL, connectionWindowSize: CONNECTION_WINDOW },
+      connect: (_options, callback) => {
+        this.#dialer.dial(tls, this.#abort.signal, allowH2 ? ['h2', 'http/1.1'] : undefined).then(
+          (socket) => {
+            // undici closes a connection whose ping isn't answered. But it sends no pings with HTTP/1.1, or after the server's GOAWAY.
+            if (allowH2) destroyWhenSilent(socket, this.#isReachable);
+            callback(null, socket);
+          },
+          (error: unknown) => callback(error as Error, null),
+        );
+      },
+    });
+  }
+}

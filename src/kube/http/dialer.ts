@@ -1,0 +1,198 @@
+import { connect as netConnect, isIP, type Socket } from 'node:net';
+import {
+  checkServerIdentity,
+  connect as tlsConnect,
+  createSecureContext,
+  type SecureContext,
+} from 'node:tls';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+
+const CONNECT_TIMEOUT = 15_000;
+
+/** The TLS options for a connection. Certificates and keys are PEM-encoded. */
+export interface TlsMaterial {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly insecure: boolean;
+  readonly serverName?: string;
+}
+
+/** Opens all sockets to an API server. Handles TLS, proxies and timeouts, and counts the sockets. */
+export class Dialer {
+  readonly #server: URL;
+  readonly #proxy: URL | undefined;
+  readonly #open = new Set<Socket>();
+  /** What connections with the same TLS material share. Parsing the certificates takes about as long as a handshake. */
+  #shared: { readonly of: TlsMaterial; readonly secureContext: SecureContext; session?: Buffer } | undefined;
+  #disposed = false;
+
+  constructor(server: URL, proxy: URL | undefined) {
+    this.#server = server;
+    this.#proxy = proxy;
+  }
+
+  /** The number of TCP connections that are open or being opened. */
+  get open(): number {
+    return this.#open.size;
+  }
+
+  /**
+   * Returns a connected socket that uses one of `protocols` (ALPN). Rejects with the system's error, a UserError, or the signal's reason.
+   */
+  async dial(tls: TlsMaterial, signal?: AbortSignal, protocols = ['http/1.1']): Promise<Socket> {
+    const controller = new AbortController();
+    const timer = setTimeout(() => controller.abort(timedOut()), CONNECT_TIMEOUT);
+    const onAbort = (): void => controller.abort(signal?.reason);
+    if (signal?.aborted) onAbort();
+    else signal?.addEventListener('abort', onAbort, { once: true });
+    try {
+      const secure = this.#server.protocol === 'https:';
+      const tunnel = this.#proxy ? await this.#viaProxy(this.#proxy, controller.signal) : undefined;
+      const socket = secure ? this.#encrypt(tls, tunnel, protocols) : (tunnel ?? netConnect(this.#address));
+      this.#keep(socket);
+      await ready(socket, secure ? 'secureConnect' : 'connect', controller.signal);
+      socket.setNoDelay(true);
+      // Detect a dead connection even when it is idle. After 8 s, the system sends up to 10 probes, one per second.
+      socket.setKeepAlive(true, 8_000);
+      return socket;
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', onAbort);
+    }
+  }
+
+  dispose(): void {
+    this.#disposed = true;
+    for (const socket of this.#open) socket.destroy();
+  }
+
+  #keep(socket: Socket): void {
+    if (this.#disposed) socket.destroy();
+    this.#open.add(socket);
+    // Without a listener, an error could crash the thread. Code that uses the socket also receives the error.
+    socket.on('error', () => undefined);
+    socket.once('close', () => this.#open.delete(socket));
+  }
+
+  get #address(): { readonly host: string; readonly port: number } {
+    return { host: hostOf(this.#server), port: portOf(this.#server) };
+  }
+
+  #encrypt(tls: TlsMaterial, tunnel: Socket | undefined, protocols: string[]): Socket {
+    const name = tls.serverName ?? this.#address.host;
+    const { ca, cert, key } = tls;
+    if (this.#shared?.of !== tls)
+      this.#shared = { of: tls, secureContext: createSecureContext({ ca, cert, key }) };
+    const shared = this.#shared;
+    const socket = tlsConnect({
+      ...(tunnel ? { socket: tunnel } : this.#address),
+      ...(isIP(name) ? {} : { servername: name }),
+      checkServerIdentity: (_host, certificate) => checkServerIdentity(name, certificate),
+      rejectUnauthorized: !tls.insecure,
+      ALPNProtocols: protocols,
+      secureContext: shared.secureContext,
+      session: shared.session,
+    });
+    socket.on('session', (next: Buffer) => (shared.session = next));
+    tunnel?.on('error', (error) => socket.destroy(error));
+    socket.once('close', () => tunnel?.destroy());
+    return socket;
+  }
+
+  async #viaProxy(proxy: URL, signal: AbortSignal): Promise<Socket> {
+    return proxy.protocol.startsWith('socks') ? this.#viaSocks(proxy) : this.#viaConnect(proxy, signal);
+  }
+
+  async #viaSocks(proxy: URL): Promise<Socket> {
+    const { SocksClient } = await import('socks');
+    const { socket } = await SocksClient.createConnection({
+      proxy: {
+        host: hostOf(proxy),
+        port: Number(proxy.port || 1080),
+        type: 5,
+        ...(proxy.username === '' ? {} : { userId: decodeURIComponent(proxy.username) }),
+        ...(proxy.password === '' ? {} : { password: decodeURIComponent(proxy.password) }),
+      },
+      command: 'connect',
+      destination: this.#address,
+      timeout: CONNECT_TIMEOUT,
+    });
+    return socket;
+  }
+
+  async #viaConnect(proxy: URL, signal: AbortSignal): Promise<Socket> {
+    const target = `${this.#server.hostname}:${portOf(this.#server)}`;
+    const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
+    // Importing `node:http` also loads Node's WebSocket client, which would delay the worker's start.
+    const http = await (proxy.protocol === 'https:' ? import('node:https') : import('node:http'));
+    return new Promise((resolve, reject) => {
+      const request = http.request({
+        host: hostOf(proxy),
+        port: portOf(proxy),
+        method: 'CONNECT',
+        path: target,
+        agent: false,
+        signal,
+        headers: {
+          host: target,
+          ...(credentials === ':'
+            ? {}
+            : { 'proxy-authorization': `Basic ${Buffer.from(credentials).toString('base64')}` }),
+        },
+      });
+      request.once('connect', (response, socket: Socket, head: Buffer) => {
+        if (response.statusCode === 200) {
+          if (head.length > 0) socket.unshift(head);
+          resolve(socket);
+          return;
+        }
+        socket.destroy();
+        reject(rejectedByProxy(proxy, response.statusCode ?? 0));
+      });
+      request.once('error', reject);
+      request.end();
+    });
+  }
+}
+
+function ready(socket: Socket, event: 'connect' | 'secureConnect', signal: AbortSignal): Promise<void> {
+  // A proxy's tunnel is already connected.
+  if (event === 'connect' && !socket.connecting && !socket.destroyed) return Promise.resolve();
+  return new Promise((resolve, reject) => {
+    const settle = (error?: Error): void => {
+      signal.removeEventListener('abort', onAbort);
+      socket.removeListener('error', settle);
+      socket.removeListener('close', onClose);
+      socket.removeListener(event, onReady);
+      if (error === undefined) return resolve();
+      socket.once('error', () => undefined); // The promise reports the error.
+      socket.destroy();
+      reject(error);
+    };
+    const onAbort = (): void => settle(signal.reason as Error);
+    const onReady = (): void => settle();
+    const onClose = (): void => settle(Object.assign(new Error('Closed'), { code: 'ECONNRESET' }));
+    if (signal.aborted) return settle(signal.reason as Error);
+    signal.addEventListener('abort', onAbort, { once: true });
+    socket.once('error', settle);
+    socket.once('close', onClose);
+    socket.once(event, onReady);
+  });
+}
+
+const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, '');
+const portOf = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+const timedOut = (): Error => Object.assign(new Error('Connecting took too long'), { code: 'ETIMEDOUT' });
+
+function rejectedByProxy(proxy: URL, status: number): UserError {
+  return new UserError({
+    code: 'unreachable',
+    message:
+      status === 407
+        ? l10n.t('Proxy {0} requires authentication (407).', proxy.host)
+        : l10n.t('Proxy {0} rejected the connection to the API server ({1}).', proxy.host, status),
+    remedy: l10n.t('Check `proxy-url` in the kubeconfig, or HTTPS_PROXY and NO_PROXY.'),
+  });
+}

@@ -1,0 +1,141 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+
+/** The error codes that Node and undici use for network failures. Other errors are bugs. */
+const NETWORK = new Map<string, (server: string) => string>([
+  ['ECONNREFUSED', (server) => l10n.t('Connection refused by {0}.', server)],
+  ['ETIMEDOUT', (server) => l10n.t('No response from {0}.', server)],
+  ['UND_ERR_CONNECT_TIMEOUT', (server) => l10n.t('No response from {0}.', server)],
+  ['UND_ERR_HEADERS_TIMEOUT', (server) => l10n.t('No response from {0}.', server)],
+  ['UND_ERR_BODY_TIMEOUT', (server) => l10n.t('Incomplete response from {0}.', server)],
+  ['ENOTFOUND', (server) => l10n.t('Unknown host: {0}.', server)],
+  ['EAI_AGAIN', (server) => l10n.t('DNS lookup failed for {0}.', server)],
+  ['EHOSTUNREACH', (server) => l10n.t('No route to {0}.', server)],
+  ['ENETUNREACH', (server) => l10n.t('No route to {0}.', server)],
+  ['EHOSTDOWN', (server) => l10n.t('Host is down: {0}.', server)],
+  ['ECONNRESET', connectionLost],
+  ['ECONNABORTED', connectionLost],
+  ['EPIPE', connectionLost],
+  ['ERR_STREAM_PREMATURE_CLOSE', connectionLost],
+  ['ERR_HTTP2_STREAM_ERROR', connectionLost],
+  ['ERR_HTTP2_SESSION_ERROR', connectionLost],
+  // The server reset an HTTP/2 stream before the headers.
+  ['UND_ERR_INFO', connectionLost],
+  // A compressed response was cut off.
+  ['Z_BUF_ERROR', connectionLost],
+  ['UND_ERR_SOCKET', connectionLost],
+  ['UND_ERR_CLOSED', connectionLost],
+  ['UND_ERR_DESTROYED', connectionLost],
+  ['EADDRNOTAVAIL', (server) => l10n.t('No free local port for a connection to {0}.', server)],
+  ['EPROTO', notTls],
+  ['ERR_SSL_WRONG_VERSION_NUMBER', notTls],
+  ['ERR_SSL_PACKET_LENGTH_TOO_LONG', notTls],
+]);
+
+function connectionLost(server: string): string {
+  return l10n.t('Lost connection to {0}.', server);
+}
+
+function notTls(server: string): string {
+  return l10n.t('No TLS response from {0}. The server may use http:// instead.', server);
+}
+
+interface TlsProblem {
+  readonly message: string;
+  readonly remedy: string;
+}
+
+function unknownAuthority(server: string): TlsProblem {
+  return {
+    message: l10n.t('Unknown certificate authority: {0}.', server),
+    remedy: l10n.t(
+      'Check `certificate-authority-data` in the kubeconfig. It is outdated if the cluster was re-created.',
+    ),
+  };
+}
+
+const TLS = new Map<string, (server: string) => TlsProblem>([
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', unknownAuthority],
+  ['UNABLE_TO_GET_ISSUER_CERT', unknownAuthority],
+  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', unknownAuthority],
+  ['SELF_SIGNED_CERT_IN_CHAIN', unknownAuthority],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', unknownAuthority],
+  ['CERT_SIGNATURE_FAILURE', unknownAuthority],
+  ['CERT_UNTRUSTED', unknownAuthority],
+  [
+    'CERT_HAS_EXPIRED',
+    (server) => ({
+      message: l10n.t('Expired certificate: {0}.', server),
+      remedy: l10n.t("Renew the cluster's certificates, or correct this computer's clock."),
+    }),
+  ],
+  [
+    'CERT_NOT_YET_VALID',
+    (server) => ({
+      message: l10n.t('Certificate not valid yet: {0}.', server),
+      remedy: l10n.t('Check the clocks of this computer and the server.'),
+    }),
+  ],
+  [
+    'ERR_TLS_CERT_ALTNAME_INVALID',
+    (server) => ({
+      message: l10n.t("Certificate doesn't match the address {0}.", server),
+      remedy: l10n.t('Use a name from the certificate, or set `tls-server-name` for the cluster.'),
+    }),
+  ],
+]);
+
+/** Explains network and TLS errors. Returns undefined for all others, which are bugs. */
+export function networkError(error: unknown, server: string): UserError | undefined {
+  for (const code of codesOf(error)) {
+    const tls = TLS.get(code)?.(server);
+    if (tls) return new UserError({ code: 'bad-certificate', ...tls, reason: code }, { cause: error });
+    // This TLS alert from the server is usually about the client's certificate.
+    if (/^ERR_SSL_.*ALERT/.test(code)) {
+      return new UserError(
+        {
+          code: 'unauthorized',
+          message: l10n.t('TLS handshake failed: {0} probably rejected the client certificate.', server),
+          remedy: l10n.t('Sign in to the cluster again, then refresh.'),
+          reason: code,
+        },
+        { cause: error },
+      );
+    }
+    const message = NETWORK.get(code)?.(server);
+    if (message !== undefined) return unreachable(message, code, error);
+  }
+  return undefined;
+}
+
+export function incompleteResponse(server: string): UserError {
+  return unreachable(l10n.t('Incomplete response from {0}.', server), 'Incomplete');
+}
+
+function unreachable(message: string, reason: string, cause?: unknown): UserError {
+  const remedy = l10n.t('Check that the cluster is running and that your network, VPN or proxy works.');
+  return new UserError({ code: 'unreachable', message, remedy, reason }, { cause });
+}
+
+/** The codes of errors that occur before the server receives the request. */
+const NOT_SENT =
+  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|EADDRNOTAVAIL|EPROTO|UND_ERR_CONNECT_TIMEOUT|ERR_SSL_.*)$/;
+
+/** Returns the error for a failed attempt to change the cluster. If the change may have been applied anyway, the remedy says so. */
+export function changeError(error: unknown): unknown {
+  if (!(error instanceof UserError) || (error.code !== 'unreachable' && error.code !== 'timeout'))
+    return error;
+  if (NOT_SENT.test(error.reason ?? '')) return error;
+  const remedy = l10n.t('The change may have been applied anyway. Check the cluster before you try again.');
+  return new UserError({ ...error.toData(), remedy }, { cause: error });
+}
+
+function codesOf(error: unknown, depth = 0): string[] {
+  if (!(error instanceof Error) || depth > 4) return [];
+  const own = (error as NodeJS.ErrnoException).code;
+  const inner = error instanceof AggregateError ? error.errors : [];
+  return [
+    ...(typeof own === 'string' ? [own] : []),
+    ...[error.cause, ...(inner as unknown[])].flatMap((e) => codesOf(e, depth + 1)),
+  ];
+}

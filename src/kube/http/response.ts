@@ -1,0 +1,61 @@
+import type { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
+import * as l10n from '@vscode/l10n';
+import type { Dispatcher } from 'undici';
+import { UserError } from '../../base/errors.ts';
+
+const gunzipAsync = promisify(gunzip);
+/** The maximum size of a decompressed response in bytes. A typical list page is a few megabytes. */
+const MAX_BYTES = 128 << 20;
+
+/** Memory for one response at a time. Reusing it for the pages of a long list avoids most major garbage collections. */
+export class ResponseBuffer {
+  #bytes = Buffer.alloc(0);
+
+  /** Returns the body. The next call overwrites it. */
+  async read(body: Readable): Promise<Buffer> {
+    let size = 0;
+    body.on('data', (chunk: Buffer) => {
+      const end = size + chunk.length;
+      if (end > MAX_BYTES) return void body.destroy(tooLarge());
+      if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], Math.min(2 * end, MAX_BYTES));
+      this.#bytes.set(chunk, size);
+      size = end;
+    });
+    await finished(body);
+    return this.#bytes.subarray(0, size);
+  }
+}
+
+/** Returns the uncompressed body. @throws UserError if it is larger than {@link MAX_BYTES} */
+export async function readBody(
+  { body, headers }: Dispatcher.ResponseData,
+  buffer = new ResponseBuffer(),
+): Promise<Buffer> {
+  const bytes = await buffer.read(body);
+  if (headers['content-encoding'] !== 'gzip') return bytes;
+  try {
+    return await gunzipAsync(bytes, { maxOutputLength: MAX_BYTES });
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' ? tooLarge() : error;
+  }
+}
+
+function tooLarge(): UserError {
+  return new UserError({
+    code: 'server',
+    message: l10n.t("The server's response is larger than {0} MB.", MAX_BYTES >> 20),
+    remedy: l10n.t('Select fewer namespaces.'),
+  });
+}
+
+/** Returns the texts of `Warning: 299 - "text"` headers (RFC 7234, section 5.5). */
+export function warningsOf(answer: Dispatcher.ResponseData): readonly string[] {
+  const header = answer.headers.warning;
+  const all = header === undefined ? [] : Array.isArray(header) ? header : [header];
+  return all.flatMap((line) =>
+    [...line.matchAll(/\b299 \S+ "((?:[^"\\]|\\.)*)"/g)].map((m) => (m[1] ?? '').replace(/\\(.)/g, '$1')),
+  );
+}

@@ -1,0 +1,176 @@
+import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.js';
+import * as l10n from '@vscode/l10n';
+import { UserError, cancelled, type ErrorCode } from '../../base/errors.ts';
+import { networkError } from './networkErrors.ts';
+
+export class ApiError extends UserError {
+  readonly status: number;
+  readonly body: V1Status | undefined;
+  /** The delay from the `Retry-After` header, in ms. */
+  readonly retryAfter: number | undefined;
+
+  constructor(
+    data: ConstructorParameters<typeof UserError>[0],
+    answer: { status: number; body: V1Status | undefined; retryAfter: number | undefined },
+  ) {
+    super(data);
+    this.status = answer.status;
+    this.body = answer.body;
+    this.retryAfter = answer.retryAfter;
+  }
+}
+
+export interface ErrorResponse {
+  readonly status: number;
+  readonly contentType: string;
+  readonly text: string;
+  readonly retryAfter?: string | undefined;
+}
+
+/** Returns the error for a response that isn't 2xx. `server` is the API server's address to show in messages. */
+export function fromResponse(answer: ErrorResponse, server: string): ApiError {
+  const body = parseStatus(answer.text);
+  const seconds = Number(answer.retryAfter ?? body?.details?.retryAfterSeconds);
+  const retryAfter = Number.isFinite(seconds) ? seconds * 1000 : undefined;
+  const { code, message, remedy } = body
+    ? explain(answer.status, body, server)
+    : notKubernetes(answer, server);
+  const reason = body?.reason;
+  return new ApiError(
+    { code, message, ...(remedy === undefined ? {} : { remedy }), ...(reason ? { reason } : {}) },
+    { status: answer.status, body, retryAfter },
+  );
+}
+
+/** Returns the error for a Status object inside a watch stream. */
+export function fromStatus(status: V1Status, server: string): ApiError {
+  const retry = status.details?.retryAfterSeconds;
+  return fromResponse(
+    {
+      status: status.code ?? 500,
+      contentType: 'application/json',
+      text: JSON.stringify({ ...status, kind: 'Status' }),
+      retryAfter: retry === undefined ? undefined : String(retry),
+    },
+    server,
+  );
+}
+
+/** Returns the error to show for a thrown value. Explains network and TLS errors, and returns bugs unchanged. */
+export function fromFailure(error: unknown, server: string, signal?: AbortSignal): unknown {
+  if (error instanceof UserError) return error;
+  if (signal?.aborted) return signal.reason instanceof UserError ? signal.reason : cancelled();
+  return networkError(error, server) ?? error;
+}
+
+function parseStatus(text: string): V1Status | undefined {
+  if (!text.trimStart().startsWith('{')) return undefined;
+  try {
+    const value = JSON.parse(text) as V1Status;
+    return value.kind === 'Status' ? value : undefined;
+  } catch {
+    return undefined; // Incomplete, or not JSON
+  }
+}
+
+interface Explained {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly remedy?: string;
+}
+
+function explain(status: number, body: V1Status, server: string): Explained {
+  const message = body.message ?? body.reason ?? String(status);
+  switch (status) {
+    case 401:
+      return unauthorized(server);
+    case 403:
+      return forbidden(message);
+    case 404:
+      return { code: 'not-found', message };
+    case 409:
+      return { code: 'conflict', message };
+    case 410:
+      return { code: 'gone', message };
+    case 400:
+    case 405:
+    case 406:
+    case 413:
+    case 415:
+    case 422:
+      return { code: 'invalid', message };
+    case 429:
+      return {
+        code: 'server',
+        message: l10n.t('The server is busy: {0}', message),
+        remedy: l10n.t('Try again in a moment.'),
+      };
+    case 503:
+      return { code: 'server', message: l10n.t("The server isn't ready: {0}", message) };
+    case 504:
+      return { code: 'timeout', message: l10n.t('The server timed out: {0}', message) };
+    default:
+      return { code: 'server', message: l10n.t('Server error {0}: {1}', status, message) };
+  }
+}
+
+/** Matches `pods is forbidden: User "ada" cannot list resource "pods" in API group "" in the namespace "shop"`, and an optional reason. */
+const DENIED =
+  /User "([^"]*)" cannot (\S+) resource "([^"]*)" in API group "[^"]*" (?:in the namespace "([^"]*)"|at the cluster scope)(?:: (.+))?/;
+
+/** A 403 comes from an authorizer, or from admission: a quota, a policy or a webhook. */
+function forbidden(message: string): Explained {
+  const denied = DENIED.exec(message);
+  if (!denied) return { code: 'forbidden', message };
+  const [, user = '', verb = '', resource = '', namespace, reason] = denied;
+  const missing =
+    namespace === undefined
+      ? l10n.t('No cluster-wide permission to {0} {1} (user {2})', verb, resource, user)
+      : l10n.t('No permission to {0} {1} in namespace {2} (user {3})', verb, resource, namespace, user);
+  return {
+    code: 'forbidden',
+    message: reason === undefined ? `${missing}.` : `${missing}: ${reason}`,
+    remedy: l10n.t('Ask your cluster administrator for access, or select another context or namespace.'),
+  };
+}
+
+function unauthorized(server: string): Explained {
+  return {
+    code: 'unauthorized',
+    message: l10n.t('Invalid or expired credentials for {0}.', server),
+    remedy: l10n.t('Sign in to the cluster again, then refresh.'),
+  };
+}
+
+function notKubernetes(answer: ErrorResponse, server: string): Explained {
+  if (answer.status === 401) return unauthorized(server);
+  if (answer.status === 407) {
+    return {
+      code: 'unreachable',
+      message: l10n.t('The proxy requires authentication to reach {0} (407).', server),
+      remedy: l10n.t("Add the proxy's user name and password to `proxy-url` or HTTPS_PROXY."),
+    };
+  }
+  // Plain text, for example from a kubelet, is useful. HTML isn't.
+  const html = answer.contentType.includes('html') || /^\s*</.test(answer.text);
+  const text = html ? '' : answer.text.trim().slice(0, 500);
+  const code: ErrorCode =
+    answer.status === 404 ? 'not-found' : answer.status === 403 ? 'forbidden' : 'server';
+  if (text !== '') {
+    const message = l10n.t('HTTP {0}: {1}', answer.status, text);
+    // Go's response to a plain HTTP request on a TLS port.
+    if (!/HTTP request to an HTTPS server/.test(text)) return { code, message };
+    return {
+      code,
+      message,
+      remedy: l10n.t('Use an https:// address for the server in the kubeconfig.'),
+    };
+  }
+  return {
+    code: html ? 'server' : code,
+    message: l10n.t('Not a Kubernetes API server: {0} (HTTP {1}).', server, answer.status),
+    remedy: l10n.t(
+      "Check the server's address in the kubeconfig. A proxy or a login page may have responded instead.",
+    ),
+  };
+}

@@ -1,0 +1,246 @@
+import * as l10n from '@vscode/l10n';
+import { eolOf, scalarText, sequencesAtKey } from '../yaml/layout.ts';
+import { documentAt } from '../yaml/locate.ts';
+import { mapAt, stringAt } from '../yaml/nodes.ts';
+import { enums } from '../schema/enums.ts';
+import { fieldsOf } from '../schema/fields.ts';
+import { gapOf } from '../schema/gaps.ts';
+import { objectType, placeAt, type SchemaPlace } from '../schema/places.ts';
+import { newestVersion, type Version } from '../schema/versions.ts';
+import { labelsIn } from '../workspace/selectors.ts';
+import { literal, type Completion } from './completion.ts';
+import { cursorAt, type Cursor } from './cursor.ts';
+import { fieldKeys, type Layout } from './fieldKeys.ts';
+import { kindValues, versionValues } from './kindValues.ts';
+import { labelPairs, labelPlace, nodeLabels } from './labels.ts';
+import type { Sources, Value, Writing } from './sources.ts';
+import { valuesOf } from './values.ts';
+import { isBegun, wholeObjects } from './wholeObjects.ts';
+
+export interface CompletionRequest extends Sources {
+  readonly offset: number;
+  /** Whether to include fields and enum values. Other YAML extensions may already offer them. */
+  readonly fields: boolean;
+  /** The target version of Kubernetes. Defaults to the newest supported version. */
+  readonly version?: Version;
+}
+
+export async function complete(request: CompletionRequest): Promise<readonly Completion[]> {
+  const { text } = request.file.manifest;
+  const cursor = cursorAt(text, request.offset);
+  if (!cursor) return [];
+  const eol = eolOf(text);
+  if (isBegun(text, cursor) && cursor.object.length === 0 && !cursor.flow) {
+    const other = request.fields && cursor.expects === 'key' ? fieldsAt(cursor, request, eol) : [];
+    return [...wholeObjects(text, cursor, eol), ...other];
+  }
+  const only = cursor.path.length === 1 && cursor.expects === 'value' ? cursor.path[0] : undefined;
+  if (only === 'kind') return kindValues(text, cursor, eol);
+  if (only === 'apiVersion') return versionValues(cursor);
+  return [...(await references(cursor, request)), ...(request.fields ? fieldsAt(cursor, request, eol) : [])];
+}
+
+function typeOf({ apiVersion, kind }: Cursor): string {
+  // While the kind is unknown, offer the fields that all objects have.
+  return objectType(apiVersion, kind) ?? 'Namespace';
+}
+
+function placeOf(cursor: Cursor): SchemaPlace | undefined {
+  const known = objectType(cursor.apiVersion, cursor.kind) !== undefined;
+  // For custom resources, only the `metadata` fields are known.
+  if (!known && (cursor.kind !== undefined || cursor.path.length > 0) && cursor.path[0] !== 'metadata')
+    return undefined;
+  return placeAt(typeOf(cursor), cursor.path);
+}
+
+/**
+ * Returns the fields and enum values to offer at the cursor. If the cursor is directly below a list item's dash, that item's fields come
+ * first.
+ */
+function fieldsAt(cursor: Cursor, request: CompletionRequest, eol: string): readonly Completion[] {
+  const own = ownFields(cursor, request, eol);
+  if (!cursor.item) return own;
+  const after = own.map((completion) => ({ ...completion, sort: `4${completion.sort}` }));
+  return [...ownFields(cursor.item, request, eol), newItem(cursor), ...after];
+}
+
+function newItem({ range }: Cursor): Completion {
+  return {
+    label: '-',
+    kind: 'value',
+    detail: l10n.t('new item'),
+    snippet: '- $0',
+    range,
+    sort: '3',
+    again: true,
+  };
+}
+
+function ownFields(cursor: Cursor, request: CompletionRequest, eol: string): readonly Completion[] {
+  const place = placeOf(cursor);
+  if (!place) return [];
+  const begins = listBegins(cursor, place);
+  if (place.holds !== 'one' && !begins) return [];
+  if (!fieldsOf(place.type)) {
+    const words = wordsOf(cursor, place, begins ? '- ' : '');
+    return begins && words.length === 0 ? [newItem(cursor)] : words;
+  }
+  if (cursor.expects === 'value' || (begins && cursor.item)) return [];
+  return keysOf(cursor, place.type, begins, request, eol);
+}
+
+/** Completes the keys of a map. In a list, each completion starts a new item with a dash. */
+function keysOf(
+  cursor: Cursor,
+  type: string,
+  begins: boolean,
+  { file: { manifest }, version = newestVersion }: CompletionRequest,
+  eol: string,
+): readonly Completion[] {
+  const root = documentAt(manifest, cursor.document.start)?.root;
+  const layout: Layout = { eol, atKey: root ? sequencesAtKey(manifest.text, root) : false };
+  const keys = begins
+    ? fieldKeys({ ...cursor, keys: new Map() }, type, layout, '- ')
+    : fieldKeys(cursor, type, layout);
+  return keys.filter(({ label }) => !gapOf(type, label, version));
+}
+
+/** Returns whether a new list item, including its dash, can be inserted here. */
+function listBegins(cursor: Cursor, place: SchemaPlace): boolean {
+  return cursor.expects === 'key' && place.holds === 'list' && !cursor.colon && !cursor.flow;
+}
+
+function wordsOf(cursor: Cursor, place: SchemaPlace, dash: string): readonly Completion[] {
+  if (cursor.expects === 'key' && dash === '') return [];
+  const words = place.type === 'boolean' ? ['true', 'false'] : (allowed(place, cursor) ?? []);
+  return words.map((word, i) => ({
+    ...replacing(cursor, word, dash, place.type === 'boolean'),
+    kind: 'enum' as const,
+    sort: `2${String(i).padStart(2, '0')}`,
+  }));
+}
+
+/** Returns the valid enum values. In a pod template, the values for `restartPolicy` depend on the workload's kind. */
+function allowed({ owner, field }: SchemaPlace, { kind, path }: Cursor): readonly string[] | undefined {
+  const words = enums[owner]?.[field.name]?.values;
+  if (owner !== 'PodSpec' || field.name !== 'restartPolicy' || kind === 'Pod') return words;
+  const job = kind === 'Job' || kind === 'CronJob';
+  return path.includes('template') ? words?.filter((word) => (word === 'Always') !== job) : words;
+}
+
+async function references(cursor: Cursor, request: CompletionRequest): Promise<readonly Completion[]> {
+  const place = placeOf(cursor);
+  if (!place || fieldsOf(place.type)) return [];
+  const { field, owner } = place;
+  const writing = writingAt(cursor, request);
+  const map = cursor.expects === 'key' && !cursor.colon && place.holds === 'map';
+  if (field.holds === 'map') return labels(cursor, place, { map, writing, request });
+  if (cursor.expects === 'key') return [];
+  const context = { cursor, sources: request, writing };
+  const values = await (valuesOf(`${owner}.${field.name}`, context) ?? valuesOf(holderOf(cursor), context));
+  return (values ?? []).map((value, i) => named(cursor, value, i, place.type));
+}
+
+/** If the cursor is in a `name` field, returns the parent field, such as `PersistentVolumeSpec.claimRef`. */
+function holderOf(cursor: Cursor): string {
+  const { path } = cursor;
+  if (path.at(-1) !== 'name') return '';
+  const place = placeAt(typeOf(cursor), path.slice(0, typeof path.at(-2) === 'number' ? -2 : -1));
+  return place ? `${place.owner}.${place.field.name}` : '';
+}
+
+function named(cursor: Cursor, { value, from }: Value, i: number, type: string): Completion {
+  return {
+    ...replacing(cursor, value, '', type === 'intOrString' && /^\d+$/.test(value)),
+    kind: 'reference',
+    ...(from === undefined ? {} : { detail: from }),
+    sort: `1${String(i).padStart(4, '0')}`,
+  };
+}
+
+function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: Sources): Writing {
+  const found = manifest.documents.find(
+    ({ range }) => range.start < document.end && document.start < range.end,
+  );
+  const node = mapAt(found?.root, ...steps);
+  const object = found?.objects.find((one) => one.node === node);
+  return { object, node, namespace: stringAt(node, 'metadata', 'namespace') };
+}
+
+/** Completes a new label, or the value of an existing one. */
+async function labels(
+  cursor: Cursor,
+  { owner, field }: SchemaPlace,
+  {
+    map,
+    writing,
+    request,
+  }: { readonly map: boolean; readonly writing: Writing; readonly request: CompletionRequest },
+): Promise<readonly Completion[]> {
+  const path = map ? cursor.path : cursor.path.slice(0, -1);
+  const place = labelPlace(owner, field.name, path);
+  if (!place || (!map && cursor.expects === 'key')) return [];
+  const pairs =
+    place === 'node'
+      ? [...(await nodeLabels(request))].flatMap(([key, values]) =>
+          (values.size === 0 ? [''] : [...values]).map((value) => ({
+            key,
+            value,
+            from: l10n.t('node label'),
+          })),
+        )
+      : labelPairs(place, request, writing);
+  const written = labelsIn(mapAt(writing.node, ...path));
+  const sorted = (i: number): string => `1${String(i).padStart(4, '0')}`;
+  if (map) {
+    return pairs
+      .filter(({ key }) => !cursor.keys.has(key) && !written.has(key))
+      .map(({ key, value, from }, i) => ({
+        ...pair(cursor, key, value),
+        detail: from,
+        sort: sorted(i),
+      }));
+  }
+  const own = pairs.filter(({ key, value }) => key === cursor.path.at(-1) && value !== '');
+  return own.map(({ value, from }, i) => ({
+    ...named(cursor, { value, from }, i, 'string'),
+    sort: sorted(i),
+  }));
+}
+
+function pair(cursor: Cursor, key: string, value: string): Omit<Completion, 'sort'> {
+  const text = `${scalarText(key, cursor.flow)}: ${value === '' ? '""' : scalarText(value, cursor.flow)}`;
+  const { range } = cursor;
+  return {
+    label: `${key}: ${value}`,
+    kind: 'value',
+    snippet: literal(text),
+    range,
+    filter: quoted(cursor, key),
+  };
+}
+
+/**
+ * Returns a completion that replaces the typed text, keeping or adding quotes as needed. Set `plain` for non-string values, which are never
+ * quoted.
+ */
+function replacing(
+  cursor: Cursor,
+  value: string,
+  dash: string,
+  plain: boolean,
+): Pick<Completion, 'label' | 'snippet' | 'range' | 'filter'> {
+  const text = plain ? value : inQuotes(cursor, value);
+  const { range, lead } = cursor;
+  return { label: value, snippet: lead + dash + literal(text), range, filter: quoted(cursor, value) };
+}
+
+function inQuotes({ typed, flow }: Cursor, value: string): string {
+  if (typed.startsWith('"')) return JSON.stringify(value);
+  if (typed.startsWith("'")) return `'${value.replaceAll("'", "''")}'`;
+  return scalarText(value, flow);
+}
+
+function quoted({ typed }: Cursor, value: string): string {
+  return (/^["']/.exec(typed)?.[0] ?? '') + value;
+}

@@ -1,0 +1,194 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { applyEdits, type TextEdit } from '../../base/text.ts';
+import { setKey, setScalar } from '../yaml/edits.ts';
+import { parse, type ManifestDocument } from '../yaml/parse.ts';
+import { labelKeyFault, labelValueFault } from '../schema/formats/labels.ts';
+import {
+  configKeyFault,
+  labelFault,
+  objectNameFault,
+  portNameFault,
+  type Check,
+} from '../schema/formats/names.ts';
+import { kindNamed } from '../schema/kinds.ts';
+import { isBuiltIn } from '../schema/references.ts';
+import { namedElsewhere } from '../workspace/elsewhere.ts';
+import type { ManifestFile } from '../workspace/file.ts';
+import { Names } from '../workspace/names.ts';
+import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
+import { placesByOffset } from '../workspace/sharing.ts';
+
+/** The edits to apply to each file, keyed by URI. */
+export type Renaming = ReadonlyMap<string, readonly TextEdit[]>;
+
+function renameError(message: string, remedy?: string): UserError {
+  return new UserError({ code: 'invalid', message, ...(remedy === undefined ? {} : { remedy }) });
+}
+
+/** Returns the name at an offset. Throws a {@link UserError} if there is none, or if it can't be renamed everywhere. */
+export function renameable(names: Names, uri: string, offset: number): Occurrence {
+  const one = names.at(uri, offset);
+  if (!one) throw renameError(l10n.t("The cursor isn't on a name that can be renamed."));
+  const same = names.same(one);
+  if (isBuiltIn(one.kind, one.name) && !same.some(({ role }) => role === 'definition'))
+    throw renameError(l10n.t('{0} "{1}" exists in every cluster and can\'t be renamed.', one.kind, one.name));
+  // An undefined volume, port or label is probably a typo.
+  if ((one.pod ?? one.selecting) && !same.some(({ role }) => role === 'definition')) {
+    throw renameError(l10n.t('"{0}" isn\'t defined anywhere.', one.name));
+  }
+  const spaces = new Set(same.filter(({ role }) => role === 'definition').map(({ namespace }) => namespace));
+  if (!/^label|^port$/.test(one.kind) && spaces.size > 1) {
+    const message = l10n.t('Ambiguous name "{0}": it may exist in several namespaces.', one.name);
+    throw renameError(message, l10n.t("Add metadata.namespace to the objects that don't have it."));
+  }
+  for (const { file, object } of same) {
+    if (file.manifest.templated || object.document.error) {
+      const message = l10n.t('"{0}" is also used in {1}, which isn\'t valid YAML.', one.name, baseOf(file));
+      throw renameError(message, l10n.t('Fix the file or change the name manually.'));
+    }
+  }
+  const unread = namedElsewhere(one, same, names);
+  if (unread) {
+    throw renameError(
+      l10n.t('{0} also seems to use "{1}", but can\'t be updated automatically.', baseOf(unread), one.name),
+      l10n.t('Change the name manually in all files.'),
+    );
+  }
+  assertNotShared(one, same);
+  return one;
+}
+
+/** Throws if a YAML alias reuses the name in an unrelated field, because the rename would change that field too. */
+function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
+  const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
+  for (const { file, object, range, written } of same) {
+    const { document } = object;
+    if (!places.has(document)) places.set(document, placesByOffset(file.manifest.text, document));
+    const start = 'keyRange' in written ? written.keyRange.start : written.range.start;
+    const meant = same.filter((other) => other.file === file && other.range.start === range.start).length;
+    if (places.get(document)?.get(start) !== meant) {
+      throw renameError(
+        l10n.t('Can\'t rename "{0}": a YAML alias also uses it in an unrelated field.', one.name),
+        l10n.t('Replace the alias with its value and try again.'),
+      );
+    }
+  }
+}
+
+/**
+ * Renames the name at an offset in all files. Throws a {@link UserError} if the new name is invalid or already used. `files` must include
+ * every file that can contain the name.
+ */
+export function rename(files: readonly ManifestFile[], uri: string, offset: number, name: string): Renaming {
+  const names = new Names(files);
+  const one = renameable(names, uri, offset);
+  if (name === one.name) return new Map();
+  const fault = name === '' ? l10n.t("it can't be empty") : checkOf(one.kind)(name);
+  if (fault !== undefined) throw renameError(l10n.t('Invalid name "{0}": {1}.', name, fault));
+  const same = names.same(one);
+  const edits = new Map<string, Map<number, TextEdit>>();
+  for (const occurrence of same) {
+    const { file, range } = occurrence;
+    let own = edits.get(file.uri);
+    if (!own) edits.set(file.uri, (own = new Map<number, TextEdit>()));
+    for (const edit of editsOf(occurrence, name)) own.set(range.start, edit);
+  }
+  const renaming = new Map([...edits].map(([file, own]) => [file, [...own.values()]]));
+  assertUnused(names, same, name);
+  assertSameMeaning(files, same, renaming, name);
+  return renaming;
+}
+
+function checkOf(kind: NameKind): Check {
+  if (kindNamed(kind)) return objectNameFault(kind);
+  switch (kind) {
+    case 'SecretKey':
+    case 'ConfigMapKey':
+      return configKeyFault;
+    case 'port':
+      return portNameFault;
+    case 'labelKey':
+      return labelKeyFault;
+    case 'labelValue':
+      return labelValueFault;
+    default:
+      return labelFault;
+  }
+}
+
+function editsOf({ file, range, written, part }: Occurrence, name: string): readonly TextEdit[] {
+  if (part) return [{ range, text: name }];
+  return 'keyRange' in written ? setKey(file.manifest.text, written, name) : setScalar(written, name);
+}
+
+function assertUnused(names: Names, same: readonly Occurrence[], name: string): void {
+  for (const one of same) {
+    if (one.kind === 'labelKey' || one.kind === 'labelValue' || (one.kind === 'port' && !one.pod)) continue;
+    const existing = names.defined(one.kind, one).find((other) => other.name === name);
+    if (existing) throw inUse(name, existing);
+  }
+}
+
+function inUse(name: string, { object, file }: Occurrence): UserError {
+  const message = l10n.t(
+    '"{0}" is already used by {1} "{2}" in {3}.',
+    name,
+    object.kind,
+    object.name ?? '',
+    baseOf(file),
+  );
+  return renameError(message, l10n.t('Choose another name.'));
+}
+
+/** Throws if the new name would change what a reference points to. */
+function assertSameMeaning(
+  files: readonly ManifestFile[],
+  same: readonly Occurrence[],
+  renaming: Renaming,
+  name: string,
+): void {
+  const after = files.map((file): ManifestFile => {
+    const edits = renaming.get(file.uri);
+    return edits
+      ? { uri: file.uri, manifest: parse(applyEdits(file.manifest.text, edits), file.manifest) }
+      : file;
+  });
+  const names = new Names(after);
+  const expected = new Set(same.map((one) => placeIn(one, movedStart(one, renaming))));
+  const [first] = same;
+  if (!first) return;
+  const place = placeIn(first, movedStart(first, renaming));
+  const renamed = names
+    .in(first.file.uri)
+    .find((one) => one.kind === first.kind && one.name === name && placeIn(one, one.range.start) === place);
+  const found = renamed ? names.same(renamed) : [];
+  const other = found.find((one) => !expected.has(placeIn(one, one.range.start)));
+  if (other) throw inUse(name, other);
+  if (new Set(found.map((one) => placeIn(one, one.range.start))).size < expected.size) {
+    throw renameError(
+      l10n.t('With the name "{0}", some references would point to another object.', name),
+      l10n.t('Choose another name.'),
+    );
+  }
+}
+
+function placeIn({ file, role }: Occurrence, start: number): string {
+  return `${role} ${start} ${file.uri}`;
+}
+
+/** Returns the start of an occurrence in the edited text. */
+function movedStart({ file, range }: Occurrence, renaming: Renaming): number {
+  let start = range.start;
+  for (const { range: edited, text } of renaming.get(file.uri) ?? []) {
+    if (edited.end <= range.start) start += text.length - (edited.end - edited.start);
+    else if (edited.start <= range.start && range.end <= edited.end) {
+      start += (/^['"]/.test(text) ? 1 : 0) - (range.start - edited.start);
+    }
+  }
+  return start;
+}
+
+function baseOf({ uri }: ManifestFile): string {
+  return decodeURIComponent(uri.slice(uri.lastIndexOf('/') + 1));
+}

@@ -1,0 +1,67 @@
+import type { MapNode } from '../yaml/nodes.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import type { ManifestFile } from '../workspace/file.ts';
+import { isClusterWide } from '../workspace/occurrence.ts';
+import { mayShareNamespace, type Scope } from '../workspace/scope.ts';
+
+/** Names in a connected cluster. The methods return undefined if the names aren't available. */
+export interface ClusterNames {
+  names(kind: string, namespace: string | undefined): Promise<readonly string[] | undefined>;
+  /** Returns the keys of a Secret or ConfigMap, never values. */
+  keys(
+    kind: 'Secret' | 'ConfigMap',
+    namespace: string | undefined,
+    name: string,
+  ): Promise<readonly string[] | undefined>;
+  nodeLabels(): Promise<ReadonlyMap<string, readonly string[]> | undefined>;
+}
+
+export interface Sources {
+  readonly file: ManifestFile;
+  readonly scope: Scope;
+  readonly cluster?: ClusterNames | undefined;
+}
+
+/** The object being edited. It may be only partly parsed. */
+export interface Writing {
+  readonly object: KubeObject | undefined;
+  readonly node: MapNode | undefined;
+  readonly namespace: string | undefined;
+}
+
+export interface Value {
+  readonly value: string;
+  readonly from?: string | undefined;
+}
+
+/** Removes duplicates and empty values. */
+export function distinct(values: Iterable<Value>): readonly Value[] {
+  const found = new Map<string, Value>();
+  for (const one of values) if (one.value !== '' && !found.has(one.value)) found.set(one.value, one);
+  return [...found.values()];
+}
+
+export function fileName(uri: string): string {
+  return decodeURIComponent(uri.slice(uri.lastIndexOf('/') + 1));
+}
+
+/** Returns the names of objects that the current object can refer to. Names from manifests come first. */
+export async function named(
+  kind: string,
+  { scope, cluster }: Sources,
+  { namespace }: Pick<Writing, 'namespace'>,
+  fromCluster: string,
+): Promise<readonly Value[]> {
+  const values: Value[] = [];
+  for (const { object, file } of scope.all(kind)) {
+    if (
+      object.name !== undefined &&
+      (isClusterWide(kind) || mayShareNamespace(object.namespace, namespace))
+    ) {
+      values.push({ value: object.name, from: fileName(file.uri) });
+    }
+  }
+  for (const value of (await cluster?.names(kind, namespace)) ?? [])
+    values.push({ value, from: fromCluster });
+  return distinct(values);
+}

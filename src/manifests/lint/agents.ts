@@ -1,0 +1,133 @@
+import { trimEnd } from '../../base/text.ts';
+import { stringAt } from '../yaml/nodes.ts';
+import { imageOf, type ContainerView, type SetView } from '../yaml/objects.ts';
+
+/** Facts about a node agent's image. They come from each project's manifests and start scripts, as of 2026-11-23. */
+export interface Agent {
+  readonly name: string;
+  readonly reads: 'logs' | 'metrics';
+  /** The ClusterRole rules that the agent requires. Undefined if they depend on its configuration. */
+  readonly rights?: readonly Rights[];
+  /** The container directory where the agent stores position files. These files record how far it has read each log. */
+  readonly state?: string;
+  /** The variables that must point to `state`, relative to /var/log. Without them, Fluentd stores its position files in /var/log. */
+  readonly positionVariables?: readonly string[];
+  /** Whether the image only runs on Linux. */
+  readonly linux: boolean;
+}
+
+export interface Rights {
+  readonly apiGroups: readonly string[];
+  readonly resources: readonly string[];
+  readonly verbs: readonly string[];
+}
+
+const reading = (...resources: string[]): readonly Rights[] => [
+  { apiGroups: [''], resources, verbs: ['get', 'list', 'watch'] },
+];
+
+const filebeat: Agent = { name: 'filebeat', reads: 'logs', state: '/usr/share/filebeat/data', linux: true };
+const fluentBit: Agent = { name: 'fluent-bit', reads: 'logs', linux: false };
+const nodeExporter: Agent = { name: 'node-exporter', reads: 'metrics', linux: true };
+const metricbeat: Agent = { name: 'metricbeat', reads: 'metrics', linux: true };
+const cadvisor: Agent = { name: 'cadvisor', reads: 'metrics', linux: true };
+
+const agents: ReadonlyMap<string, Agent> = new Map([
+  [
+    'docker.io/fluent/fluentd-kubernetes-daemonset',
+    // The source `startupscript` uses FLUENT_POS_DIR, and all others use FLUENT_POS_EXTRA_DIR. The metadata filter watches pods.
+    {
+      name: 'fluentd',
+      reads: 'logs',
+      rights: reading('namespaces', 'pods'),
+      state: '/var/lib/fluentd',
+      positionVariables: ['FLUENT_POS_DIR', 'FLUENT_POS_EXTRA_DIR'],
+      linux: true,
+    },
+  ],
+  ['docker.io/fluent/fluentd', { name: 'fluentd', reads: 'logs', linux: false }],
+  ['docker.io/fluent/fluent-bit', fluentBit],
+  ['cr.fluentbit.io/fluent/fluent-bit', fluentBit],
+  ['docker.elastic.co/beats/filebeat', filebeat],
+  ['docker.elastic.co/beats/filebeat-oss', filebeat],
+  ['docker.elastic.co/beats/filebeat-wolfi', filebeat],
+  ['docker.io/elastic/filebeat', filebeat],
+  [
+    'docker.io/grafana/promtail',
+    {
+      name: 'promtail',
+      reads: 'logs',
+      rights: reading('nodes', 'nodes/proxy', 'services', 'endpoints', 'pods'),
+      linux: false,
+    },
+  ],
+  [
+    'docker.io/timberio/vector',
+    {
+      name: 'vector',
+      reads: 'logs',
+      rights: reading('namespaces', 'nodes', 'pods'),
+      state: '/var/lib/vector',
+      linux: true,
+    },
+  ],
+  ['quay.io/prometheus/node-exporter', nodeExporter],
+  ['docker.io/prom/node-exporter', nodeExporter],
+  ['docker.elastic.co/beats/metricbeat', metricbeat],
+  ['docker.io/elastic/metricbeat', metricbeat],
+  ['ghcr.io/google/cadvisor', cadvisor],
+  ['gcr.io/cadvisor/cadvisor', cadvisor],
+]);
+
+export function agentOf({ image, init }: ContainerView): Agent | undefined {
+  return image === undefined || init ? undefined : agents.get(imageOf(image).repository);
+}
+
+export function agentsOf(
+  set: SetView,
+): readonly { readonly container: ContainerView; readonly agent: Agent }[] {
+  return set.containers.flatMap((container) => {
+    const agent = agentOf(container);
+    return agent ? [{ container, agent }] : [];
+  });
+}
+
+// Agents for networking, storage and devices. They need full access to the node, and other pods depend on them.
+const infrastructure =
+  /(?:^|[/_-])(?:calico|canal|cilium|flannel|weave|antrea|multus|kube-?router|kube-?ovn|kube-proxy|cni|csi|longhorn|rook|openebs|metallb|device-plugin|node-problem-detector|nodelocaldns|ip-masq-agent|falco|tetragon)(?:$|[-_/])/;
+
+/**
+ * Returns whether the set is a system component, judged by its priority, namespace or images. Many recommendations don't apply to
+ * system components.
+ */
+export function isSystemAgent(set: SetView): boolean {
+  if (set.namespace === 'kube-system') return true;
+  if (/^system-(?:node|cluster)-critical$/.test(stringAt(set.podSpec, 'priorityClassName') ?? ''))
+    return true;
+  return infrastructureOf(set) !== undefined;
+}
+
+export function infrastructureOf(set: SetView): ContainerView | undefined {
+  return set.containers.find(
+    ({ image }) => image !== undefined && infrastructure.test(imageOf(image).repository),
+  );
+}
+
+export function isWithin(path: string, folder: string): boolean {
+  const root = trimEnd(folder, '/');
+  return path === root || path.startsWith(`${root}/`);
+}
+
+/** Returns the position at which to insert a pod spec field so that it comes before `containers`. */
+export function beforeContainers(set: SetView): { readonly after?: string } {
+  const keys = set.podSpec?.entries.map((entry) => entry.key) ?? [];
+  const before = keys[keys.indexOf('containers') - 1];
+  return before === undefined ? {} : { after: before };
+}
+
+const network =
+  /(?:^|[/_-])(?:calico|canal|cilium|flannel|weave|antrea|multus|kube-?router|kube-?ovn|kube-proxy|cni|nodelocaldns)(?:$|[-_/])/;
+
+export function isNetworkAgent(set: SetView): boolean {
+  return set.containers.some(({ image }) => image !== undefined && network.test(imageOf(image).repository));
+}

@@ -1,0 +1,137 @@
+import { movedRange } from '../yaml/moved.ts';
+import type { Manifest } from '../yaml/parse.ts';
+import type { Version } from '../schema/versions.ts';
+import type { ManifestFile } from '../workspace/file.ts';
+import type { ObjectContext } from './context.ts';
+import type { Problem, Related, Rule } from './rule.ts';
+
+/** The maximum number of problems that a rule reports for one object. */
+const maxProblems = 100;
+
+function problemsOf(rule: Rule, context: ObjectContext): readonly Problem[] {
+  const problems: Problem[] = [];
+  for (const problem of rule.check(context)) if (problems.push(problem) === maxProblems) break;
+  return problems;
+}
+
+interface CachedObject {
+  /** The cached problems, indexed by rule. An entry is undefined if the rule hasn't run or depends on something outside the document. */
+  readonly problems: (readonly Problem[] | undefined)[];
+  /** The indexes of rules that found problems or must run again. Undefined until all rules have run. */
+  relevant?: readonly number[];
+}
+
+interface CachedDocument {
+  /** The document's offset when it was first checked. All cached ranges are based on this offset. */
+  readonly start: number;
+  readonly uri: string;
+  readonly objects: Map<number, CachedObject>;
+}
+
+/** The cached documents, keyed by their text. */
+type Documents = Map<string, CachedDocument[]>;
+
+/** Caches the problems of one file. After a keystroke, only the changed document is checked again. */
+export class LintCache {
+  #documents: Documents = new Map();
+  #version: Version | undefined;
+
+  /** Starts checking a version of the file. A document stays in the cache only if this run requests it. */
+  startRun(file: ManifestFile, version: Version | undefined): CacheRun {
+    if (version !== this.#version) this.#documents = new Map();
+    this.#version = version;
+    const run = new CacheRun(file, this.#documents);
+    this.#documents = run.documents;
+    return run;
+  }
+}
+
+export class CacheRun {
+  readonly documents: Documents = new Map();
+  readonly #file: ManifestFile;
+  readonly #previous: Documents;
+
+  constructor(file: ManifestFile, previous: Documents) {
+    this.#file = file;
+    this.#previous = previous;
+  }
+
+  /** Returns a document's cache. Callers must request documents in file order. */
+  document(document: Manifest['documents'][number]): DocumentCache {
+    const { manifest, uri } = this.#file;
+    const { start, end } = document.range;
+    const text = manifest.text.slice(start, end);
+    const found = this.#previous.get(text)?.shift();
+    const cached = found ?? { start, uri, objects: new Map<number, CachedObject>() };
+    const identical = this.documents.get(text);
+    if (identical) identical.push(cached);
+    else this.documents.set(text, [cached]);
+    return new DocumentCache(cached, start - cached.start, found !== undefined);
+  }
+}
+
+export class DocumentCache {
+  readonly #cached: CachedDocument;
+  /** The number of characters by which the document has moved. */
+  readonly #shift: number;
+  readonly #wasKnown: boolean;
+
+  constructor(cached: CachedDocument, shift: number, wasKnown: boolean) {
+    this.#cached = cached;
+    this.#shift = shift;
+    this.#wasKnown = wasKnown;
+  }
+
+  /** Reports problems for the object at `index` in this document. Reruns only the rules whose results may have changed. */
+  check(
+    rules: readonly Rule[],
+    index: number,
+    context: ObjectContext,
+    isOff: (rule: Rule) => boolean,
+    report: (rule: Rule, problem: Problem) => void,
+  ): void {
+    const cached = this.#cached.objects.get(index) ?? { problems: [] };
+    this.#cached.objects.set(index, cached);
+    let checked = 0;
+    const check = (rule: Rule | undefined, n: number): void => {
+      if (!rule || isOff(rule)) return;
+      checked++;
+      for (const problem of this.#problems(rule, n, context, cached)) report(rule, problem);
+    };
+    if (cached.relevant) return cached.relevant.forEach((n) => check(rules[n], n));
+    rules.forEach(check);
+    if (checked === rules.length)
+      cached.relevant = [...rules.keys()].filter((n) => cached.problems[n]?.length !== 0);
+  }
+
+  #problems(rule: Rule, n: number, context: ObjectContext, cached: CachedObject): readonly Problem[] {
+    const found = cached.problems[n];
+    if (found) {
+      // Cached fixes might not match the current text, so run the rule again when fixes are requested.
+      let current: readonly Problem[] | undefined;
+      const currentProblems = (): readonly Problem[] => (current ??= problemsOf(rule, context));
+      return found.map((problem, i) => this.#moved(problem, () => currentProblems()[i]?.fixes?.() ?? []));
+    }
+    context.usedOutside = false;
+    const problems = problemsOf(rule, context);
+    // Ranges in the cache are based on the document's original offset, so don't cache the problems of a document that has moved.
+    if (!context.usedOutside && (!this.#wasKnown || this.#shift === 0)) cached.problems[n] = problems;
+    return problems;
+  }
+
+  #moved(problem: Problem, currentFixes: NonNullable<Problem['fixes']>): Problem {
+    const { range, related, fixes, ...rest } = problem;
+    return {
+      ...rest,
+      range: movedRange(range, this.#shift),
+      ...(related ? { related: related.map((one) => this.#relatedMoved(one)) } : {}),
+      ...(fixes ? { fixes: currentFixes } : {}),
+    };
+  }
+
+  #relatedMoved(related: Related): Related {
+    return related.uri === this.#cached.uri
+      ? { ...related, range: movedRange(related.range, this.#shift) }
+      : related;
+  }
+}

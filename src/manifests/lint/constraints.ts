@@ -1,0 +1,346 @@
+import * as l10n from '@vscode/l10n';
+import { at, pathOf, scalarAt, seqAt, toJs, type Json, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import type {
+  AtMost,
+  Constraint,
+  Forbids,
+  MaxItems,
+  NotAllowed,
+  OneOf,
+  Requires,
+  Unique,
+  Values,
+} from '../schema/constraints/constraint.ts';
+import { constraints } from '../schema/constraints/constraints.ts';
+import { defaultOf } from '../schema/defaults.ts';
+import { fieldsOf } from '../schema/fields.ts';
+import { given, textsIn } from '../schema/given.ts';
+import { requiredFields } from '../schema/required.ts';
+import { unordered } from '../schema/same.ts';
+import { within, type Typed } from '../schema/typed.ts';
+import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from './fixes.ts';
+import { isPatch } from './patches.ts';
+import { problemAt, problemWithout } from './problem.ts';
+import { missingRequired } from './required.ts';
+import type { Fix, Problem, RuleContext } from './rule.ts';
+
+export type Checker<C extends Constraint> = (
+  constraint: C,
+  part: Typed,
+  context: RuleContext,
+) => Iterable<Problem>;
+
+/** Returns a check for all constraints that have the property `key`. */
+export function checkOf<C extends Constraint>(key: string, check: Checker<C>) {
+  const own = constraints.filter((constraint): constraint is C => key in constraint);
+  return function* (context: RuleContext): Generator<Problem> {
+    for (const constraint of own) {
+      const { type, when, whole, formerly, since, until, path } = constraint;
+      if (whole && context.partial) continue;
+      const more = {
+        ...(formerly === undefined ? {} : { formerly }),
+        ...(since === undefined ? {} : { since }),
+        ...(until === undefined ? {} : { until }),
+      };
+      for (const part of context.typed(type)) {
+        if (when && !when(part)) continue;
+        for (const problem of check(constraint, part, context)) {
+          yield { ...problem, ...more, ...(path === undefined ? {} : { path: pathOf(part.node) + path }) };
+        }
+      }
+    }
+  };
+}
+
+export const oneOf: Checker<OneOf> = function* (constraint, { node }, context) {
+  const { oneOf: fields, optional, several, reports } = constraint;
+  const found = fields.filter((field) => isSet(node, field));
+  const [, second] = found;
+  if (found.length === 0 && !optional && !isPatch(context)) {
+    const message = l10n.t('One of {0} is required.', listed(fields));
+    yield reports === 'fields' ? problemWithout(node, fields[0] ?? '', message) : problemAt(node, message);
+  } else if (second !== undefined && !several) {
+    const { text } = context.file.manifest;
+    const place = (reports === undefined ? undefined : given(node, second)) ?? node;
+    yield problemAt(place, l10n.t('Only one of {0} can be set.', listed(found)), {
+      fixes: () => found.map((field) => without(text, node, field)),
+    });
+  }
+};
+
+export const requires: Checker<Requires> = function* (constraint, part, context) {
+  const { field, is, requires: others, reports, fix } = constraint;
+  const { node } = part;
+  if (field !== undefined && !applies(node, field, is)) return;
+  const { text } = context.file.manifest;
+  for (const [path, wanted] of Object.entries(others)) {
+    if (field === undefined && wanted === true) {
+      yield* missingRequired(context, part, [path], fix);
+      continue;
+    }
+    const other = resolve(part, path);
+    if (!other || satisfies(other.value, wanted)) continue;
+    const written = at(other.node, ...other.path);
+    if (!written && isPatch(context)) continue;
+    const values = wanted === true ? undefined : wanted;
+    const message = requirement(constraint, node, other.name, values);
+    const fixes = (): readonly Fix[] => {
+      const usable = (fix ? [fix(part)] : (values ?? [])).filter(
+        (value) => value !== undefined && value !== '' && other.path.length === 1,
+      );
+      return [
+        ...usable.map((value, i) =>
+          setTo(
+            text,
+            other.node,
+            other.name,
+            value as Json,
+            i === 0 && (fix !== undefined || reports !== 'field'),
+          ),
+        ),
+        ...(!fix && field !== undefined && isSet(node, field)
+          ? removal(text, part, field, reports === 'field')
+          : []),
+      ];
+    };
+    if (reports === 'field') yield problemAt(given(node, field ?? '') ?? node, message, { fixes });
+    else if (written) yield problemAt(written, message, { fixes });
+    else yield problemWithout(other.node, other.name, message, { fixes });
+  }
+};
+
+function requirement(
+  { field, is }: Requires,
+  node: MapNode,
+  other: string,
+  values: Values | undefined,
+): string {
+  if (field !== undefined) {
+    const own = described(field, is && [scalarAt(node, field)?.text ?? '']);
+    return l10n.t('{0} requires {1}.', own, described(other, values));
+  }
+  return values ? l10n.t('{0} must be {1}.', other, alternatives(values)) : l10n.t('{0} is required.', other);
+}
+
+export const forbids: Checker<Forbids> = function* (constraint, part, context) {
+  const { field, is, forbids: others, reports, empty } = constraint;
+  const { node } = part;
+  const own = given(node, field);
+  if (!own || !(empty || applies(node, field, is))) return;
+  const { text } = context.file.manifest;
+  for (const [path, values] of Object.entries(others)) {
+    const other = resolve(part, path);
+    if (!other || !conflicts(other, values) || (!other.value && isPatch(context))) continue;
+    const message = l10n.t(
+      "{0} can't be combined with {1}.",
+      described(field, is && [scalarAt(node, field)?.text ?? '']),
+      described(other.name, values === true ? undefined : current(other, values)),
+    );
+    const problem = problemAt(own, message, {
+      fixes: () => [
+        ...removal(text, part, field, true),
+        ...(other.node === node && other.path.length === 1 && other.unset === undefined
+          ? removal(text, part, other.name)
+          : []),
+      ],
+    });
+    yield reports === 'part' ? { ...problem, path: pathOf(node) } : problem;
+  }
+};
+
+export const notAllowed: Checker<NotAllowed> = function* ({ notAllowed: fields }, part, context) {
+  const { node, field: holder } = part;
+  for (const field of fields) {
+    const value = given(node, field);
+    if (!value || !isFilled(value)) continue;
+    const message =
+      holder === '' || holder === 'spec'
+        ? l10n.t("{0} isn't allowed in a {1}.", field, context.object.kind)
+        : l10n.t("{0} isn't allowed in {1}.", field, holder);
+    yield problemAt(value, message, {
+      fixes: () => [without(context.file.manifest.text, node, field, true)],
+    });
+  }
+};
+
+export const unique: Checker<Unique> = function* (constraint, part, context) {
+  const { list, uniqueBy, rename, reports, items: counts } = constraint;
+  const type = fieldsOf(part.type)?.get([list].flat()[0] ?? '')?.type ?? '';
+  const taken = new Set<string>();
+  const { text } = context.file.manifest;
+  const items = [list]
+    .flat()
+    .flatMap((one) => seqAt(part.node, one)?.items ?? [])
+    .map(({ value }) => value);
+  const all = (): ReadonlySet<string> =>
+    textsUnder(
+      items.filter((item) => item.kind === 'map'),
+      uniqueBy[0] ?? '',
+    );
+  for (const item of items) {
+    const keys = uniqueBy.length === 0 ? [item] : uniqueBy.map((key) => scalarAt(item, key));
+    const values = keys.map((key, i) => {
+      if (key && key.kind !== 'scalar') return unordered(toJs(key));
+      return key?.value ?? defaultOf(type, uniqueBy[i] ?? '');
+    });
+    if (values.some((value) => !value)) continue;
+    if (counts && !counts(item, part)) continue;
+    const id = values.map(String).join(' ');
+    const [key] = keys;
+    if (taken.has(id) && key) {
+      const message = l10n.t('Duplicate {0} "{1}".', uniqueBy.join(', ') || [list].flat().join(', '), id);
+      yield problemAt(keys.length > 1 && reports !== 'field' ? item : key, message, {
+        fixes: () => [
+          ...(rename === undefined || key.kind !== 'scalar'
+            ? []
+            : [changeTo(key, freeName(id, all(), rename))]),
+          ...withoutItem(text, item, rename === undefined),
+        ],
+      });
+    }
+    taken.add(id);
+  }
+};
+
+export const maxItems: Checker<MaxItems> = function* ({ list, maxItems: most, maxCharacters }, { node }) {
+  const items = given(node, list);
+  const count = items?.kind === 'seq' ? items.items.length : items?.kind === 'map' ? items.byKey.size : 0;
+  if (items && count > most)
+    yield problemAt(
+      items,
+      most === 1 ? l10n.t('Must have only one item.') : l10n.t('Must have at most {0} items.', most),
+    );
+  else if (items && maxCharacters !== undefined) {
+    const texts = textsIn(node, list).map(({ value }) => value);
+    if (texts.join(' ').length > maxCharacters)
+      yield problemAt(items, l10n.t('Must have at most {0} characters in total.', maxCharacters));
+  }
+};
+
+export const atMost: Checker<AtMost> = function* ({ field, atMost: limit }, part, context) {
+  const number = scalarAt(part.node, field);
+  const other = typeof limit === 'string' ? resolve(part, limit) : undefined;
+  const most = other ? numberAt(other, context.partial) : limit;
+  if (typeof number?.value !== 'number' || typeof most !== 'number' || number.value <= most) return;
+  const { value } = number;
+  const message = other
+    ? l10n.t('{0} must be at most {1} ({2}).', field, other.name, most)
+    : l10n.t('{0} must be at most {1}.', field, most);
+  yield problemAt(number, message, {
+    fixes: () => [
+      { ...changeTo(number, most), preferred: !other },
+      ...(other?.path.length === 1
+        ? [withKey(context.file.manifest.text, other.node, other.name, value)]
+        : []),
+    ],
+  });
+};
+
+interface Other {
+  readonly node: MapNode;
+  readonly path: readonly string[];
+  readonly name: string;
+  readonly value: YamlNode | undefined;
+  /** The API server's default for a missing field. */
+  readonly unset: string | number | boolean | undefined;
+}
+
+/**
+ * Finds a field by its path. A path such as `PodSpec.hostNetwork` is relative to the enclosing PodSpec. Returns undefined if
+ * there is no enclosing PodSpec.
+ */
+function resolve(part: Typed, text: string): Other | undefined {
+  const [first = '', ...rest] = text.split('.');
+  const isType = /^[A-Z]/.test(first);
+  const owner = isType ? within(part, first) : part;
+  if (!owner) return undefined;
+  const path = isType ? rest : [first, ...rest];
+  const name = path.join('.');
+  const unset = defaultOf(owner.type, name);
+  const written = given(owner.node, ...path);
+  // An empty string also gets the default.
+  const isEmpty = unset !== undefined && written?.kind === 'scalar' && written.value === '';
+  return { node: owner.node, path, name, value: isEmpty ? undefined : written, unset };
+}
+
+/** Returns the number in a field. For a missing field, returns the default, unless the object is partial. */
+function numberAt({ value, unset }: Other, partial: boolean): number | undefined {
+  if (value) return value.kind === 'scalar' && typeof value.value === 'number' ? value.value : undefined;
+  return !partial && typeof unset === 'number' ? unset : undefined;
+}
+
+/**
+ * Returns whether a field has one of the `values`. The value `''` matches a missing field. Without `values`, the field only has
+ * to be set.
+ */
+function applies(node: MapNode, field: string, values: Values | undefined): boolean {
+  return values ? hasOne(given(node, field), values) : isSet(node, field);
+}
+
+function isSet(node: MapNode, field: string): boolean {
+  const found = given(node, field);
+  return found !== undefined && isFilled(found);
+}
+
+function isFilled(node: YamlNode): boolean {
+  return node.kind === 'seq' ? node.items.length > 0 : !(node.kind === 'scalar' && node.value === '');
+}
+
+function conflicts({ value, unset }: Other, values: true | Values): boolean {
+  if (values === true) return value !== undefined && isFilled(value);
+  return value ? hasOne(value, values) : unset !== undefined && values.includes(unset);
+}
+
+/** Returns the entries of `values` that match the field's value or, if the field is missing, its default. */
+function current({ value, unset }: Other, values: Values): Values {
+  return values.filter((one) => (value ? hasOne(value, [one]) : one === unset));
+}
+
+/**
+ * Returns whether a field has one of the `wanted` values. If `wanted` is true, any value except an empty list matches, even an empty
+ * string.
+ */
+function satisfies(node: YamlNode | undefined, wanted: true | Values): boolean {
+  if (wanted !== true) return hasOne(node, wanted);
+  return node !== undefined && (node.kind !== 'seq' || node.items.length > 0);
+}
+
+/**
+ * Returns whether a value is among `values`. For a list, one matching item is enough. A map always matches, because another rule reports
+ * the type mismatch.
+ */
+function hasOne(node: YamlNode | undefined, values: Values): boolean {
+  if (!node) return values.includes('');
+  if (node.kind === 'seq') return node.items.some(({ value }) => hasOne(value, values));
+  return node.kind !== 'scalar' || node.value === null || values.includes(node.value);
+}
+
+function described(field: string, values: Values | undefined): string {
+  return values === undefined ? field : `${field}: ${alternatives(values)}`;
+}
+
+function alternatives(values: Values): string {
+  return values.filter((value) => value !== '').join(l10n.t(' or ')) || '""';
+}
+
+function listed(fields: readonly string[]): string {
+  return fields.length > 6 ? `${fields.slice(0, 6).join(', ')} …` : fields.join(', ');
+}
+
+function setTo(text: string, node: MapNode, field: string, value: Json, preferred: boolean): Fix {
+  const written = scalarAt(node, field);
+  return written?.text && (value === null || typeof value !== 'object')
+    ? { ...changeTo(written, value), preferred }
+    : withKey(text, node, field, value, preferred);
+}
+
+/** Removes a field, unless it is required. */
+export function removal(
+  text: string,
+  { type, node }: Typed,
+  field: string,
+  preferred = false,
+): readonly Fix[] {
+  const required = fieldsOf(type)?.get(field)?.required || requiredFields[type]?.includes(field);
+  return required ? [] : [without(text, node, field, preferred)];
+}

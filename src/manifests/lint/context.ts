@@ -1,0 +1,130 @@
+import type { TextRange } from '../../base/text.ts';
+import { setOf, type SetView } from '../yaml/objects.ts';
+import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
+import { missingFields, validatedParts, type Missing } from '../schema/gaps.ts';
+import { given } from '../schema/given.ts';
+import { typedOf, type Typed, type TypedObject } from '../schema/typed.ts';
+import { newestVersion, type Version } from '../schema/versions.ts';
+import type { ManifestFile } from '../workspace/file.ts';
+import type { Scope } from '../workspace/scope.ts';
+import type { ClusterFacts } from './facts.ts';
+import { isHidden } from './pods.ts';
+import type { RuleContext } from './rule.ts';
+
+/** Information from outside the manifests. */
+export interface Environment {
+  readonly facts?: ClusterFacts;
+  /** The previously applied version of the file, such as the last commit. Used to find invalid updates. */
+  readonly before?: Manifest;
+  /** The target version of Kubernetes. Defaults to the newest supported version. */
+  readonly version?: Version;
+}
+
+const none: readonly Typed[] = [];
+
+/** The context of one object. It records whether a rule depends on anything outside the object's document. */
+export class ObjectContext implements RuleContext {
+  /** True once a rule has read other documents, other files or the cluster. Callers reset this flag before each rule. */
+  usedOutside = false;
+  readonly object: KubeObject;
+  readonly document: ManifestDocument;
+  readonly set: SetView | undefined;
+  readonly partial: boolean;
+  readonly file: ManifestFile;
+  readonly version: Version;
+  readonly missingFields: readonly Missing[];
+  readonly #parts: TypedObject;
+  readonly #hasHidden: boolean;
+  readonly #scope: Scope;
+  readonly #options: Environment;
+
+  constructor(object: KubeObject, file: ManifestFile, scope: Scope, options: Environment) {
+    const set = setOf(object);
+    this.object = object;
+    this.document = object.document;
+    this.set = set?.partial ? undefined : set;
+    this.partial = set?.partial ?? isPartialWorkload(object);
+    this.file = { uri: file.uri, manifest: this.#tracked(file.manifest) };
+    this.version = options.version ?? newestVersion;
+    const parts = typedOf(object);
+    this.missingFields = missingFields(parts, this.version);
+    this.#parts = this.missingFields.length === 0 ? parts : validatedParts(parts, this.missingFields);
+    this.#hasHidden = this.#parts.byType.get('Volume')?.some(isHidden) ?? false;
+    this.#scope = scope;
+    this.#options = options;
+  }
+
+  readonly typed = (type: string): readonly Typed[] => {
+    const parts = this.#parts.byType.get(type) ?? none;
+    return this.#hasHidden ? parts.filter((part) => !isHidden(part)) : parts;
+  };
+
+  get parts(): readonly Typed[] {
+    const { all } = this.#parts;
+    return this.#hasHidden ? all.filter((part) => !isHidden(part)) : all;
+  }
+
+  /**
+   * Returns whether a range is inside an unsupported field. If the target version lacks a field, the linter reports that field but not the
+   * problems inside it.
+   */
+  isUnsupported({ start }: TextRange): boolean {
+    return this.missingFields.some(({ owner, field, gap }) => {
+      const range = 'gate' in gap ? undefined : owner.node.byKey.get(field)?.value.range;
+      return range !== undefined && range.start <= start && start < range.end;
+    });
+  }
+
+  /** Tracks access to other documents. The text isn't tracked, because rules only use it for edits. */
+  #tracked(manifest: Manifest): Manifest {
+    const track = (): void => void (this.usedOutside = true);
+    return {
+      text: manifest.text,
+      get documents() {
+        track();
+        return manifest.documents;
+      },
+      get templated() {
+        track();
+        return manifest.templated;
+      },
+    };
+  }
+
+  get scope(): Scope {
+    this.usedOutside = true;
+    return this.#scope;
+  }
+
+  get facts(): ClusterFacts | undefined {
+    this.usedOutside = true;
+    return this.#options.facts;
+  }
+
+  get before(): KubeObject | undefined {
+    this.usedOutside = true;
+    return this.#options.before && sameObject(this.#options.before, this.object);
+  }
+}
+
+/** Returns whether a Deployment, ReplicaSet, Job or CronJob is incomplete, as in a patch. */
+function isPartialWorkload(object: KubeObject): boolean {
+  if (!/^(?:Deployment|ReplicaSet|Job|CronJob)$/.test(object.kind)) return false;
+  const { byType } = typedOf(object);
+  const selects = [...(byType.get('DeploymentSpec') ?? []), ...(byType.get('ReplicaSetSpec') ?? [])];
+  return (
+    !(byType.get('Container') ?? []).some(({ node }) => given(node, 'image')) &&
+    !selects.some(({ node }) => given(node, 'selector'))
+  );
+}
+
+/** Returns the object with the same kind, namespace and name from another version of the file. */
+function sameObject(manifest: Manifest, { kind, name, namespace }: KubeObject): KubeObject | undefined {
+  if (name === undefined || manifest.templated) return undefined;
+  for (const document of manifest.documents) {
+    for (const object of document.error ? [] : document.objects) {
+      if (object.kind === kind && object.name === name && object.namespace === namespace) return object;
+    }
+  }
+  return undefined;
+}

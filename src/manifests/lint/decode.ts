@@ -1,0 +1,163 @@
+import type { MapEntry, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import { fieldsOf, type Field } from '../schema/fields.ts';
+import { isQuantity, jsonNumber } from '../schema/formats/quantity.ts';
+import { typedOf, type Typed } from '../schema/typed.ts';
+
+// Finds what the API server's strict decoder rejects (sigs.k8s.io/json with the types of k8s.io/api). Keys are case-sensitive, `null` is
+// valid everywhere, and numbers and strings aren't converted.
+
+export interface UnknownField {
+  readonly typed: Typed;
+  readonly entry: MapEntry;
+}
+
+export interface Mismatch {
+  readonly node: YamlNode;
+  readonly expected: Expected;
+  readonly field: Field;
+  readonly typed: Typed;
+}
+
+export type Expected =
+  'list' | 'map' | 'text' | 'bool' | 'integer' | 'number' | 'quantity' | 'time' | 'intOrString';
+
+interface Decoded {
+  readonly unknown: readonly UnknownField[];
+  readonly mismatches: readonly Mismatch[];
+}
+
+const computed = new WeakMap<KubeObject, Decoded>();
+
+/** Returns the decoding errors of an object, if its kind is known. The result is cached. */
+export function decodedOf(object: KubeObject): Decoded {
+  let decoded = computed.get(object);
+  if (!decoded) computed.set(object, (decoded = decode(typedOf(object).all)));
+  return decoded;
+}
+
+function decode(all: readonly Typed[]): Decoded {
+  const unknown = new Map<MapEntry, UnknownField>();
+  const mismatches = new Map<YamlNode, Mismatch>();
+  for (const typed of all) {
+    const fields = fieldsOf(typed.type);
+    for (const [key, entry] of typed.node.byKey) {
+      const field = fields?.get(key);
+      if (!field) {
+        if (!isDirective(key)) unknown.set(entry, { typed, entry });
+        continue;
+      }
+      if (isValidScalar(field, entry.value)) continue;
+      for (const [node, expected] of mismatchesOf(field, entry.value)) {
+        if (!mismatches.has(node)) mismatches.set(node, { node, expected, field, typed });
+      }
+    }
+  }
+  return { unknown: [...unknown.values()], mismatches: [...mismatches.values()] };
+}
+
+/** A fast path that accepts most valid values. */
+function isValidScalar(field: Field, value: YamlNode): boolean {
+  if (field.holds !== 'one') return false;
+  if (value.kind !== 'scalar') return value.kind === 'map' && !scalars[field.type];
+  return value.value === null || (scalars[field.type]?.fits(value) ?? false);
+}
+
+/** Returns whether a key is a directive of a strategic merge patch. Directives are removed before decoding. */
+function isDirective(key: string): boolean {
+  return /^\$(?:patch|retainKeys|(?:setElementOrder|deleteFromPrimitiveList)\/.*)$/.test(key);
+}
+
+function* mismatchesOf(field: Field, value: YamlNode): Generator<readonly [YamlNode, Expected]> {
+  if (isNull(value) || field.type === 'any') return;
+  if (field.holds === 'one') {
+    const expected = expectedOf(field.type, value);
+    if (expected) yield [value, expected];
+  } else if (field.holds === 'list') {
+    yield* mismatchedItems(field.type, value);
+  } else if (value.kind !== 'map') {
+    yield [value, 'map'];
+  } else {
+    yield* mismatchedValues(field, value);
+  }
+}
+
+function* mismatchedItems(type: string, value: YamlNode): Generator<readonly [YamlNode, Expected]> {
+  if (value.kind !== 'seq') {
+    yield [value, 'list'];
+    return;
+  }
+  for (const item of value.items) {
+    const expected = isNull(item.value) ? undefined : expectedOf(type, item.value);
+    if (expected) yield [item.value, expected];
+  }
+}
+
+function* mismatchedValues(field: Field, map: MapNode): Generator<readonly [YamlNode, Expected]> {
+  for (const { value } of map.byKey.values()) {
+    if (isNull(value)) continue;
+    if (field.holds === 'lists') {
+      yield* mismatchedItems(field.type, value);
+      continue;
+    }
+    const expected = expectedOf(field.type, value);
+    if (expected) yield [value, expected];
+  }
+}
+
+/** Returns the expected type, or undefined if the value is valid. */
+function expectedOf(type: string, node: YamlNode): Expected | undefined {
+  const check = scalars[type];
+  if (!check) return fieldsOf(type) && node.kind !== 'map' ? 'map' : undefined;
+  // Bytes can also be a list of numbers.
+  if (type === 'bytes' && node.kind === 'seq') return undefined;
+  return node.kind === 'scalar' && check.fits(node) ? undefined : check.expected;
+}
+
+interface ScalarCheck {
+  readonly expected: Expected;
+  fits(node: ScalarNode): boolean;
+}
+
+const text: ScalarCheck = { expected: 'text', fits: ({ value }) => typeof value === 'string' };
+const scalars: Readonly<Record<string, ScalarCheck>> = {
+  string: text,
+  bytes: text,
+  boolean: { expected: 'bool', fits: ({ value }) => typeof value === 'boolean' },
+  int32: { expected: 'integer', fits: ({ value }) => isWithin(value, 2 ** 31) },
+  int64: { expected: 'integer', fits: ({ value }) => isWithin(value, 2 ** 63) },
+  double: { expected: 'number', fits: ({ value }) => typeof value === 'number' },
+  intOrString: {
+    expected: 'intOrString',
+    fits: ({ value }) => typeof value === 'string' || isWithin(value, 2 ** 31),
+  },
+  quantity: {
+    expected: 'quantity',
+    fits: ({ value }) => value !== null && typeof value !== 'boolean' && isQuantity(jsonNumber(value)),
+  },
+  time: { expected: 'time', fits: ({ value }) => typeof value === 'string' && isTime(value) },
+};
+
+function isWithin(value: unknown, limit: number): boolean {
+  return typeof value === 'number' && Number.isInteger(value) && value >= -limit && value < limit;
+}
+
+/** Returns whether Go's `time.Parse` accepts the string as an RFC 3339 timestamp. */
+function isTime(value: string): boolean {
+  const form = /^\d{4}-\d\d-\d\d[T]\d{1,2}:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)$/;
+  return form.test(value) && !Number.isNaN(Date.parse(value.replace(/[.,]\d+/, '')));
+}
+
+function isNull(node: YamlNode): boolean {
+  return node.kind === 'scalar' && node.value === null;
+}
+
+/** For an out-of-range integer, returns the minimum and maximum that its type allows. */
+export function boundsOf({ node, expected, field }: Mismatch): readonly [string, string] | undefined {
+  if (expected !== 'integer' && expected !== 'intOrString') return undefined;
+  if (node.kind !== 'scalar' || typeof node.value !== 'number' || !Number.isInteger(node.value))
+    return undefined;
+  return field.type === 'int64'
+    ? ['-9223372036854775808', '9223372036854775807']
+    : ['-2147483648', '2147483647'];
+}

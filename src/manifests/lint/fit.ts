@@ -1,0 +1,151 @@
+import * as l10n from '@vscode/l10n';
+import type { TextEdit } from '../../base/text.ts';
+import { putIn } from '../yaml/edits.ts';
+import { endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../yaml/layout.ts';
+import { entryOf, toJs, type Json, type MapNode, type ScalarNode, type SeqNode } from '../yaml/nodes.ts';
+import { fieldsOf } from '../schema/fields.ts';
+import type { Mismatch } from './decode.ts';
+import type { Fix } from './rule.ts';
+
+/** The main field of a type. If the manifest has a scalar instead of a map, the scalar is probably meant for this field. */
+const mainFields: Readonly<Record<string, string>> = {
+  LocalObjectReference: 'name',
+  ContainerPort: 'containerPort',
+  ServicePort: 'port',
+  EnvVar: 'name',
+  Volume: 'name',
+  ConfigMapVolumeSource: 'name',
+  SecretVolumeSource: 'secretName',
+  HostPathVolumeSource: 'path',
+  PersistentVolumeClaimVolumeSource: 'claimName',
+  ConfigMapEnvSource: 'name',
+  SecretEnvSource: 'name',
+  StatefulSetUpdateStrategy: 'type',
+  DaemonSetUpdateStrategy: 'type',
+  DeploymentStrategy: 'type',
+  SeccompProfile: 'type',
+  TCPSocketAction: 'port',
+  GRPCAction: 'port',
+  HTTPGetAction: 'path',
+  KeyToPath: 'key',
+};
+
+/** Returns fixes that convert a value to the expected type, if the author's intent is clear. */
+export function fitFixes(text: string, mismatch: Mismatch): readonly Fix[] {
+  const { node, expected } = mismatch;
+  if (node.kind === 'scalar') return scalarFixes(text, node, mismatch);
+  if (expected === 'list' && node.kind === 'map') return mapToList(text, node, mismatch);
+  if (expected === 'map' && node.kind === 'seq') return listToMap(text, node, mismatch);
+  return [];
+}
+
+function scalarFixes(text: string, node: ScalarNode, { expected, field, typed }: Mismatch): readonly Fix[] {
+  if (expected === 'list' && !fieldsOf(field.type)) {
+    if (/\s/.test(node.text) || node.text.startsWith('[')) return [];
+    const edits = [{ range: node.range, text: `[${flowText(node.text)}]` }];
+    return [{ title: l10n.t('Convert to a list'), edits, preferred: true }];
+  }
+  if (expected === 'map') return namedFix(text, node, mainFields[field.type], typed.node);
+  if (expected !== 'integer' || typeof node.value !== 'string') return [];
+  const seconds = /Seconds$/.test(field.name) ? secondsOf(node.value) : undefined;
+  if (seconds === undefined) return [];
+  const edits = [{ range: node.range, text: String(seconds) }];
+  return [{ title: l10n.t('Change to "{0}"', seconds), edits, preferred: true }];
+}
+
+/** Converts `30s`, `2m` or `1h` to seconds. */
+function secondsOf(text: string): number | undefined {
+  const [, number, unit] = /^([0-9]{1,6}) *([smh])$/.exec(text) ?? [];
+  return number === undefined ? undefined : Number(number) * (unit === 'h' ? 3600 : unit === 'm' ? 60 : 1);
+}
+
+/** Wraps a scalar in a map. For example, `- regcred` becomes `- name: regcred`. */
+function namedFix(text: string, node: ScalarNode, name: string | undefined, owner: MapNode): readonly Fix[] {
+  if (name === undefined || node.value === null || node.text === '') return [];
+  const title = l10n.t('Change to {0}: {1}', name, node.text);
+  const { parent } = node;
+  if (parent?.node.kind === 'seq' && !inFlow(node)) {
+    const { start } = node.range;
+    return [{ title, edits: [{ range: { start, end: start }, text: `${name}: ` }], preferred: true }];
+  }
+  const entry = entryOf(node);
+  const edits: readonly TextEdit[] =
+    entry && parent?.node === owner
+      ? putIn(text, owner, [entry.key], { [name]: node.value })
+      : [{ range: node.range, text: flowText({ [name]: node.value }) }];
+  return edits.length === 0 ? [] : [{ title, edits, preferred: true }];
+}
+
+function mapToList(text: string, map: MapNode, { field, typed }: Mismatch): readonly Fix[] {
+  const fields = fieldsOf(field.type);
+  const keys = [...map.byKey.keys()];
+  if (!fields || keys.length === 0) return [];
+  if (keys.every((key) => fields.has(key))) {
+    const edits = map.flow ? bracketed(map) : dashed(text, map);
+    return edits.length === 0 ? [] : [{ title: l10n.t('Convert to a list'), edits, preferred: true }];
+  }
+  // `env: {A: 1}` becomes `env: [{name: A, value: "1"}]`.
+  if (field.type !== 'EnvVar' || hasComment(text, map)) return [];
+  const items: Json[] = [];
+  for (const [name, { value }] of map.byKey) {
+    if (value.kind !== 'scalar') return [];
+    items.push(value.value === null ? { name } : { name, value: value.text });
+  }
+  const edits = putIn(text, typed.node, [field.name], items);
+  return edits.length === 0
+    ? []
+    : [{ title: l10n.t('Convert to a list of names and values'), edits, preferred: true }];
+}
+
+function bracketed(map: MapNode): readonly TextEdit[] {
+  const { start, end } = map.range;
+  return [
+    { range: { start, end: start }, text: '[' },
+    { range: { start: end, end }, text: ']' },
+  ];
+}
+
+/** Adds `- ` before the first key of a block map, and indents the other lines by two spaces. */
+function dashed(text: string, map: MapNode): readonly TextEdit[] {
+  const [first] = map.entries;
+  const last = map.entries.at(-1);
+  if (!first || !last) return [];
+  const start = first.keyRange.start;
+  const edits: TextEdit[] = [{ range: { start, end: start }, text: '- ' }];
+  const column = keyColumn(text, start);
+  if (text.slice(lineStart(text, start), start).trim() !== '') return [];
+  for (let at = nextStart(text, start); at < endOf(last); at = nextStart(text, at)) {
+    const line = text.slice(at, lineEnd(text, at));
+    if (line.trim() === '') continue;
+    if (line.search(/\S/) < column) return [];
+    edits.push({ range: { start: at, end: at }, text: '  ' });
+  }
+  return edits;
+}
+
+function nextStart(text: string, at: number): number {
+  const end = lineEnd(text, at);
+  return end + (text.startsWith('\r\n', end) ? 2 : 1);
+}
+
+/** Merges a list of maps into a map, if their keys are unique. */
+function listToMap(text: string, seq: SeqNode, { field, typed }: Mismatch): readonly Fix[] {
+  if (field.holds === 'list' || hasComment(text, seq)) return [];
+  const whole: Record<string, Json> = {};
+  for (const { value, alias } of seq.items) {
+    if (value.kind !== 'map' || alias) return [];
+    for (const [key, entry] of value.byKey) {
+      if (Object.hasOwn(whole, key)) return [];
+      whole[key] = toJs(entry.value);
+    }
+  }
+  const fields = field.holds === 'one' ? fieldsOf(field.type) : undefined;
+  if (Object.keys(whole).length === 0 || (fields && Object.keys(whole).some((key) => !fields.has(key))))
+    return [];
+  const edits = putIn(text, typed.node, [field.name], whole);
+  return edits.length === 0 ? [] : [{ title: l10n.t('Convert to a map'), edits, preferred: true }];
+}
+
+function hasComment(text: string, node: MapNode | SeqNode): boolean {
+  return /[#&*!]/.test(text.slice(node.range.start, node.range.end));
+}

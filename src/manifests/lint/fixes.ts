@@ -1,0 +1,53 @@
+import * as l10n from '@vscode/l10n';
+import { insertKey, putIn, removeItem, removeKey, setScalar } from '../yaml/edits.ts';
+import type { Json, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
+import type { Scalar } from '../yaml/scalars.ts';
+import { textsIn } from '../schema/given.ts';
+import type { Fix } from './rule.ts';
+
+export function changeTo(node: ScalarNode, value: Scalar): Fix {
+  return { title: l10n.t('Change to "{0}"', String(value)), edits: setScalar(node, value), preferred: true };
+}
+
+export function changeMaybe(node: ScalarNode, value: Scalar | undefined): readonly Fix[] {
+  return value === undefined ? [] : [changeTo(node, value)];
+}
+
+export function without(text: string, map: MapNode, key: string, preferred = false): Fix {
+  return { title: l10n.t('Remove {0}', key), edits: removeKey(text, map, key), preferred };
+}
+
+/** Removes a list item. Returns no fix if the node isn't a list item, or if it is an alias. */
+export function withoutItem(text: string, node: YamlNode, preferred = false): readonly Fix[] {
+  const { parent } = node;
+  if (parent?.node.kind !== 'seq') return [];
+  const edits = removeItem(text, parent.node, Number(parent.step));
+  return edits.length === 0 ? [] : [{ title: l10n.t('Remove this item'), edits, preferred }];
+}
+
+export function withKey(text: string, map: MapNode, key: string, value: Json, preferred = false): Fix {
+  const edits = map.byKey.has(key)
+    ? putIn(text, map, [key], value)
+    : insertKey(text, map, key, value, { after: 'name' });
+  const shown = JSON.stringify(value);
+  const title = shown.length > 40 ? l10n.t('Add {0}', key) : l10n.t('Set {0} to {1}', key, shown);
+  return { title, edits, preferred };
+}
+
+/** Makes a name unique by appending a number: `web` → `web-2`. */
+export function freeName(name: string, taken: ReadonlySet<string>, maxLength = 63): string {
+  for (let i = 2; ; i++) {
+    const suffix = `-${i}`;
+    const free = name.slice(0, maxLength - suffix.length) + suffix;
+    if (!taken.has(free)) return free;
+  }
+}
+
+export function textsUnder(maps: Iterable<MapNode>, key: string): ReadonlySet<string> {
+  return new Set([...maps].flatMap((map) => textsIn(map, key).map((node) => node.value)));
+}
+
+/** Replaces a scalar's value with the value of another scalar. */
+export function scalarText(node: ScalarNode, source: ScalarNode, title: string, preferred = false): Fix {
+  return { title, edits: setScalar(node, source.value), preferred };
+}

@@ -1,0 +1,394 @@
+import { stringAt, walk } from '../yaml/nodes.ts';
+import { imageOf, type ContainerView } from '../yaml/objects.ts';
+
+// Tags and end-of-life dates as of 2026-11-23, from endoflife.date, the projects' websites and the sources of their images.
+
+/** Facts about the image of a stateful system. */
+export interface ImageFacts {
+  /** An ID such as `mongodb`. Several images can contain the same system. */
+  readonly system: string;
+  readonly title: string;
+  /** Whether the system stores data that must outlive the pod. */
+  readonly database: boolean;
+  /** Whether the system needs a majority of its voting members to be available. See `isVoter`. */
+  readonly quorum: boolean;
+  /** Whether members must discover each other before they can become ready. */
+  readonly peers: boolean;
+  /** How the members start. With `one-by-one`, they join one at a time. With `all-at-once`, none is ready until the others are up. */
+  readonly order: 'one-by-one' | 'all-at-once' | undefined;
+  /** The data directories, the main one first. Empty if they are set by arguments. */
+  readonly dataPaths: readonly string[];
+  /** The ports that the system listens on, starting with the client port. */
+  readonly ports: readonly number[];
+  readonly uid: number | undefined;
+  /** The ID of the group that should own the volumes. */
+  readonly gid: number | undefined;
+  /** The time that the system may need to shut down, in seconds. */
+  readonly grace: number | undefined;
+  /** Variables that only the image's start script reads. */
+  readonly initEnv: readonly string[];
+  readonly tag: string | undefined;
+  /** The newest tag of each maintained release line. */
+  readonly tags: readonly string[];
+  /** Maps each unmaintained release line, such as `9` or `3.4`, to its end-of-life date. */
+  readonly ended: Readonly<Record<string, string>>;
+}
+
+interface Row extends Partial<Omit<ImageFacts, 'tags' | 'ended' | 'initEnv' | 'dataPaths' | 'ports'>> {
+  readonly system: string;
+  readonly title: string;
+  /** The full image names. Like every list in this table, this is a space-separated string. */
+  readonly images: string;
+  readonly data?: string;
+  readonly ports: string;
+  readonly env?: string;
+  /** Maintained tags, the recommended one first. */
+  readonly known?: string;
+  /**
+   * Unmaintained releases, written as `version=date`. List more specific versions first (`3.4` before `3`). Anything older than the oldest
+   * entry is also unmaintained.
+   */
+  readonly over?: string;
+  readonly alpineGid?: number;
+}
+
+const library = 'docker.io/library/';
+
+const etcd: Omit<Row, 'images'> = {
+  system: 'etcd',
+  title: 'etcd',
+  ports: '2379 2380',
+  quorum: true,
+  peers: true,
+  order: 'all-at-once',
+  over: '3.2=2021-03-28 3.3=2021-10-15 3.4=2025-05-15',
+};
+
+// Users, groups, paths and variables are from the images' Dockerfiles and start scripts.
+const rows: readonly Row[] = [
+  {
+    system: 'mongodb',
+    title: 'MongoDB',
+    images: `${library}mongo`,
+    data: '/data/db',
+    ports: '27017',
+    uid: 999,
+    gid: 999,
+    quorum: true,
+    peers: true,
+    grace: 60,
+    env: 'MONGO_INITDB_ROOT_USERNAME MONGO_INITDB_ROOT_PASSWORD MONGO_INITDB_DATABASE',
+    known: '8.0.29 8.3.8 7.0.40',
+    over: '3.0=2018-02-28 3.2=2018-09-30 3.4=2020-01-31 3.6=2021-04-30 4.0=2022-04-30 4.2=2023-04-30 4.4=2024-02-29 3=2021-04-30 4=2024-02-29 5=2024-10-31 6=2025-07-31',
+  },
+  {
+    system: 'mysql',
+    title: 'MySQL',
+    images: `${library}mysql`,
+    data: '/var/lib/mysql',
+    ports: '3306 33060',
+    uid: 999,
+    gid: 999,
+    grace: 120,
+    env: 'MYSQL_ROOT_PASSWORD MYSQL_ALLOW_EMPTY_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MYSQL_DATABASE MYSQL_USER MYSQL_PASSWORD MYSQL_ROOT_HOST',
+    known: '8.4.11 9.7.2',
+    over: '5.5=2018-12-31 5.6=2021-02-05 5.7=2023-10-31 5=2023-10-31 8.0=2026-04-30',
+  },
+  {
+    system: 'mariadb',
+    title: 'MariaDB',
+    images: `${library}mariadb`,
+    data: '/var/lib/mysql',
+    ports: '3306',
+    uid: 999,
+    gid: 999,
+    grace: 120,
+    env: 'MARIADB_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH MARIADB_ALLOW_EMPTY_ROOT_PASSWORD MARIADB_RANDOM_ROOT_PASSWORD MARIADB_DATABASE MARIADB_USER MARIADB_PASSWORD MYSQL_ROOT_PASSWORD MYSQL_ALLOW_EMPTY_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MYSQL_DATABASE MYSQL_USER MYSQL_PASSWORD',
+    known: '11.8 12.3 11.4 10.11',
+    over: '10.3=2023-05-25 10.4=2024-06-18 10.5=2025-06-24 10.6=2026-07-06',
+  },
+  {
+    system: 'postgres',
+    title: 'PostgreSQL',
+    images: `${library}postgres`,
+    data: '/var/lib/postgresql/data',
+    ports: '5432',
+    uid: 999,
+    gid: 999,
+    alpineGid: 70,
+    grace: 60,
+    env: 'POSTGRES_PASSWORD POSTGRES_USER POSTGRES_DB POSTGRES_INITDB_ARGS POSTGRES_INITDB_WALDIR POSTGRES_HOST_AUTH_METHOD',
+    known: '18.6 17.11 16.15 15.19',
+    over: '10=2022-11-10 11=2023-11-09 12=2024-11-21 13=2025-11-13 14=2026-11-12',
+  },
+  {
+    system: 'cassandra',
+    title: 'Cassandra',
+    images: `${library}cassandra`,
+    data: '/var/lib/cassandra',
+    ports: '9042 7000 7001 7199',
+    uid: 999,
+    gid: 999,
+    peers: true,
+    order: 'one-by-one',
+    grace: 300,
+    env: 'CASSANDRA_SEEDS CASSANDRA_CLUSTER_NAME CASSANDRA_DC CASSANDRA_RACK CASSANDRA_ENDPOINT_SNITCH CASSANDRA_NUM_TOKENS',
+    known: '5.0.9 4.1.12',
+    over: '3=2024-09-05',
+  },
+  {
+    system: 'zookeeper',
+    title: 'ZooKeeper',
+    images: `${library}zookeeper`,
+    data: '/data /datalog',
+    ports: '2181 2888 3888 8080',
+    uid: 1000,
+    gid: 1000,
+    quorum: true,
+    peers: true,
+    order: 'all-at-once',
+    env: 'ZOO_MY_ID ZOO_SERVERS ZOO_TICK_TIME ZOO_CFG_EXTRA ZOO_STANDALONE_ENABLED ZOO_4LW_COMMANDS_WHITELIST',
+    known: '3.9.5',
+    over: '3.4=2020-06-01 3.5=2022-06-01 3.6=2022-12-30 3.7=2024-02-02',
+  },
+  {
+    system: 'zookeeper',
+    title: 'ZooKeeper',
+    images: 'docker.io/confluentinc/cp-zookeeper',
+    data: '/var/lib/zookeeper/data /var/lib/zookeeper/log',
+    ports: '2181 2888 3888',
+    uid: 1000,
+    gid: 1000,
+    quorum: true,
+    peers: true,
+    order: 'all-at-once',
+    env: 'ZOOKEEPER_CLIENT_PORT ZOOKEEPER_SERVER_ID ZOOKEEPER_SERVERS',
+  },
+  {
+    system: 'kafka',
+    title: 'Kafka',
+    images: 'docker.io/apache/kafka',
+    data: '/var/lib/kafka/data',
+    ports: '9092 9093',
+    uid: 1000,
+    gid: 1000,
+    quorum: true,
+    peers: true,
+    grace: 120,
+    env: 'CLUSTER_ID KAFKA_PROCESS_ROLES KAFKA_NODE_ID KAFKA_LISTENERS KAFKA_ADVERTISED_LISTENERS KAFKA_CONTROLLER_QUORUM_VOTERS KAFKA_LOG_DIRS',
+    known: '4.3.1',
+  },
+  {
+    system: 'kafka',
+    title: 'Kafka',
+    images: 'docker.io/confluentinc/cp-kafka',
+    data: '/var/lib/kafka/data',
+    ports: '9092 9093',
+    uid: 1000,
+    gid: 1000,
+    quorum: true,
+    peers: true,
+    grace: 120,
+    env: 'CLUSTER_ID KAFKA_PROCESS_ROLES KAFKA_NODE_ID KAFKA_LISTENERS KAFKA_ADVERTISED_LISTENERS KAFKA_BROKER_ID KAFKA_ZOOKEEPER_CONNECT KAFKA_LOG_DIRS',
+  },
+  {
+    system: 'redis',
+    title: 'Redis',
+    images: `${library}redis`,
+    data: '/data',
+    ports: '6379 16379',
+    uid: 999,
+    gid: 999,
+    alpineGid: 1000,
+    known: '8.10.1 8.8.2 8.6.6 8.4.6',
+    over: '6.0=2022-04-27 6=2025-02-28 7.0=2024-07-29 7.2=2026-02-28',
+  },
+  {
+    system: 'valkey',
+    title: 'Valkey',
+    images: 'docker.io/valkey/valkey',
+    data: '/data',
+    ports: '6379 16379',
+    uid: 999,
+    gid: 999,
+    alpineGid: 1000,
+  },
+  {
+    system: 'elasticsearch',
+    title: 'Elasticsearch',
+    images: `docker.elastic.co/elasticsearch/elasticsearch ${library}elasticsearch docker.io/elastic/elasticsearch`,
+    data: '/usr/share/elasticsearch/data',
+    ports: '9200 9300',
+    uid: 1000,
+    gid: 1000,
+    peers: true,
+    order: 'all-at-once',
+    grace: 120,
+    env: 'ELASTIC_PASSWORD discovery.type discovery.seed_hosts cluster.initial_master_nodes cluster.name node.name',
+    known: '9.5.2 8.19.20',
+    over: '6=2022-02-10 7=2026-01-15',
+  },
+  {
+    system: 'rabbitmq',
+    title: 'RabbitMQ',
+    images: `${library}rabbitmq`,
+    data: '/var/lib/rabbitmq',
+    ports: '5672 15672 4369 25672',
+    uid: 999,
+    gid: 999,
+    alpineGid: 101,
+    quorum: true,
+    peers: true,
+    grace: 60,
+    env: 'RABBITMQ_DEFAULT_USER RABBITMQ_DEFAULT_PASS RABBITMQ_DEFAULT_VHOST',
+    known: '4.2.5',
+    over: '3.8=2022-07-31 3.9=2023-01-31 3.10=2022-09-28 3.11=2023-06-01 3.12=2024-02-21 3=2024-09-17 4.0=2025-04-15 4.1=2026-01-30',
+  },
+  { ...etcd, images: 'quay.io/coreos/etcd gcr.io/etcd-development/etcd', known: 'v3.6.10 v3.5.29' },
+  { ...etcd, images: 'registry.k8s.io/etcd' },
+  {
+    system: 'consul',
+    title: 'Consul',
+    images: 'docker.io/hashicorp/consul',
+    data: '/consul/data',
+    ports: '8500 8300',
+    quorum: true,
+    peers: true,
+  },
+  {
+    system: 'vault',
+    title: 'Vault',
+    images: 'docker.io/hashicorp/vault',
+    ports: '8200 8201',
+    quorum: true,
+    peers: true,
+  },
+  {
+    system: 'nats',
+    title: 'NATS',
+    images: `${library}nats`,
+    ports: '4222 6222 8222',
+    quorum: true,
+    peers: true,
+  },
+  {
+    system: 'cockroachdb',
+    title: 'CockroachDB',
+    images: 'docker.io/cockroachdb/cockroach',
+    data: '/cockroach/cockroach-data',
+    ports: '26257 8080',
+    peers: true,
+    order: 'all-at-once',
+  },
+  {
+    system: 'opensearch',
+    title: 'OpenSearch',
+    images: 'docker.io/opensearchproject/opensearch',
+    data: '/usr/share/opensearch/data',
+    ports: '9200 9300',
+    uid: 1000,
+    gid: 1000,
+    peers: true,
+    order: 'all-at-once',
+    grace: 120,
+  },
+  {
+    system: 'clickhouse',
+    title: 'ClickHouse',
+    images: 'docker.io/clickhouse/clickhouse-server',
+    data: '/var/lib/clickhouse',
+    ports: '8123 9000',
+    uid: 101,
+    gid: 101,
+  },
+  {
+    system: 'minio',
+    title: 'MinIO',
+    images: 'docker.io/minio/minio quay.io/minio/minio',
+    ports: '9000 9001',
+    peers: true,
+    order: 'all-at-once',
+  },
+];
+
+const words = (text = ''): readonly string[] => (text === '' ? [] : text.split(' '));
+
+const byRepository = new Map(rows.flatMap((row) => words(row.images).map((image) => [image, row] as const)));
+
+/** Registries that mirror the official images of Docker Hub. */
+const mirrors =
+  /^(?:public\.ecr\.aws\/docker|mirror\.gcr\.io|mcr\.microsoft\.com\/mirror\/docker|index\.docker\.io|registry-1\.docker\.io)\/(?=library\/)/;
+
+const found = new Map<string, ImageFacts | undefined>();
+
+export function imageFacts(image: string | undefined): ImageFacts | undefined {
+  if (image === undefined || image === '') return undefined;
+  if (found.has(image)) return found.get(image);
+  const facts = factsOf(image);
+  if (found.size > 1000) found.clear(); // each typed character adds an entry
+  found.set(image, facts);
+  return facts;
+}
+
+function factsOf(image: string): ImageFacts | undefined {
+  const { repository, tag } = imageOf(image);
+  const row = byRepository.get(repository.replace(mirrors, 'docker.io/'));
+  if (!row) return undefined;
+  const { system, title, quorum = false, peers = false, order, alpineGid, grace } = row;
+  const alpine = alpineGid !== undefined && tag?.includes('alpine');
+  const postgres = system === 'postgres';
+  // Since PostgreSQL 18, the image has a subdirectory for each version.
+  const data = postgres && (versionOf(image)?.[0] ?? 18) >= 18 ? '/var/lib/postgresql' : row.data;
+  const tags = words(row.known);
+  return {
+    system,
+    title,
+    database: true,
+    quorum,
+    peers,
+    order,
+    dataPaths: words(data),
+    ports: words(row.ports).map(Number),
+    uid: alpine && postgres ? alpineGid : row.uid,
+    gid: alpine ? alpineGid : row.gid,
+    grace,
+    initEnv: words(row.env),
+    tag: tags[0],
+    tags,
+    ended: Object.fromEntries(words(row.over).map((word) => word.split('=') as [string, string])),
+  };
+}
+
+/** Returns the version in a tag: `[8, 0, 4]` for `8.0.4-noble`, `[3, 5, 1]` for `v3.5.1`. */
+export function versionOf(image: string): readonly number[] | undefined {
+  const digits = /^v?(\d+(?:\.\d+)*)(?![\w.])/.exec(imageOf(image).tag ?? '')?.[1];
+  return digits?.split('.').map(Number);
+}
+
+// Patterns that identify a voting member by its arguments and variables. Only systems that also have non-voting members are listed.
+const voting: Readonly<Record<string, RegExp>> = {
+  mongodb: /--replSet\b/,
+  kafka: /\bcontroller\b/i,
+  consul: /(?:^|\s)-server\b/,
+  vault: /\braft\b/,
+  nats: /(?:^|\s)(?:-js|--jetstream|-cluster|--cluster)\b/,
+};
+
+/** Returns whether the container runs a voting member, judged by its arguments and variables. */
+export function isVoter(container: ContainerView): boolean {
+  const facts = imageFacts(container.image);
+  if (!facts?.quorum) return false;
+  const needed = voting[facts.system];
+  return needed === undefined || needed.test(commandLine(container));
+}
+
+/** Joins the container's command, arguments and environment variable values into one string. */
+export function commandLine({ node, env }: ContainerView): string {
+  const texts: string[] = [];
+  for (const key of ['command', 'args']) {
+    const list = node.byKey.get(key)?.value;
+    if (list) for (const part of walk(list)) if (part.kind === 'scalar') texts.push(part.text);
+  }
+  for (const variable of env) texts.push(stringAt(variable.node, 'value') ?? '');
+  return texts.join(' ');
+}

@@ -1,0 +1,113 @@
+import * as l10n from '@vscode/l10n';
+import type { Manifest, ManifestDocument } from '../yaml/parse.ts';
+import { isKnown, kindNamed } from '../schema/kinds.ts';
+import { appliesTo, newestVersion, versionText, type Version } from '../schema/versions.ts';
+import type { ManifestFile } from '../workspace/file.ts';
+import { Scope } from '../workspace/scope.ts';
+import { LintCache } from './cache.ts';
+import { ObjectContext, type Environment } from './context.ts';
+import { ignores } from './ignore.ts';
+import type { Finding, Problem, Rule, SeveritySetting } from './rule.ts';
+import { rules } from './rules.ts';
+import { syntaxProblems, yamlSyntax } from './syntax.ts';
+import { typeProblems, untyped } from './typeMeta.ts';
+
+export interface LintOptions extends Environment {
+  /** Severity overrides by rule code. Unlisted rules keep their default severity. */
+  readonly severities?: Readonly<Record<string, SeveritySetting>>;
+  /** Results for earlier versions of this file, so that unchanged documents aren't checked again. */
+  readonly cache?: LintCache;
+  /** The maximum number of findings. Once it is reached, the remaining objects are skipped. */
+  readonly maxFindings?: number;
+}
+
+/** Returns a file's findings in source order. References are resolved in the file itself first, then in the files in `scope`. */
+export function lint(
+  file: ManifestFile,
+  scope: readonly ManifestFile[],
+  options: LintOptions = {},
+): readonly Finding[] {
+  const { manifest } = file;
+  if (manifest.templated || !isForKubernetes(manifest)) return [];
+  const around = new Scope(file, scope);
+  const cache = (options.cache ?? new LintCache()).startRun(file, options.version);
+  const isOff = (rule: Rule): boolean => options.severities?.[rule.code] === 'off';
+  const found: Finding[] = [];
+  const add = (
+    rule: Pick<Rule, 'code' | 'severity' | 'basis'>,
+    document: ManifestDocument,
+    problem: Problem,
+  ): void => {
+    const { severities = {} } = options;
+    const setting =
+      severities[problem.formerly ?? ''] ?? severities[rule.code] ?? problem.severity ?? rule.severity;
+    if (setting === 'off') return;
+    const { code, basis } = rule;
+    found.push({ ...problem, code, basis, severity: setting, document: document.index });
+  };
+  for (const document of manifest.documents) {
+    for (const problem of syntaxProblems(document, manifest.text)) add(yamlSyntax, document, problem);
+    // After a syntax error, other findings would be unreliable.
+    if (document.error) continue;
+    for (const [rule, problem] of typeProblems(manifest.text, document)) add(rule, document, problem);
+    const cached = cache.document(document);
+    for (const [i, object] of document.objects.entries()) {
+      if (found.length >= (options.maxFindings ?? Infinity)) break;
+      // Custom resources aren't checked.
+      if (!isKnown(object.apiVersion, object.kind)) continue;
+      const context = new ObjectContext(object, file, around, options);
+      cached.check(rulesOf(object.kind), i, context, isOff, (rule, problem) => {
+        if (appliesTo(problem, context.version) && !context.isUnsupported(problem.range))
+          add(rule, document, withVersion(problem, options.version));
+      });
+    }
+  }
+  const ignored = ignores(manifest);
+  return found
+    .filter(({ document, code, formerly, range }) => {
+      const own = manifest.documents[document] as ManifestDocument;
+      return ![code, formerly].some((one) => one !== undefined && ignored(own, one, range.start));
+    })
+    .sort((a, b) => a.range.start - b.range.start || rank(a) - rank(b) || (a.code < b.code ? -1 : 1));
+}
+
+const rank = ({ severity }: Finding): number => ['error', 'warning', 'info', 'hint'].indexOf(severity);
+
+/**
+ * Adds a note to the message about which Kubernetes versions are affected. If no target version is set and only the newest version is
+ * affected, the problem becomes a warning, because many clusters are still one version behind.
+ */
+function withVersion(problem: Problem, target: Version | undefined): Problem {
+  const { since, until, message } = problem;
+  if (since === newestVersion && target === undefined) {
+    const text = l10n.t('{0} Kubernetes {1} rejects this.', message, versionText(since));
+    return { ...problem, severity: 'warning', message: text };
+  }
+  if (until === undefined) return problem;
+  return {
+    ...problem,
+    message: l10n.t('{0} Kubernetes {1} and newer versions allow this.', message, versionText(until + 1)),
+  };
+}
+
+const byKind = new Map<string, readonly Rule[]>();
+
+function rulesOf(kind: string): readonly Rule[] {
+  let those = byKind.get(kind);
+  if (!those) {
+    const validated = kindNamed(kind)?.validated ?? true;
+    those = rules.filter((rule) => (rule.kinds === 'any' ? validated : rule.kinds.includes(kind)));
+    byKind.set(kind, those);
+  }
+  return those;
+}
+
+/** Returns whether a file contains Kubernetes objects, even if they have syntax errors. */
+function isForKubernetes({ documents, text }: Manifest): boolean {
+  if (documents.some((document) => document.objects.length > 0 || untyped(document))) return true;
+  return documents.some(({ error, range }) => {
+    if (!error) return false;
+    const own = text.slice(range.start, range.end);
+    return /^apiVersion:[ \t]*\S/m.test(own) && /^kind:[ \t]*\S/m.test(own);
+  });
+}

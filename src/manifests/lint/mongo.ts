@@ -1,0 +1,86 @@
+import * as l10n from '@vscode/l10n';
+import { insertItem } from '../yaml/edits.ts';
+import { at, pathOf, scalarAt, seqAt, tokenOf } from '../yaml/nodes.ts';
+import { imageOf, type ContainerView, type EnvView, type SetView } from '../yaml/objects.ts';
+import type { Scope } from '../workspace/scope.ts';
+import type { Fix, Problem, RuleContext } from './rule.ts';
+import { fromSecret, secretKeys, type Source } from './startScript.ts';
+
+type Variable = 'MONGO_INITDB_ROOT_USERNAME' | 'MONGO_INITDB_ROOT_PASSWORD';
+
+/**
+ * Reports a user name without a password, and a password without a user name. In both cases, the start script of the official
+ * image exits with an error (docker-library/mongo, `docker-entrypoint.sh`).
+ */
+export function* mongoProblems(
+  { set, scope, file }: RuleContext,
+  given: Variable,
+  missing: Variable,
+): Generator<Problem> {
+  if (!set) return;
+  for (const container of set.containers) {
+    if (container.init || imageOf(container.image ?? '').repository !== 'docker.io/library/mongo') continue;
+    // `command` replaces the script, and `envFrom` can contain the missing variable.
+    if (at(container.node, 'command') || at(container.node, 'envFrom')) continue;
+    const env = envOf(container, given);
+    const name = env && scalarAt(env.node, 'name');
+    if (!env || !name || envOf(container, missing)) continue;
+    yield {
+      range: tokenOf(name),
+      path: pathOf(name),
+      message: l10n.t('{0} requires {1}. Otherwise, the container exits.', env.name ?? given, missing),
+      fixes: () => {
+        const list = seqAt(container.node, 'env');
+        const source = list && sourceOf(scope, set, env, missing);
+        if (!list || !source) return [];
+        return [
+          {
+            title: source.title,
+            edits: insertItem(file.manifest.text, list, { name: missing, ...source.from }),
+            preferred: true,
+          },
+        ] satisfies Fix[];
+      },
+    };
+  }
+}
+
+/** Finds a variable or its `_FILE` variant. Like the start script, ignores empty variables. */
+function envOf({ env }: ContainerView, name: Variable): EnvView | undefined {
+  return env.find((one) => (one.name === name || one.name === `${name}_FILE`) && one.value?.value !== '');
+}
+
+/** Suggests a value for the missing variable. Prefers the Secret that the existing variable uses. */
+function sourceOf(scope: Scope, set: SetView, given: EnvView, missing: Variable): Source | undefined {
+  const user = missing === 'MONGO_INITDB_ROOT_USERNAME';
+  if (given.secret) {
+    const { name, key } = given.secret;
+    const keys = secretKeys(scope, set, name);
+    const found = keys ? pick(keys, user, key) : counterpart(key, user);
+    if (found !== undefined) return fromSecret(name, found, missing);
+  }
+  if (user) return { title: l10n.t('Add {0} with the value "root"', missing), from: { value: 'root' } };
+  for (const { object } of scope.all('Secret')) {
+    const found =
+      object.name === undefined ? undefined : pick(secretKeys(scope, set, object.name) ?? [], user, '');
+    if (object.name !== undefined && found !== undefined) return fromSecret(object.name, found, missing);
+  }
+  return undefined;
+}
+
+function pick(keys: readonly string[], user: boolean, except: string): string | undefined {
+  const likely = user ? /user|login/i : /pass|pwd/i;
+  return keys.find((key) => key !== except && likely.test(key));
+}
+
+/** Derives the missing variable's Secret key from the existing variable's key: `mongo-root-password` → `mongo-root-username`. */
+function counterpart(key: string, user: boolean): string | undefined {
+  const other = user
+    ? key.replace(/password|passwd|pass/i, (word) => cased(word, 'username'))
+    : key.replace(/username|user/i, (word) => cased(word, 'password'));
+  return other === key ? undefined : other;
+}
+
+function cased(like: string, word: string): string {
+  return like === like.toUpperCase() ? word.toUpperCase() : word;
+}

@@ -1,0 +1,66 @@
+import type { TextEdit } from '../../base/text.ts';
+import { putIn, removeKey } from '../yaml/edits.ts';
+import { scalarText } from '../yaml/layout.ts';
+import { at, stepsOf, toJs, walk, type MapEntry, type MapNode, type Path } from '../yaml/nodes.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import { inSteps } from '../yaml/steps.ts';
+import { given } from '../schema/given.ts';
+
+/**
+ * Moves a key to the map at `target`, a path from the document's root, and creates any missing maps. Returns no edits if the key already
+ * exists there, or if the move would lose a comment, an anchor or a number's formatting.
+ */
+export function moveKey(
+  text: string,
+  object: KubeObject,
+  map: MapNode,
+  entry: MapEntry,
+  target: Path,
+): readonly TextEdit[] {
+  const base = stepsOf(object.node).length;
+  const from = stepsOf(map).slice(base);
+  const to = target.slice(base);
+  if (!map.entries.includes(entry) || entry.alias || !isPlainData(text, entry)) return [];
+  const value = toJs(entry.value);
+  const there = given(object.node, ...to);
+  if (there && (there.kind !== 'map' || there.byKey.has(entry.key))) return [];
+  return inSteps(text, object, [
+    (now, root) => {
+      const holder = at(root, ...from);
+      return holder?.kind === 'map' ? removeKey(now, holder, entry.key) : [];
+    },
+    (now, root) => {
+      const depth = deepest(root, to);
+      const holder = at(root, ...to.slice(0, depth));
+      const rest = to.slice(depth);
+      if (holder?.kind !== 'map' || rest.some((step) => typeof step === 'number')) return [];
+      return putIn(now, holder, [...rest.map(String), entry.key], value);
+    },
+  ]);
+}
+
+/** Returns the number of steps in the path that lead to existing maps or lists. */
+function deepest(root: MapNode, path: Path): number {
+  let depth = path.length;
+  while (depth > 0) {
+    const node = at(root, ...path.slice(0, depth));
+    if (node && node.kind !== 'scalar') return depth;
+    depth--;
+  }
+  return 0;
+}
+
+function isPlainData(text: string, entry: MapEntry): boolean {
+  const { start, end } = entry.value.range;
+  if (entry.value.kind !== 'scalar' && /[#&*!]/.test(text.slice(start, end))) return false;
+  for (const node of walk(entry.value)) {
+    // Moving `0644` would change it to 420.
+    if (
+      node.kind === 'scalar' &&
+      typeof node.value === 'number' &&
+      scalarText(node.value, false) !== node.text
+    )
+      return false;
+  }
+  return true;
+}

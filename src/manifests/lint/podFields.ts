@@ -1,0 +1,39 @@
+import type { TextEdit } from '../../base/text.ts';
+import { insertKey } from '../yaml/edits.ts';
+import { blockText, columnOf, lineStart, styleOf } from '../yaml/layout.ts';
+import { at, seqAt, type Json, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+
+// Maps common environment variable names to the pod fields that usually supply their values.
+const fields: ReadonlyMap<string, string> = new Map([
+  ['POD_NAME', 'metadata.name'],
+  ['HOSTNAME', 'metadata.name'],
+  ['POD_NAMESPACE', 'metadata.namespace'],
+  ['NAMESPACE', 'metadata.namespace'],
+  ['POD_UID', 'metadata.uid'],
+  ['POD_IP', 'status.podIP'],
+  ['HOST_IP', 'status.hostIP'],
+  ['NODE_IP', 'status.hostIP'],
+  ['NODE_NAME', 'spec.nodeName'],
+  ['POD_SERVICE_ACCOUNT', 'spec.serviceAccountName'],
+]);
+
+export function podFieldOf(name: string): string | undefined {
+  return fields.get(name);
+}
+
+/** Inserts a variable at the top of `env`, so that the other variables can refer to it. Returns no edits if it can't be inserted. */
+export function withPodField(text: string, container: MapNode, name: string, fieldPath: string): TextEdit[] {
+  const item: Json = { name, valueFrom: { fieldRef: { fieldPath } } };
+  const list = seqAt(container, 'env');
+  if (!list) return at(container, 'env') ? [] : insertKey(text, container, 'env', [item], { after: 'image' });
+  const start = lineStart(text, list.range.start);
+  if (list.flow || text.slice(start, list.range.start).trim() !== '') return [];
+  const column = columnOf(text, list.range.start);
+  const style = styleOf(text, rootOf(list));
+  const added = ' '.repeat(column) + blockText([item], column, style) + style.eol;
+  return [{ range: { start, end: start }, text: added }];
+}
+
+function rootOf(node: YamlNode): YamlNode {
+  return node.parent ? rootOf(node.parent.node) : node;
+}

@@ -1,0 +1,74 @@
+import { mapsAt, stringAt, type MapNode } from '../yaml/nodes.ts';
+import { within, type Typed } from '../schema/typed.ts';
+import type { RuleContext } from './rule.ts';
+
+/** The spec of a pod or pod template. Containers are in source order. */
+export interface PodParts {
+  readonly spec: Typed;
+  readonly node: MapNode;
+  readonly containers: readonly Typed[];
+  readonly initContainers: readonly Typed[];
+  /** All containers, including ephemeral ones. */
+  readonly all: readonly Typed[];
+  /** The names of a StatefulSet's claim templates. A claim template overrides a volume of the same name. */
+  readonly claimTemplates: ReadonlySet<string>;
+}
+
+const computed = new WeakMap<Typed, PodParts>();
+
+export function podsOf(context: Pick<RuleContext, 'typed'>): readonly PodParts[] {
+  return context.typed('PodSpec').map((spec) => {
+    let pod = computed.get(spec);
+    if (!pod) computed.set(spec, (pod = podOf(context, spec)));
+    return pod;
+  });
+}
+
+function podOf(context: Pick<RuleContext, 'typed'>, spec: Typed): PodParts {
+  const own = [...context.typed('Container'), ...context.typed('EphemeralContainer')].filter(
+    (container) => container.owner === spec,
+  );
+  return {
+    spec,
+    node: spec.node,
+    containers: own.filter((container) => container.field === 'containers'),
+    initContainers: own.filter((container) => container.field === 'initContainers'),
+    all: own,
+    claimTemplates: claimTemplatesOf(spec),
+  };
+}
+
+function claimTemplatesOf(spec: Typed): ReadonlySet<string> {
+  const names = mapsAt(within(spec, 'StatefulSetSpec')?.node, 'volumeClaimTemplates').map(({ map }) =>
+    stringAt(map, 'metadata', 'name'),
+  );
+  return new Set(names.filter((name) => name !== undefined));
+}
+
+/** Returns the volumes by name, excluding any that a claim template hides. If two volumes share a name, the first wins. */
+export function volumesOf(pod: PodParts): ReadonlyMap<string, MapNode> {
+  const volumes = new Map<string, MapNode>();
+  for (const { map } of mapsAt(pod.node, 'volumes')) {
+    const name = stringAt(map, 'name');
+    if (name !== undefined && !volumes.has(name) && !pod.claimTemplates.has(name)) volumes.set(name, map);
+  }
+  return volumes;
+}
+
+export function isSidecar(container: Typed): boolean {
+  return container.field === 'initContainers' && stringAt(container.node, 'restartPolicy') === 'Always';
+}
+
+/**
+ * Returns whether a part belongs to a volume that has the same name as a claim template. The claim template replaces such a
+ * volume, so the API server doesn't validate it (`ValidateStatefulSetSpec`).
+ */
+export function isHidden(part: Typed): boolean {
+  const volume = within(part, 'Volume');
+  const set = volume && within(volume, 'StatefulSetSpec');
+  if (!volume || !set) return false;
+  const name = stringAt(volume.node, 'name');
+  return mapsAt(set.node, 'volumeClaimTemplates').some(
+    ({ map }) => stringAt(map, 'metadata', 'name') === name,
+  );
+}

@@ -1,0 +1,54 @@
+import type { TextEdit } from '../../base/text.ts';
+import { insertKey, putIn, removeKey } from '../yaml/edits.ts';
+import { at, mapAt, toJs, type MapNode } from '../yaml/nodes.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import { inSteps, type EditStep } from '../yaml/steps.ts';
+import { labelValueFault } from '../schema/formats/labels.ts';
+import { labelsIn } from '../workspace/selectors.ts';
+import { sameAs } from './variables.ts';
+
+/** Edits `map[key]` to match `labels` by correcting values and removing unknown keys. If no keys remain, copies the labels from `own`. */
+export function matching(
+  text: string,
+  object: KubeObject,
+  map: MapNode,
+  key: string,
+  labels: ReadonlyMap<string, string>,
+  own: MapNode,
+): TextEdit[] {
+  const wanted = mapAt(map, key);
+  if (!wanted || wanted.entries.length === 0) return putIn(text, map, [key], toJs(own));
+  const keys = [...wanted.byKey.keys()];
+  const kept = keys.filter((one) => labels.has(one));
+  const target = new Map(kept.map((one) => [one, labels.get(one) ?? '']));
+  if (kept.length === 0) for (const [one, value] of labelsIn(own)) target.set(one, value);
+  const steps: EditStep[] = [...target].map(([one, value]) => (now, root) => {
+    const holder = sameAs(root, map);
+    if (!holder || labelsIn(mapAt(holder, key)).get(one) === value) return [];
+    return putIn(now, holder, [key, one], value);
+  });
+  for (const one of keys.filter((name) => !labels.has(name))) {
+    steps.push((now, root) => {
+      const held = mapAt(sameAs(root, map), key);
+      return held ? removeKey(now, held, one) : [];
+    });
+  }
+  return inSteps(text, object, steps);
+}
+
+/**
+ * Copies the pod template's labels to the workload's selector, except labels that change between releases. Returns no edits if there is
+ * nothing to copy.
+ */
+export function selectByTemplate(text: string, spec: MapNode): TextEdit[] {
+  const labels = [...labelsIn(mapAt(spec, 'template', 'metadata', 'labels'))].filter(
+    ([, value]) => labelValueFault(value) === undefined,
+  );
+  // Updates would be rejected if the selector had labels that change between versions.
+  const lasting = labels.filter(([key]) => !/version|revision|chart|hash/.test(key));
+  if (lasting.length === 0) return [];
+  const matchLabels = Object.fromEntries(lasting);
+  return at(spec, 'selector')
+    ? putIn(text, spec, ['selector'], { matchLabels })
+    : insertKey(text, spec, 'selector', { matchLabels }, { after: 'serviceName' });
+}

@@ -1,0 +1,90 @@
+import type { TextEdit, TextRange } from '../../base/text.ts';
+import type { SetView } from '../yaml/objects.ts';
+import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
+import type { Missing } from '../schema/gaps.ts';
+import type { Typed } from '../schema/typed.ts';
+import type { Version, Versioned } from '../schema/versions.ts';
+import type { ManifestFile } from '../workspace/file.ts';
+import type { Scope } from '../workspace/scope.ts';
+import type { ClusterFacts } from './facts.ts';
+
+export type Severity = 'error' | 'warning' | 'info' | 'hint';
+/** A value of the setting `kubesets.lint.severity`. */
+export type SeveritySetting = Severity | 'off';
+
+/**
+ * The reason for a rule. `api` means that the API server rejects the object, `runtime` that the object won't work as intended, and `policy`
+ * that the rule is only a recommendation.
+ */
+export type Basis = 'api' | 'runtime' | 'policy';
+
+/** A change that resolves a finding without causing new ones. The edits apply to the file that contains the finding. */
+export interface Fix {
+  readonly title: string;
+  readonly edits: readonly TextEdit[];
+  /** Whether _Fix all_ applies this fix. A finding has at most one preferred fix. */
+  readonly preferred?: boolean;
+}
+
+export interface Related {
+  readonly uri: string;
+  readonly range: TextRange;
+  readonly message: string;
+}
+
+/** A problem located at a single token. It is reported only for the affected Kubernetes versions. */
+export interface Problem extends Versioned {
+  readonly range: TextRange;
+  /** The path of the field from the document's root, in the API server's format. */
+  readonly path: string;
+  /** The message, which states the problem first and then the fix or consequence. */
+  readonly message: string;
+  /** Overrides the severity of the rule. */
+  readonly severity?: Severity;
+  readonly related?: readonly Related[];
+  readonly tags?: readonly ('unnecessary' | 'deprecated')[];
+  /** The rule's previous code, which settings and ignore comments may still use. */
+  readonly formerly?: string;
+  readonly fixes?: () => readonly Fix[];
+}
+
+export interface Finding extends Problem {
+  readonly code: string;
+  readonly severity: Severity;
+  readonly basis: Basis;
+  /** The document's index in its file. */
+  readonly document: number;
+}
+
+export interface RuleContext {
+  readonly file: ManifestFile;
+  readonly document: ManifestDocument;
+  readonly object: KubeObject;
+  /** A view of the object as a StatefulSet or DaemonSet. Undefined for other kinds and for partial objects. */
+  readonly set: SetView | undefined;
+  /** Whether the object is incomplete, as in a kustomize patch. Its missing fields may be set elsewhere. */
+  readonly partial: boolean;
+  /** Returns all parts of the object that have the given type, such as `Container`, in source order. */
+  typed(type: string): readonly Typed[];
+  /** The parts of the object that the API server validates. It doesn't validate volumes that a claim template replaces. */
+  readonly parts: readonly Typed[];
+  /** The other objects in this file and related files. */
+  readonly scope: Scope;
+  readonly version: Version;
+  /** The fields that the object sets but the target version doesn't support. */
+  readonly missingFields: readonly Missing[];
+  readonly facts: ClusterFacts | undefined;
+  /** The previous version of the object, if known. */
+  readonly before: KubeObject | undefined;
+}
+
+/** A check for one kind of problem. The linter uses every rule exported from `rules/`. */
+export interface Rule {
+  /** A stable ID used in settings, ignore comments and links. */
+  readonly code: string;
+  readonly severity: Severity;
+  readonly basis: Basis;
+  /** The kinds that the rule checks, or `any` for all known kinds. */
+  readonly kinds: readonly string[] | 'any';
+  check(context: RuleContext): Iterable<Problem>;
+}

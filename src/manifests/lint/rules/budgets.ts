@@ -1,0 +1,229 @@
+import * as l10n from '@vscode/l10n';
+import { insertDocumentAfter, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import { type Json, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
+import type { SetView } from '../../yaml/objects.ts';
+import { inSteps } from '../../yaml/steps.ts';
+import { type Portion, portionOf } from '../../schema/formats/percent.ts';
+import { budgetedSet, budgetsOf, scaled, votes } from '../budgets.ts';
+import { without } from '../fixes.ts';
+import { imageFacts, isVoter } from '../images.ts';
+import { staysAlone } from '../joined.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Rule, RuleContext } from '../rule.ts';
+import { autoscalerOf, replicasOf } from '../sets.ts';
+import { known } from '../startScript.ts';
+
+export const budgetBlocksEvictions: Rule = {
+  code: 'budget-blocks-evictions',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['PodDisruptionBudget'],
+  *check(context) {
+    const spec = mapAt(context.object.node, 'spec');
+    const minAvailable = scalarAt(spec, 'minAvailable');
+    const maxUnavailable = scalarAt(spec, 'maxUnavailable');
+    const fixes = (): readonly Fix[] => fixesOf(context, true);
+    const most = portionOf(maxUnavailable);
+    if (maxUnavailable && most && amount(most) === 0) {
+      yield problemAt(maxUnavailable, l10n.t("Prevents all evictions: nodes can't be drained."), { fixes });
+      return;
+    }
+    const least = portionOf(minAvailable);
+    if (!minAvailable || !least) return;
+    if ('percent' in least && least.percent >= 100) {
+      yield problemAt(minAvailable, l10n.t("Prevents all evictions: nodes can't be drained."), { fixes });
+      return;
+    }
+    const set = budgetedSet(context);
+    const replicas = set && replicasOf(set);
+    if (
+      !set ||
+      replicas === undefined ||
+      replicas < 1 ||
+      amount(least) === 0 ||
+      scaled(least, replicas) < replicas
+    )
+      return;
+    const message = l10n.t(
+      'Prevents all evictions from StatefulSet "{0}" (replicas: {1}).',
+      set.name ?? '',
+      replicas,
+    );
+    yield problemAt(minAvailable, message, {
+      fixes: () => fixesOf(context, replicas > 1),
+      // Protecting a single pod can be intentional.
+      ...(replicas === 1 ? { severity: 'info' as const } : {}),
+      related: related(context, set.object.node),
+    });
+  },
+};
+
+function amount(portion: Portion): number {
+  return 'count' in portion ? portion.count : portion.percent;
+}
+
+function related({ scope }: RuleContext, node: MapNode) {
+  const name = scalarAt(node, 'metadata', 'name');
+  const sets = scope.anywhere('StatefulSet', name?.text ?? '');
+  const file = sets.find(({ object }) => object.node === node)?.file;
+  const place = scalarAt(node, 'spec', 'replicas') ?? name ?? node;
+  return file ? [{ uri: file.uri, range: tokenOf(place), message: l10n.t('The number of replicas') }] : [];
+}
+
+function fixesOf({ object, file }: RuleContext, preferred: boolean): readonly Fix[] {
+  const edits = inSteps(file.manifest.text, object, [
+    (text, root) => putIn(text, root, ['spec', 'maxUnavailable'], 1, { after: 'minAvailable' }),
+    (text, root) => {
+      const spec = mapAt(root, 'spec');
+      return spec ? removeKey(text, spec, 'minAvailable') : [];
+    },
+  ]);
+  return [{ title: l10n.t('Use maxUnavailable: 1'), edits, preferred }];
+}
+
+export const budgetBreaksQuorum: Rule = {
+  code: 'budget-breaks-quorum',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['PodDisruptionBudget'],
+  *check(context) {
+    const { object } = context;
+    const maxUnavailable = scalarAt(object.node, 'spec', 'maxUnavailable');
+    const node = maxUnavailable ?? scalarAt(object.node, 'spec', 'minAvailable');
+    const portion = portionOf(node);
+    const set = node && portion ? budgetedSet(context) : undefined;
+    const replicas = set && replicasOf(set);
+    if (!node || !portion || !set || replicas === undefined || replicas < 3 || !votes(set)) return;
+    const tolerated = Math.floor((replicas - 1) / 2);
+    const allowed =
+      node === maxUnavailable ? scaled(portion, replicas) : replicas - scaled(portion, replicas);
+    if (allowed <= tolerated) return;
+    yield problemAt(
+      node,
+      l10n.t(
+        'Evictions can break the quorum: {0} of {1} members can be evicted at once.',
+        Math.min(allowed, replicas),
+        replicas,
+      ),
+      {
+        fixes: () => {
+          const value = node === maxUnavailable ? tolerated : replicas - tolerated;
+          return [{ title: l10n.t('Change to {0}', value), edits: setScalar(node, value), preferred: true }];
+        },
+      },
+    );
+  },
+};
+
+export const budgetMissing: Rule = {
+  code: 'budget-missing',
+  severity: 'hint',
+  basis: 'policy',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const { set, file, object } = context;
+    const node = scalarAt(set?.spec, 'replicas');
+    if (!set || !node || (replicasOf(set) ?? 0) < 2 || !set.selector) return;
+    // A PodDisruptionBudget doesn't help independent databases, because they can't replace each other.
+    if ([...known(context)].some(staysAlone)) return;
+    for (const _ of budgetsOf(context, set)) return;
+    yield problemAt(
+      node,
+      votes(set)
+        ? l10n.t('Missing PodDisruptionBudget. Draining nodes can evict the majority of the pods.')
+        : l10n.t('Missing PodDisruptionBudget. Draining nodes can evict several pods at once.'),
+      {
+        fixes: () =>
+          object.document.objects.length === 1
+            ? [
+                {
+                  title: l10n.t('Add a PodDisruptionBudget'),
+                  edits: insertDocumentAfter(file.manifest.text, object.document, budgetFor(set)),
+                },
+              ]
+            : [],
+      },
+    );
+  },
+};
+
+function budgetFor(set: SetView): Json {
+  const data =
+    set.claimTemplates.length > 0 || set.containers.some(({ image }) => imageFacts(image)?.database);
+  return {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: set.name ?? '', ...(set.namespace === undefined ? {} : { namespace: set.namespace }) },
+    spec: {
+      maxUnavailable: 1,
+      unhealthyPodEvictionPolicy: data ? 'IfHealthyBudget' : 'AlwaysAllow',
+      selector: set.selector ? toJs(set.selector) : {},
+    },
+  };
+}
+
+export const quorumEven: Rule = {
+  code: 'quorum-even',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const { set } = context;
+    const node = scalarAt(set?.spec, 'replicas');
+    const replicas = set && replicasOf(set);
+    if (!node || replicas === undefined || replicas < 2 || replicas % 2 === 1) return;
+    for (const { container, facts } of known(context)) {
+      if (!isVoter(container)) continue;
+      yield problemAt(
+        node,
+        replicas === 2
+          ? l10n.t('With 2 members, the quorum is lost if either one fails. Use 3.')
+          : l10n.t(
+              'Use an odd number of {1} members: {0} are no more fault-tolerant than {2}.',
+              replicas,
+              facts.title,
+              replicas - 1,
+            ),
+        {
+          fixes: () =>
+            [replicas + 1, replicas - 1].map((count) => ({
+              title: l10n.t('Change to {0} replicas', count),
+              edits: setScalar(node, count),
+            })),
+        },
+      );
+      return;
+    }
+  },
+};
+
+export const replicasBesideAutoscaler: Rule = {
+  code: 'replicas-beside-autoscaler',
+  severity: 'hint',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const { set, file } = context;
+    const node = scalarAt(set?.spec, 'replicas');
+    const found = node && node.value !== 0 ? autoscalerOf(context) : undefined;
+    if (!set?.spec || !node || !found) return;
+    const { spec } = set;
+    yield problemAt(
+      node,
+      l10n.t(
+        'Conflicts with HorizontalPodAutoscaler "{0}": each apply resets the number of pods.',
+        found.object.name ?? '',
+      ),
+      {
+        related: [
+          {
+            uri: found.file.uri,
+            range: tokenOf(scalarAt(found.object.node, 'metadata', 'name') ?? found.object.node),
+            message: l10n.t('The autoscaler'),
+          },
+        ],
+        fixes: () => [without(file.manifest.text, spec, 'replicas')],
+      },
+    );
+  },
+};

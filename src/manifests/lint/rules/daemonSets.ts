@@ -1,0 +1,115 @@
+import * as l10n from '@vscode/l10n';
+import { putIn } from '../../yaml/edits.ts';
+import { type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt, walk } from '../../yaml/nodes.ts';
+import { given } from '../../schema/given.ts';
+import { agentsOf, beforeContainers, isSystemAgent } from '../agents.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+
+export const hostNetworkDns: Rule = {
+  code: 'host-network-dns',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet', 'Deployment'],
+  *check(context) {
+    const { set, partial } = context;
+    if (partial) return;
+    for (const { node } of context.typed('PodSpec')) {
+      const host = scalarAt(node, 'hostNetwork');
+      const policy = scalarAt(node, 'dnsPolicy');
+      if (host?.value !== true || (policy && policy.value !== null && policy.value !== 'ClusterFirst'))
+        continue;
+      if (given(node, 'dnsConfig', 'nameservers')) continue;
+      const service = serviceName(context, node);
+      if (service || !set || !isSystemAgent(set)) yield dnsProblem(context, node, host, service);
+    }
+  },
+};
+
+/** Reports that Service names don't resolve with `hostNetwork`. `service` is the scalar that mentions a Service, if any. */
+function dnsProblem(
+  { file }: RuleContext,
+  podSpec: MapNode,
+  host: ScalarNode,
+  service: ScalarNode | undefined,
+): Problem {
+  const policy = 'ClusterFirstWithHostNet';
+  const message = l10n.t("Service names don't resolve with hostNetwork. Set dnsPolicy to {0}.", policy);
+  const fix = (): Fix => ({
+    title: l10n.t('Set {0} to {1}', 'dnsPolicy', policy),
+    edits: putIn(file.manifest.text, podSpec, ['dnsPolicy'], policy, { after: 'hostNetwork' }),
+  });
+  if (!service) return problemAt(host, message, { severity: 'hint', fixes: () => [fix()] });
+  return problemAt(host, message, {
+    related: [{ uri: file.uri, range: service.range, message: l10n.t('The Service name is used here.') }],
+    fixes: () => [{ ...fix(), preferred: true }],
+  });
+}
+
+/** Returns whether a connection string or list contains a name such as `db.shop.svc.cluster.local`. */
+function hasClusterName(text: string): boolean {
+  const words = text.match(/(?<=^|[/@=,\s])[a-z0-9-][a-z0-9.-]+(?=$|[:/,\s])/g);
+  return words?.some((word) => /\.svc(?:\.|$)/.test(word)) ?? false;
+}
+
+/** Returns the first container variable or argument that mentions a Service by name. */
+function serviceName({ scope, object }: RuleContext, podSpec: MapNode): ScalarNode | undefined {
+  for (const list of ['initContainers', 'containers']) {
+    for (const { map } of mapsAt(podSpec, list)) {
+      for (const node of textsOf(map)) {
+        if (node.text.length < 1000 && hasClusterName(node.text)) return node;
+        const bare = /^(?:\w+:\/\/)?([a-z][a-z0-9-]*)(?:\.([a-z0-9-]+))?(?::\d+)?(?:\/.*)?$/.exec(node.text);
+        if (bare?.[1] === undefined || !/[:.]/.test(node.text)) continue;
+        if (scope.named('Service', bare[2] ?? object.namespace, bare[1]).length > 0) return node;
+      }
+    }
+  }
+  return undefined;
+}
+
+function* textsOf(container: MapNode): Generator<ScalarNode> {
+  for (const { map } of mapsAt(container, 'env')) {
+    const value = scalarAt(map, 'value');
+    if (value && stringAt(map, 'value') !== undefined) yield value;
+  }
+  for (const key of ['command', 'args']) {
+    const list = container.byKey.get(key)?.value;
+    if (list) for (const node of walk(list)) if (node.kind === 'scalar') yield node;
+  }
+}
+
+export const osNotSelected: Rule = {
+  code: 'os-not-selected',
+  severity: 'hint',
+  basis: 'policy',
+  kinds: ['DaemonSet'],
+  *check({ set, file }) {
+    const podSpec = set?.podSpec;
+    if (!set || !podSpec || isSystemAgent(set)) return;
+    const agent = agentsOf(set).find((one) => one.agent.linux)?.agent;
+    // A node affinity could already exclude Windows nodes.
+    if (!agent || given(podSpec, 'affinity', 'nodeAffinity') || stringAt(podSpec, 'nodeName') !== undefined)
+      return;
+    const keys = ['kubernetes.io/os', 'beta.kubernetes.io/os'];
+    if (
+      stringAt(podSpec, 'os', 'name') !== undefined ||
+      keys.some((key) => given(podSpec, 'nodeSelector', key))
+    )
+      return;
+    const message = l10n.t('{0} only runs on Linux. Exclude Windows nodes.', agent.name);
+    yield problemWithout(podSpec, 'nodeSelector', message, {
+      fixes: () => [
+        {
+          title: l10n.t('Run only on Linux nodes'),
+          edits: putIn(
+            file.manifest.text,
+            podSpec,
+            ['nodeSelector', 'kubernetes.io/os'],
+            'linux',
+            beforeContainers(set),
+          ),
+        },
+      ],
+    });
+  },
+};

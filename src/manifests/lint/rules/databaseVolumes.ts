@@ -1,0 +1,297 @@
+import * as l10n from '@vscode/l10n';
+import { trimEnd } from '../../../base/text.ts';
+import { insertKey, putIn, setScalar } from '../../yaml/edits.ts';
+import { at, type Json, mapAt, type MapNode, scalarAt, type ScalarNode, seqAt } from '../../yaml/nodes.ts';
+import { setOf, type SetView } from '../../yaml/objects.ts';
+import { type EditStep, inSteps } from '../../yaml/steps.ts';
+import { beforeContainers } from '../agents.ts';
+import { type Database, databasesOf, isFleeting, writableMounts } from '../claims.ts';
+import { changeTo } from '../fixes.ts';
+import { commandLine, imageFacts, type ImageFacts, versionOf } from '../images.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Fix, Rule, RuleContext, Severity } from '../rule.ts';
+import { addVariable, claimMounts, folderPath, known, type Known, literal } from '../startScript.ts';
+import { sameAs } from '../variables.ts';
+import { appendTo, freeVolumeName } from '../volumes.ts';
+
+export const databaseVersionChanged: Rule = {
+  code: 'database-version-changed',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const old = context.before && setOf(context.before);
+    if (!old || context.set?.claimTemplates.length === 0) return;
+    for (const { container, facts } of known(context)) {
+      const previous = old.containers.find(({ init, name }) => !init && name === container.name)?.image;
+      const image = scalarAt(container.node, 'image');
+      if (!image || previous === undefined || imageFacts(previous)?.system !== facts.system) continue;
+      const [from] = versionOf(previous) ?? [];
+      const [to] = versionOf(image.text) ?? [];
+      if (from === undefined || to === undefined || from === to) continue;
+      const { severity, message } = versionChange(facts, from, to);
+      yield problemAt(image, message, {
+        severity,
+        fixes: () => [{ title: l10n.t('Restore "{0}"', previous), edits: setScalar(image, previous) }],
+      });
+    }
+  },
+};
+
+/** Systems that must be upgraded one major version at a time. */
+const stepwise = new Set(['mongodb', 'mysql', 'elasticsearch', 'cassandra']);
+
+function versionChange(
+  { system, title }: ImageFacts,
+  from: number,
+  to: number,
+): { readonly severity: Severity; readonly message: string } {
+  if (system === 'postgres') {
+    return {
+      severity: 'warning',
+      message: l10n.t("{0} {1} can't read data of version {2}. Use pg_upgrade or pg_dump.", title, to, from),
+    };
+  }
+  if (to < from) {
+    return {
+      severity: 'warning',
+      message: l10n.t("{0} {1} can't read data of version {2}.", title, to, from),
+    };
+  }
+  return {
+    severity: to > from + 1 && stepwise.has(system) ? 'warning' : 'info',
+    message: l10n.t("The upgrade of {0} from {1} to {2} can't be undone. Back up the data.", title, from, to),
+  };
+}
+
+/** See docker-library/mysql#186 and #933, and strimzi/strimzi-kafka-operator#1307. */
+export const dataAtVolumeRoot: Rule = {
+  code: 'data-at-volume-root',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    for (const one of known(context, 'postgres', 'mysql', 'kafka')) {
+      const path = dataPathOf(one);
+      const mount =
+        path === undefined ? undefined : claimMounts(one).find((candidate) => candidate.path === path);
+      if (!mount || mount.subPath) continue;
+      yield problemAt(
+        scalarAt(mount.node, 'mountPath') ?? mount.node,
+        l10n.t(
+          "{0} can't be initialized in the root of an ext4 volume. Use a subdirectory.",
+          one.facts.title,
+        ),
+        { fixes: () => [...subdirectoryFixes(context.file.manifest.text, one, mount.node, one.facts)] },
+      );
+    }
+  },
+};
+
+/** Returns the data directory. Returns undefined if the image creates a subdirectory for its data. */
+function dataPathOf({ container, facts }: Known): string | undefined {
+  const [image] = facts.dataPaths;
+  if (facts.system === 'mysql') return image;
+  if (facts.system === 'kafka') {
+    const set = container.env.some(({ name }) => name === 'KAFKA_LOG_DIRS' || name === 'KAFKA_LOG_DIR');
+    const apache = (container.image ?? '').includes('apache/kafka');
+    // Without this variable, the Apache Kafka image stores its data in /tmp.
+    return set ? literal(container, 'KAFKA_LOG_DIRS') : apache ? undefined : image;
+  }
+  if ((versionOf(container.image ?? '')?.[0] ?? 18) >= 18) return undefined;
+  if (!container.env.some(({ name }) => name === 'PGDATA')) return image;
+  const path = literal(container, 'PGDATA');
+  return path === undefined ? undefined : folderPath(path);
+}
+
+function* subdirectoryFixes(
+  text: string,
+  { container }: Known,
+  mount: Known['container']['node'],
+  facts: ImageFacts,
+): Generator<Fix> {
+  if (facts.system === 'postgres') {
+    if (container.env.some(({ name }) => name === 'PGDATA')) return;
+    const value = `${facts.dataPaths[0] ?? ''}/pgdata`;
+    yield addVariable(
+      text,
+      container,
+      'PGDATA',
+      { title: l10n.t('Set PGDATA to {0} (new workloads only)', value), from: { value } },
+      false,
+    );
+    return;
+  }
+  yield {
+    title: l10n.t('Set subPath to "{0}" (new workloads only)', facts.system),
+    edits: insertKey(text, mount, 'subPath', facts.system, { after: 'mountPath' }),
+  };
+}
+
+export const fsGroupMissing: Rule = {
+  code: 'fs-group-missing',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    for (const one of known(context)) {
+      const { set, container, facts } = one;
+      const { podSpec } = set;
+      const user = userOf(one);
+      if (!podSpec || user === undefined || user === 0 || facts.gid === undefined) continue;
+      if (at(podSpec, 'securityContext', 'fsGroup') || claimMounts(one).length === 0) continue;
+      // An init container could change the volume's owner.
+      if (set.containers.some(({ init, mounts }) => init && mounts.length > 0)) continue;
+      const { gid } = facts;
+      const message = l10n.t("User {0} can't write to the volume. Set fsGroup.", user);
+      const fixes = (): readonly Fix[] => [
+        {
+          title: l10n.t('Set fsGroup to {0}', gid),
+          edits: putIn(
+            context.file.manifest.text,
+            podSpec,
+            ['securityContext', 'fsGroup'],
+            gid,
+            beforeContainers(set),
+          ),
+          preferred: true,
+        },
+      ];
+      const own = mapAt(podSpec, 'securityContext');
+      yield own
+        ? problemWithout(own, 'fsGroup', message, { fixes })
+        : problemAt(scalarAt(container.node, 'securityContext', 'runAsUser') ?? podSpec, message, { fixes });
+    }
+  },
+};
+
+function userOf({ set, container }: Known): number | undefined {
+  const value =
+    scalarAt(container.node, 'securityContext', 'runAsUser')?.value ??
+    scalarAt(set.podSpec, 'securityContext', 'runAsUser')?.value;
+  return typeof value === 'number' ? value : undefined;
+}
+
+export const databaseVolumeShared: Rule = {
+  code: 'database-volume-shared',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check({ set }) {
+    if (!set) return;
+    const mounted = new Map(
+      [...databasesOf(set)].flatMap(({ container, facts }) =>
+        [...writableMounts(container)].map(({ name }) => [name, facts.title] as const),
+      ),
+    );
+    for (const { name, node } of set.claimTemplates) {
+      const title = name === undefined ? undefined : mounted.get(name);
+      if (title === undefined) continue;
+      for (const { value: mode } of seqAt(node, 'spec', 'accessModes')?.items ?? []) {
+        if (mode.kind !== 'scalar' || !/^Read(?:Write|Only)Many$/.test(mode.text)) continue;
+        const alone = seqAt(node, 'spec', 'accessModes')?.items.length === 1;
+        yield problemAt(mode, l10n.t("{0} isn't suitable for {1}. Use ReadWriteOnce.", mode.text, title), {
+          fixes: () => (alone ? [changeTo(mode, 'ReadWriteOnce')] : []),
+        });
+      }
+    }
+  },
+};
+
+export const dataNotKept: Rule = {
+  code: 'data-not-kept',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const { set } = context;
+    if (!set) return;
+    for (const database of databasesOf(set)) {
+      const { container, facts } = database;
+      const [folder] = facts.dataPaths;
+      if (folder === undefined || elsewhere.test(commandLine(container))) continue;
+      const astray = mountedAstray(set, database);
+      if (!astray && keepsSomething(set, database)) continue;
+      const node = at(container.node, 'image') ?? container.node;
+      yield problemAt(
+        node,
+        l10n.t("{0} data is lost with the pod: {1} isn't on a persistent volume.", facts.title, folder),
+        {
+          ...(caches.has(facts.system) ? { severity: 'info' } : {}),
+          fixes: () =>
+            astray
+              ? [{ ...changeTo(astray, folder), title: l10n.t('Mount the claim at {0}', folder) }]
+              : [kept(context, set, database, folder)].filter((fix) => fix.edits.length > 0),
+        },
+      );
+    }
+  },
+};
+
+const caches = new Set(['redis', 'valkey', 'memcached', 'nats', 'rabbitmq', 'vault', 'consul']);
+
+// Arguments and variables that move the data or turn off persistence.
+const elsewhere =
+  /--?(?:dbpath|datadir|data-dir|data-path|dir|config|path\.data|dev|save)\b|-D\s|\.conf\b|\.ya?ml\b/i;
+
+/**
+ * Returns the mount path of a claim that is mounted outside the data directory. Skips containers that have other mounts or may be
+ * configured to store their data elsewhere.
+ */
+function mountedAstray({ claimTemplates }: SetView, { container, facts }: Database): ScalarNode | undefined {
+  const { node, mounts } = container;
+  const [mount] = mounts;
+  if (!mount || mounts.length > 1 || mount.device || at(node, 'command') || at(node, 'args'))
+    return undefined;
+  if (at(node, 'envFrom') || !claimTemplates.some(({ name }) => name === mount.name?.value)) return undefined;
+  const path = scalarAt(mount.node, 'mountPath');
+  const text = trimEnd(path?.text ?? '', '/');
+  if (!path || text === '' || !text.startsWith('/') || commandLine(container).includes(text))
+    return undefined;
+  const touches = facts.dataPaths.some((one) => covers(mount.node, one) || text.startsWith(`${one}/`));
+  return touches ? undefined : path;
+}
+
+/** Returns whether the container mounts a persistent volume at any path. A configuration file may have moved the data there. */
+function keepsSomething({ volumes, claimTemplates }: SetView, { container }: Database): boolean {
+  const fleeting = new Set(volumes.filter(({ node }) => isFleeting(node)).map(({ name }) => name));
+  const known = new Set([...volumes, ...claimTemplates].map(({ name }) => name));
+  const claimed = new Set(claimTemplates.map(({ name }) => name));
+  return container.mounts.some(({ name }) => {
+    const volume = name?.value;
+    if (typeof volume !== 'string' || !known.has(volume)) return true; // reported by `mount-without-volume`
+    return claimed.has(volume) || !fleeting.has(volume);
+  });
+}
+
+function kept({ object, file }: RuleContext, set: SetView, { container }: Database, folder: string): Fix {
+  const name = freeVolumeName('data', set);
+  const template: Json = {
+    metadata: { name },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } },
+  };
+  const used = container.mounts.some(
+    ({ node }) => at(node, 'mountPath')?.kind === 'scalar' && covers(node, folder),
+  );
+  const steps: EditStep[] = [
+    (text, root) => {
+      const now = sameAs(root, container.node);
+      return now ? appendTo(text, now, [], 'volumeMounts', { name, mountPath: folder }) : [];
+    },
+    (text, root) => {
+      const spec = mapAt(root, 'spec');
+      return spec ? appendTo(text, spec, [], 'volumeClaimTemplates', template) : [];
+    },
+  ];
+  return {
+    title: l10n.t('Add claim template "{0}" at {1} (new workloads only)', name, folder),
+    // If a volume is already mounted there, users have to decide what to keep.
+    edits: used ? [] : inSteps(file.manifest.text, object, steps),
+  };
+}
+
+function covers(mount: MapNode, folder: string): boolean {
+  const path = at(mount, 'mountPath');
+  const text = path?.kind === 'scalar' ? trimEnd(path.text, '/') : '';
+  return folder === text || folder.startsWith(`${text}/`);
+}

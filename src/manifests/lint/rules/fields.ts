@@ -1,0 +1,313 @@
+import * as l10n from '@vscode/l10n';
+import { removeKey } from '../../yaml/edits.ts';
+import { at, formatPath, mapAt, type MapEntry, type Path, stepsOf, tokenOf, walk } from '../../yaml/nodes.ts';
+import { fieldsOf } from '../../schema/fields.ts';
+import { given } from '../../schema/given.ts';
+import { requiredFields } from '../../schema/required.ts';
+import { versionText } from '../../schema/versions.ts';
+import { decodedOf, type UnknownField } from '../decode.ts';
+import { without } from '../fixes.ts';
+import {
+  type Location,
+  locationOf,
+  isMisspelled,
+  longerField,
+  meantField,
+  otherKinds,
+} from '../misplaced.ts';
+import { moveKey } from '../move.ts';
+import { problemAt } from '../problem.ts';
+import { missingRequired } from '../required.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+
+export const fieldIgnored: Rule = {
+  code: 'field-ignored',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: 'any',
+  *check({ missingFields, version, file }) {
+    for (const { owner, field, gap } of missingFields) {
+      const value = given(owner.node, field);
+      if (!value || !('gate' in gap)) continue;
+      const message = l10n.t(
+        '{0} is ignored unless feature gate {1} is enabled. The gate is off by default in Kubernetes {2}.',
+        field,
+        gap.gate,
+        versionText(version),
+      );
+      yield problemAt(value, message, {
+        fixes: () => [without(file.manifest.text, owner.node, field)],
+        tags: ['unnecessary'],
+        // This field is the volume's source. Without it, the volume would be empty.
+        ...(owner.type === 'Volume' ? { severity: 'error' } : {}),
+        ...(gap.gate === 'MaxUnavailableStatefulSet' ? { formerly: 'max-unavailable-ignored' } : {}),
+      });
+    }
+  },
+};
+
+export const fieldRequired: Rule = {
+  code: 'field-required',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    if (!context.partial) {
+      for (const typed of context.parts) {
+        const names = requiredFields[typed.type];
+        if (names) yield* missingRequired(context, typed, names);
+      }
+      yield* emptyItems(context);
+    }
+    yield* withoutContainers(context);
+  },
+};
+
+/** Reports empty items (`- `) in lists whose items have required fields. */
+function* emptyItems(context: RuleContext): Generator<Problem> {
+  for (const { type, node } of context.parts) {
+    for (const [name, of] of listsOf(type)) {
+      const value = node.byKey.get(name)?.value;
+      if (value?.kind !== 'seq') continue;
+      for (const [i, { value: item }] of value.items.entries()) {
+        if (item.kind !== 'scalar' || item.value !== null) continue;
+        const [first = ''] = requiredFields[of] ?? [];
+        yield {
+          range: tokenOf(item.range.end > item.range.start ? item : value),
+          path: formatPath([...stepsOf(value), i, first]),
+          message: l10n.t('Empty list item.'),
+        };
+      }
+    }
+  }
+}
+
+const lists = new Map<string, ReadonlyMap<string, string>>();
+
+/** Returns the list fields of `type`, each with its item type. Skips lists whose items have no required fields. */
+function listsOf(type: string): ReadonlyMap<string, string> {
+  let known = lists.get(type);
+  if (!known) {
+    const all = [...(fieldsOf(type) ?? [])].filter(([, { holds, type: of }]) => {
+      return holds === 'list' && of in requiredFields;
+    });
+    lists.set(type, (known = new Map(all.map(([name, field]) => [name, field.type]))));
+  }
+  return known;
+}
+
+const podSpecs: Readonly<Record<string, Path>> = {
+  Pod: ['spec'],
+  CronJob: ['spec', 'jobTemplate', 'spec', 'template', 'spec'],
+};
+for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job'])
+  (podSpecs as Record<string, Path>)[kind] = ['spec', 'template', 'spec'];
+
+/** Reports a missing `containers` field. If its parent is missing too, reports the outermost missing field instead. */
+function* withoutContainers(context: RuleContext): Generator<Problem> {
+  const { object, partial } = context;
+  const path = podSpecs[object.kind];
+  if (!path || (partial && !isBare(context))) return;
+  const whole = [...path, 'containers'];
+  for (const [i, step] of whole.entries()) {
+    const above = at(object.node, ...whole.slice(0, i));
+    if (above?.kind !== 'map') return;
+    const value = given(above, step);
+    if (value && (i < whole.length - 1 || value.kind !== 'seq' || value.items.length > 0)) continue;
+    if (isMisspelled(object, above, String(step))) return;
+    const message =
+      i === whole.length - 1
+        ? l10n.t('A pod requires containers.')
+        : l10n.t('Missing {0}, which contains the containers.', String(step));
+    const written = above.byKey.get(String(step))?.value;
+    const place = formatPath([...stepsOf(object.node), ...whole]);
+    yield { range: tokenOf(written ?? above), path: place, message };
+    return;
+  }
+}
+
+/** Returns whether an object has only a name and labels, which is too little even for a patch. */
+function isBare(context: RuleContext): boolean {
+  const { node, kind } = context.object;
+  if (kind !== 'StatefulSet' && kind !== 'DaemonSet') return false;
+  const metadata = mapAt(node, 'metadata');
+  if (!metadata || given(node, 'spec') || given(metadata, 'annotations')) return false;
+  if (![...node.byKey.keys()].every((key) => /^(?:apiVersion|kind|metadata|spec)$/.test(key))) return false;
+  return !/patch|overlay|kustom/i.test(context.file.uri);
+}
+
+export const fieldUnsupported: Rule = {
+  code: 'field-unsupported',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check({ missingFields, version, file }) {
+    for (const { owner, field, gap } of missingFields) {
+      const entry = owner.node.byKey.get(field);
+      if (!entry || 'gate' in gap) continue;
+      const target = versionText(version);
+      yield {
+        range: entry.keyRange,
+        path: formatPath([...stepsOf(owner.node), field]),
+        message:
+          'since' in gap
+            ? l10n.t(
+                '{0} requires Kubernetes {1}. The target version is {2}.',
+                field,
+                versionText(gap.since),
+                target,
+              )
+            : l10n.t(
+                '{0} was removed in Kubernetes {1}. The target version is {2}.',
+                field,
+                versionText(gap.removed),
+                target,
+              ),
+        fixes: () => [without(file.manifest.text, owner.node, field)],
+      };
+    }
+  },
+};
+
+export const misplacedField: Rule = {
+  code: 'misplaced-field',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const unknown of decodedOf(context.object).unknown) {
+      const { typed, entry } = unknown;
+      const location = isMisplaced(unknown) ? locationOf(typed, entry) : undefined;
+      if (!location) continue;
+      yield {
+        range: entry.keyRange,
+        path: formatPath([...stepsOf(typed.node), entry.key]),
+        message: l10n.t('Misplaced field "{0}". Move it to {1}.', entry.key, location.path),
+        fixes: () => [...fixes(context, unknown, location)],
+      };
+    }
+  },
+};
+
+function* fixes({ file, object }: RuleContext, unknown: UnknownField, location: Location): Generator<Fix> {
+  const { typed, entry } = unknown;
+  const { text } = file.manifest;
+  if (!typed.node.entries.includes(entry)) return;
+  const edits = location.steps ? moveKey(text, object, typed.node, entry, location.steps) : [];
+  if (edits.length > 0) yield { title: l10n.t('Move to {0}', location.path), edits, preferred: true };
+  yield without(text, typed.node, entry.key);
+}
+
+/** The kinds that an unknown field may have been copied from, most likely first. */
+const likelyKinds = [
+  'StatefulSet',
+  'Deployment',
+  'DaemonSet',
+  'Service',
+  'Secret',
+  'ConfigMap',
+  'PersistentVolumeClaim',
+  'Pod',
+];
+
+export const unknownField: Rule = {
+  code: 'unknown-field',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    const { object } = context;
+    for (const unknown of decodedOf(object).unknown) {
+      if (isMisplaced(unknown)) continue;
+      yield problem(unknown, context);
+    }
+  },
+};
+
+function meant({ typed, entry }: UnknownField): string | undefined {
+  return meantField(typed.type, entry.key) ?? longerField(typed.type, entry.key);
+}
+
+/** Returns whether an unknown field would be valid elsewhere in the object. If so, `misplaced-field` reports it. */
+export function isMisplaced(unknown: UnknownField): boolean {
+  const { typed, entry } = unknown;
+  const near = meantField(typed.type, entry.key);
+  if (near !== undefined) return false;
+  return locationOf(typed, entry) !== undefined;
+}
+
+function problem(unknown: UnknownField, context: RuleContext): Problem {
+  const { kind } = context.object;
+  const { typed, entry } = unknown;
+  const name = meant(unknown);
+  const others = name === undefined ? otherKinds(typed, entry.key, likelyKinds) : [];
+  return {
+    range: entry.keyRange,
+    path: formatPath([...stepsOf(typed.node), entry.key]),
+    message: messageOf(entry.key, name, kind, others[0]),
+    fixes: () => [...fixesOfUnknownField(context.file.manifest.text, unknown, name)],
+  };
+}
+
+function messageOf(key: string, name: string | undefined, kind: string, other: string | undefined): string {
+  if (name !== undefined) return l10n.t('Unknown field "{0}". Did you mean "{1}"?', key, name);
+  if (other !== undefined) {
+    return l10n.t('Unknown field "{0}": it belongs to a {1}, not a {2}.', key, other, kind);
+  }
+  return l10n.t('Unknown field "{0}".', key);
+}
+
+function* fixesOfUnknownField(
+  text: string,
+  { typed, entry }: UnknownField,
+  name: string | undefined,
+): Generator<Fix> {
+  const own = typed.node.entries.includes(entry);
+  if (!own) return;
+  const rename = name !== undefined && !given(typed.node, name) && !typed.node.byKey.has(name);
+  if (rename) {
+    const quote = /^['"]/.exec(text.slice(entry.keyRange.start))?.[0] ?? '';
+    const edits = [{ range: entry.keyRange, text: `${quote}${name}${quote}` }];
+    yield { title: l10n.t('Change to "{0}"', name), edits, preferred: true };
+  }
+  // *Fix all* doesn't remove maps and lists, because too much content could be lost.
+  yield without(text, typed.node, entry.key, !rename && entry.value.kind === 'scalar');
+}
+
+export const duplicateKey: Rule = {
+  code: 'duplicate-key',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: 'any',
+  *check(context) {
+    for (const map of walk(context.object.node)) {
+      if (map.kind !== 'map' || map.duplicates.length === 0) continue;
+      const byKey = Map.groupBy(map.entries, ({ key }) => key);
+      const alike = new Map<string, boolean>();
+      for (const entry of map.duplicates) {
+        const { key } = entry;
+        const same = byKey.get(key) ?? [];
+        const [first] = same;
+        yield {
+          range: entry.keyRange,
+          path: formatPath([...stepsOf(map), key]),
+          message: l10n.t('Duplicate key "{0}". kubectl only keeps the last one.', entry.key),
+          related: first
+            ? [{ uri: context.file.uri, range: first.keyRange, message: l10n.t('This key is ignored.') }]
+            : [],
+          fixes: () => {
+            const { text } = context.file.manifest;
+            const preferred = alike.get(key) ?? new Set(same.map((one) => textOf(text, one))).size === 1;
+            alike.set(key, preferred);
+            return [{ title: l10n.t('Remove this "{0}"', key), edits: removeKey(text, map, key), preferred }];
+          },
+        };
+      }
+    }
+  },
+};
+
+function textOf(text: string, { value, alias }: MapEntry): string {
+  const { start, end } = alias ?? value.range;
+  return text.slice(start, end);
+}

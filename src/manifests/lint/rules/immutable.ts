@@ -1,0 +1,74 @@
+import * as l10n from '@vscode/l10n';
+import type { TextEdit } from '../../../base/text.ts';
+import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import { type MapNode, toJs, tokenOf } from '../../yaml/nodes.ts';
+import { type ImmutableChange, immutableChanges } from '../../schema/immutable.ts';
+import type { Fix, Rule } from '../rule.ts';
+
+export const immutableField: Rule = {
+  code: 'immutable-field',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: 'any',
+  *check({ object, before, file }) {
+    if (!before) return;
+    for (const change of immutableChanges(before, object)) {
+      const name = object.name ?? '';
+      const field = String(change.path.findLast((step) => typeof step === 'string'));
+      const problem = l10n.t('{0} can\'t be changed once {1} "{2}" exists.', field, object.kind, name);
+      yield {
+        range: tokenOf(change.after ?? change.within),
+        path: change.field,
+        message: `${problem} ${advice(object.kind, change, name)}`,
+        fixes: () => restore(file.manifest.text, change),
+      };
+    }
+  },
+};
+
+function advice(kind: string, { path }: ImmutableChange, name: string): string {
+  switch (kind) {
+    case 'StatefulSet':
+      if (path[1] === 'selector') {
+        return l10n.t('Use a new name, or delete the workload and its pods first.');
+      }
+      if (path[1] === 'volumeClaimTemplates') {
+        return l10n.t(
+          'Change the existing claims, then run "kubectl delete statefulset {0} --cascade=orphan" and apply again. Pods and volumes are kept.',
+          name,
+        );
+      }
+      return l10n.t(
+        'Run "kubectl delete statefulset {0} --cascade=orphan" and apply again. Pods and volumes are kept.',
+        name,
+      );
+    case 'PersistentVolumeClaim':
+      return l10n.t('Create a new claim and copy the data.');
+    case 'ConfigMap':
+    case 'Secret':
+      return l10n.t('Use a new name and update all references.');
+    case 'Service':
+      return l10n.t('Delete the Service and apply again. Its address will change.');
+    default:
+      return l10n.t('Use a new name, or delete the object and apply again.');
+  }
+}
+
+function restore(text: string, change: ImmutableChange): Fix[] {
+  const edits = restoreEdits(text, change);
+  if (edits.length === 0) return [];
+  const title =
+    change.before?.kind === 'scalar'
+      ? l10n.t('Restore "{0}"', change.before.text)
+      : l10n.t('Restore the previous value');
+  return [{ title, edits }];
+}
+
+function restoreEdits(text: string, { before, after, within, path }: ImmutableChange): TextEdit[] {
+  const key = path.at(-1);
+  if (before?.kind === 'scalar' && after?.kind === 'scalar') return setScalar(after, before.value);
+  if (within.kind !== 'map' || typeof key !== 'string') return [];
+  if (!before) return removeKey(text, within, key);
+  if (after) return [];
+  return putIn(text, within satisfies MapNode, [key], toJs(before));
+}

@@ -1,0 +1,111 @@
+import * as l10n from '@vscode/l10n';
+import { putIn } from '../../yaml/edits.ts';
+import { mapAt, type MapNode, scalarAt, seqAt, stringAt, type YamlNode } from '../../yaml/nodes.ts';
+import { given, isTrue, textIn } from '../../schema/given.ts';
+import { labelsIn, selects } from '../../workspace/selectors.ts';
+import { without } from '../fixes.ts';
+import { isPatch } from '../patches.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Problem, Rule } from '../rule.ts';
+
+export const jobPolicyInvalid: Rule = {
+  code: 'job-policy-invalid',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Job', 'CronJob'],
+  *check(context) {
+    for (const { node } of context.typed('PodFailurePolicyOnExitCodesRequirement')) {
+      const list = seqAt(node, 'values');
+      const codes = list?.items.map(({ value }) => (value.kind === 'scalar' ? value.value : undefined)) ?? [];
+      if (!list || !codes.every((code) => typeof code === 'number')) continue;
+      const failures = textIn(node, 'operator') === 'In' ? codes.filter((code) => code !== 0) : codes;
+      const valid = [...new Set(failures)].sort((a, b) => a - b);
+      if (valid.join() === codes.join()) continue;
+      const message =
+        failures.length < codes.length
+          ? l10n.t('Exit code 0 means success and can\'t be used with operator "In".')
+          : l10n.t('Exit codes must be unique and in ascending order.');
+      yield problemAt(list, message, {
+        fixes: () => {
+          const edits = valid.length > 0 ? putIn(context.file.manifest.text, node, ['values'], valid) : [];
+          return edits.length > 0
+            ? [{ title: l10n.t('Change to "{0}"', valid.join(', ')), edits, preferred: true }]
+            : [];
+        },
+      });
+    }
+  },
+};
+
+/** Returns the labels that Kubernetes adds to the pods of a job (`generateSelector`), with a placeholder for the UID. */
+function generatedLabels(name: string | undefined): ReadonlyMap<string, string> {
+  return new Map(
+    ['', 'batch.kubernetes.io/'].flatMap((prefix): [string, string][] => [
+      [`${prefix}controller-uid`, 'the uid'],
+      [`${prefix}job-name`, name ?? ''],
+    ]),
+  );
+}
+
+export const jobSelector: Rule = {
+  code: 'job-selector',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Job', 'CronJob'],
+  *check(context) {
+    const { text } = context.file.manifest;
+    for (const { node, owner } of context.typed('JobSpec')) {
+      if (owner?.type === 'JobTemplateSpec') yield* ofCronJob(text, node);
+      else if (isTrue(node, 'manualSelector')) yield* manual(node, isPatch(context));
+      else yield* generated(text, node, stringAt(context.object.node, 'metadata', 'name'));
+    }
+  },
+};
+
+function* ofCronJob(text: string, spec: MapNode): Generator<Problem> {
+  const written = isTrue(spec, 'manualSelector') ? given(spec, 'manualSelector') : undefined;
+  if (written) {
+    const message = l10n.t("{0} isn't allowed in a {1}.", 'manualSelector', 'CronJob');
+    yield problemAt(written, message, { fixes: () => [without(text, spec, 'manualSelector', true)] });
+  }
+  const selector = given(spec, 'selector');
+  if (selector) yield notGenerated(text, spec, selector);
+}
+
+function* manual(spec: MapNode, partial: boolean): Generator<Problem> {
+  if (partial) return;
+  const selector = given(spec, 'selector');
+  if (!selector) {
+    const message = l10n.t('{0} requires {1}.', 'manualSelector', 'selector');
+    yield problemWithout(spec, 'selector', message);
+  } else if (selector.kind === 'map' && !selects(selector, labelsIn(templateLabels(spec)))) {
+    const message = l10n.t("The selector doesn't match the labels of the template.");
+    yield { ...problemAt(selector, message), path: 'spec.template.metadata.labels' };
+  }
+}
+
+function* generated(text: string, spec: MapNode, name: string | undefined): Generator<Problem> {
+  const labels = templateLabels(spec);
+  const added = generatedLabels(name);
+  for (const [key, value] of added) {
+    const written = labels && scalarAt(labels, key);
+    if (!written || written.value === value) continue;
+    const message = l10n.t('Reserved label: Kubernetes sets its value.');
+    yield problemAt(written, message, { fixes: () => [without(text, labels, key, true)] });
+  }
+  const selector = given(spec, 'selector');
+  if (!selector) return;
+  // The API server accepts a selector that matches the generated labels.
+  const isAccepted =
+    selector.kind === 'map' &&
+    selects(selector, added) &&
+    selects(selector, new Map([...labelsIn(labels), ...added]));
+  if (!isAccepted) yield notGenerated(text, spec, selector);
+}
+
+const templateLabels = (spec: MapNode): MapNode | undefined => mapAt(spec, 'template', 'metadata', 'labels');
+
+function notGenerated(text: string, spec: MapNode, selector: YamlNode): Problem {
+  const message = l10n.t('Remove the selector: Kubernetes generates it.');
+  return problemAt(selector, message, { fixes: () => [without(text, spec, 'selector', true)] });
+}

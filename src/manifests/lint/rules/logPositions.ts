@@ -1,0 +1,146 @@
+import * as l10n from '@vscode/l10n';
+import { putIn } from '../../yaml/edits.ts';
+import { mapsAt, pathOf, stringAt, tokenOf } from '../../yaml/nodes.ts';
+import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
+import { type EditStep, inSteps } from '../../yaml/steps.ts';
+import { given, isTrue } from '../../schema/given.ts';
+import { type Agent, agentsOf, isWithin } from '../agents.ts';
+import type { Fix, Rule, RuleContext } from '../rule.ts';
+import { appendTo, freeVolumeName } from '../volumes.ts';
+
+export const logPositionsLost: Rule = {
+  code: 'log-positions-lost',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['DaemonSet'],
+  *check(context) {
+    const { set } = context;
+    if (!set) return;
+    for (const { container, agent } of agentsOf(set)) {
+      if (agent.reads !== 'logs') continue;
+      const known = positionsOf(container, agent).filter((one) => !isOverridden(container, one));
+      const lost = known.filter(({ mount }) => !persists(set, mount));
+      if (lost.length === 0 && container.mounts.some((mount) => persists(set, mount))) continue;
+      const image = container.node.byKey.get('image')?.value ?? container.node;
+      const problem = {
+        range: tokenOf(image),
+        path: pathOf(image),
+        fixes: () => stateFixes(context, set, container, agent),
+      };
+      const readOnly = lost.find(({ mount }) => mount && isTrue(mount.node, 'readOnly'));
+      if (readOnly) {
+        const message = l10n.t(
+          "Fluentd can't start: {0} is read-only. Set {1} to a writable directory.",
+          readOnly.directory,
+          readOnly.variable,
+        );
+        yield { ...problem, message, severity: 'warning' };
+      } else {
+        const message = l10n.t('{0} loses its log positions when its pod is re-created.', agent.name);
+        yield { ...problem, message };
+      }
+    }
+  },
+};
+
+/** The directory that one of Fluentd's variables selects for position files. */
+interface Positions {
+  readonly variable: string;
+  /** Relative to /var/log. Undefined if the variable isn't listed in `env`. */
+  readonly value: string | undefined;
+  readonly directory: string;
+  readonly mount: MountView | undefined;
+}
+
+/** Returns an entry for each of the agent's position variables, except those whose value is only known at runtime. */
+function positionsOf(container: ContainerView, agent: Agent): readonly Positions[] {
+  return (agent.positionVariables ?? []).flatMap((variable) => {
+    const entry = container.env.findLast(({ name }) => name === variable);
+    const value = entry && (stringAt(entry.node, 'value') ?? '');
+    if (entry && (given(entry.node, 'valueFrom') || value?.includes('$('))) return [];
+    const directory = normalize(`/var/log/${value ?? ''}`);
+    const mount = container.mounts
+      .filter((one) => isWithin(directory, mountPath(one)))
+      .sort((a, b) => mountPath(b).length - mountPath(a).length)[0];
+    return [{ variable, value, directory, mount }];
+  });
+}
+
+/** Returns whether `envFrom` may set the variable, or a custom configuration may ignore it. */
+function isOverridden({ node, env, mounts }: ContainerView, { value }: Positions): boolean {
+  if (value === undefined && given(node, 'envFrom')) return true;
+  if (given(node, 'command') || given(node, 'args') || env.some(({ name }) => name === 'FLUENTD_CONF'))
+    return true;
+  const files = ['/fluentd/etc/fluent.conf', '/fluentd/etc/kubernetes.conf', '/fluentd/etc/kubernetes'];
+  return mounts.some((mount) => files.some((file) => isWithin(file, mountPath(mount))));
+}
+
+function mountPath({ node }: MountView): string {
+  return normalize(stringAt(node, 'mountPath') ?? '');
+}
+
+/** Returns an absolute path without `.`, `..` and redundant slashes. */
+function normalize(path: string): string {
+  const segments: string[] = [];
+  for (const segment of path.split('/')) {
+    if (segment === '..') segments.pop();
+    else if (segment !== '' && segment !== '.') segments.push(segment);
+  }
+  return `/${segments.join('/')}`;
+}
+
+/** Returns whether the mount is writable and its volume outlives the pod. */
+function persists(set: SetView, mount: MountView | undefined): boolean {
+  if (!mount || isTrue(mount.node, 'readOnly')) return false;
+  const volume = set.volumes.find((one) => one.name === mount.name?.value)?.node;
+  const temporary = ['emptyDir', 'configMap', 'secret', 'projected', 'downwardAPI', 'image', 'ephemeral'];
+  return volume?.entries.some(({ key }) => key !== 'name' && !temporary.includes(key)) ?? false;
+}
+
+/**
+ * Stores the agent's state in a volume that outlives the pod, and adds a `hostPath` volume if necessary. Returns no fix if the path is
+ * unknown or used by a temporary or read-only volume.
+ */
+function stateFixes(
+  { file, object }: RuleContext,
+  set: SetView,
+  container: ContainerView,
+  agent: Agent,
+): readonly Fix[] {
+  const { state } = agent;
+  if (state === undefined) return [];
+  const index = set.containers.indexOf(container);
+  const inContainer =
+    (step: EditStep): EditStep =>
+    (text, root) => {
+      const now = mapsAt(root, 'spec', 'template', 'spec', 'containers')[index]?.map;
+      return now ? step(text, now) : [];
+    };
+  const positions = positionsOf(container, agent);
+  const kept = positions.find(({ value, mount }) => value !== undefined && persists(set, mount));
+  const variables = positions
+    .filter(({ mount }) => !persists(set, mount))
+    .map(({ variable }) => inContainer(setVariable(variable, kept?.value ?? '../lib/fluentd')));
+  const fix = (title: string, steps: readonly EditStep[]): readonly Fix[] => [
+    { title, edits: inSteps(file.manifest.text, object, steps), preferred: true },
+  ];
+  if (kept || container.mounts.some((mount) => mountPath(mount) === state && persists(set, mount)))
+    return fix(l10n.t('Store log positions in {0}', kept?.directory ?? state), variables);
+  if (container.mounts.some((mount) => isWithin(mountPath(mount), state))) return [];
+  const name = freeVolumeName('state', set);
+  const volume = { name, hostPath: { path: `/var/lib/${agent.name}`, type: 'DirectoryOrCreate' } };
+  return fix(l10n.t('Store log positions in /var/lib/{0} on the node', agent.name), [
+    (text, root) => appendTo(text, root, ['spec', 'template', 'spec'], 'volumes', volume),
+    inContainer((text, now) => appendTo(text, now, [], 'volumeMounts', { name, mountPath: state })),
+    ...variables,
+  ]);
+}
+
+function setVariable(name: string, value: string): EditStep {
+  return (text, container) => {
+    const existing = mapsAt(container, 'env').findLast(({ map }) => stringAt(map, 'name') === name);
+    return existing
+      ? putIn(text, existing.map, ['value'], value)
+      : appendTo(text, container, [], 'env', { name, value });
+  };
+}

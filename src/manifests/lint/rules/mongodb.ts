@@ -1,0 +1,174 @@
+import * as l10n from '@vscode/l10n';
+import { type TextEdit, trimEnd } from '../../../base/text.ts';
+import { insertItem, putIn, setScalar } from '../../yaml/edits.ts';
+import {
+  at,
+  type Json,
+  type MapNode,
+  mapsAt,
+  scalarAt,
+  type ScalarNode,
+  seqAt,
+  stringAt,
+  walk,
+} from '../../yaml/nodes.ts';
+import type { ContainerView } from '../../yaml/objects.ts';
+import { inSteps } from '../../yaml/steps.ts';
+import { freeName, textsUnder } from '../fixes.ts';
+import { commandLine } from '../images.ts';
+import { mongoProblems } from '../mongo.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Rule } from '../rule.ts';
+import { known, type Known, startScriptRuns, variable } from '../startScript.ts';
+import { sameAs } from '../variables.ts';
+
+/** See docker-library/mongo#475 and #504. */
+export const mongoKeyFileMissing: Rule = {
+  code: 'mongo-key-file-missing',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  *check(context) {
+    for (const { container } of known(context, 'mongodb')) {
+      if (!startScriptRuns(container, /^mongod$/)) continue;
+      if (
+        !variable(container, 'MONGO_INITDB_ROOT_USERNAME') ||
+        !variable(container, 'MONGO_INITDB_ROOT_PASSWORD')
+      )
+        continue;
+      const option = replSetOption(container);
+      const line = commandLine(container);
+      if (
+        !option ||
+        /--keyFile|--clusterAuthMode|--transitionToAuth|--config\b|(?:^|\s)-f\s|--noauth/.test(line)
+      )
+        continue;
+      yield problemAt(option, l10n.t('A replica set with authentication requires --keyFile.'));
+    }
+  },
+};
+
+function replSetOption({ node }: ContainerView): ScalarNode | undefined {
+  const args = seqAt(node, 'args');
+  if (!args) return undefined;
+  for (const part of walk(args)) {
+    if (part.kind === 'scalar' && /^--replSet(?:=|$)/.test(part.text)) return part;
+  }
+  return undefined;
+}
+
+/** See `pkg/volume/volume_linux.go` in Kubernetes and `readSecurityFile` in MongoDB. */
+export const mongoKeyFileMode: Rule = {
+  code: 'mongo-key-file-mode',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  *check(context) {
+    for (const one of known(context, 'mongodb')) {
+      const path = /--keyFile[= ]+(\/\S+)/.exec(commandLine(one.container))?.[1];
+      const found = path === undefined ? undefined : secretAt(one, path);
+      if (!found || path === undefined) continue;
+      const group = at(one.set.podSpec, 'securityContext', 'fsGroup') !== undefined;
+      const mode = scalarAt(found.volume, 'secret', 'defaultMode')?.value;
+      const readable = typeof mode === 'number' ? (mode & 0o77) !== 0 : mode === undefined;
+      if (!group && !readable) continue;
+      const message = group
+        ? l10n.t('mongod rejects this key file: fsGroup makes it readable by the group.')
+        : l10n.t('mongod rejects this key file: other users can read it.');
+      yield problemAt(scalarAt(found.mount, 'name') ?? found.mount, message, {
+        fixes: () => copyKey(context.file.manifest.text, one, found.mount, path),
+      });
+    }
+  },
+};
+
+/** Adds an init container that copies the key file and makes the copy readable only by mongod's user. */
+function copyKey(
+  text: string,
+  { set, container, facts }: Known,
+  mount: MapNode,
+  path: string,
+): readonly Fix[] {
+  const secret = stringAt(mount, 'name');
+  const folder = stringAt(mount, 'mountPath');
+  const { podSpec } = set;
+  if (!podSpec || secret === undefined || folder === undefined || at(mount, 'subPath')) return [];
+  const taken = textsUnder(
+    [...set.volumes, ...set.containers].map(({ node }) => node),
+    'name',
+  );
+  const free = (name: string): string => (taken.has(name) ? freeName(name, taken) : name);
+  const copy = free(`${secret}-copy`);
+  const init = free('copy-key');
+  const from = `/key-secret${path.slice(trimEnd(folder, '/').length)}`;
+  const user =
+    scalarAt(container.node, 'securityContext', 'runAsUser') ??
+    scalarAt(podSpec, 'securityContext', 'runAsUser');
+  // If `runAsUser` is set, that user already owns the copy.
+  const owner = user ? '' : ` && chown ${facts.uid}:${facts.gid} ${path}`;
+  const initContainer: Json = {
+    name: init,
+    image: container.image ?? '',
+    command: ['sh', '-c', `cp -f ${from} ${path} && chmod 400 ${path}${owner}`],
+    volumeMounts: [
+      { name: secret, mountPath: '/key-secret', readOnly: true },
+      { name: copy, mountPath: folder },
+    ],
+  };
+  const edits = inSteps(text, set.object, [
+    (_, root) => {
+      const name = scalarAt(sameAs(root, mount), 'name');
+      return name ? setScalar(name, copy) : [];
+    },
+    (now, root) => addTo(now, sameAs(root, podSpec), 'volumes', { name: copy, emptyDir: {} }),
+    (now, root) => addTo(now, sameAs(root, podSpec), 'initContainers', initContainer),
+  ]);
+  return [{ title: l10n.t('Use an init container to copy the key'), edits, preferred: true }];
+}
+
+function addTo(text: string, map: MapNode | undefined, key: string, item: Json): readonly TextEdit[] {
+  const list = seqAt(map, key);
+  if (list) return insertItem(text, list, item);
+  return map ? putIn(text, map, [key], [item]) : [];
+}
+
+/** If a file is mounted from a Secret, returns the mount and the volume. */
+function secretAt(
+  { set, container }: Known,
+  path: string,
+): { readonly mount: MapNode; readonly volume: MapNode } | undefined {
+  for (const { node, name } of container.mounts) {
+    const written = stringAt(node, 'mountPath');
+    if (written === undefined) continue;
+    const mountPath = trimEnd(written, '/');
+    if (path !== mountPath && !path.startsWith(`${mountPath}/`)) continue;
+    const volume = mapsAt(set.podSpec, 'volumes').find(
+      ({ map }) => stringAt(map, 'name') === name?.value,
+    )?.map;
+    // An item can override the volume's file mode.
+    if (
+      volume &&
+      at(volume, 'secret') &&
+      !mapsAt(volume, 'secret', 'items').some(({ map }) => at(map, 'mode'))
+    ) {
+      return { mount: node, volume };
+    }
+  }
+  return undefined;
+}
+
+export const mongoPasswordMissing: Rule = {
+  code: 'mongo-password-missing',
+  severity: 'error',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  check: (context) => mongoProblems(context, 'MONGO_INITDB_ROOT_USERNAME', 'MONGO_INITDB_ROOT_PASSWORD'),
+};
+
+export const mongoUsernameMissing: Rule = {
+  code: 'mongo-username-missing',
+  severity: 'error',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  check: (context) => mongoProblems(context, 'MONGO_INITDB_ROOT_PASSWORD', 'MONGO_INITDB_ROOT_USERNAME'),
+};

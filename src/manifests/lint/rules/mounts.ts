@@ -1,0 +1,152 @@
+import * as l10n from '@vscode/l10n';
+import type { TextEdit } from '../../../base/text.ts';
+import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
+import {
+  at,
+  type Json,
+  type MapNode,
+  mapsAt,
+  pathOf,
+  scalarAt,
+  type ScalarNode,
+  seqAt,
+  stringAt,
+} from '../../yaml/nodes.ts';
+import { labelFault } from '../../schema/formats/names.ts';
+import { textsIn } from '../../schema/given.ts';
+import { within } from '../../schema/typed.ts';
+import { changeTo } from '../fixes.ts';
+import { nearest } from '../nearest.ts';
+import { type PodParts, podsOf, volumesOf } from '../pods.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Rule } from '../rule.ts';
+
+export const mountWithoutVolume: Rule = {
+  code: 'mount-without-volume',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    if (context.partial) return;
+    for (const pod of podsOf(context)) {
+      const mounts = pod.all.flatMap((container) => [
+        ...mapsAt(container.node, 'volumeMounts').map(({ map }) => ({ map, device: false })),
+        ...mapsAt(container.node, 'volumeDevices').map(({ map }) => ({ map, device: true })),
+      ]);
+      if (mounts.length === 0) continue;
+      const known = new Set([...pod.claimTemplates, ...volumesOf(pod).keys()]);
+      const set = within(pod.spec, 'StatefulSetSpec')?.node;
+      const elsewhere = misplacedNames(pod, set);
+      for (const { map, device } of mounts) {
+        const name = scalarAt(map, 'name');
+        if (typeof name?.value !== 'string' || name.value === '' || known.has(name.value)) continue;
+        if (elsewhere.has(name.value)) continue;
+        const { value } = name;
+        yield problemAt(name, l10n.t('Unknown volume "{0}".', value), {
+          fixes: () => [...fixes(context.file.manifest.text, pod, set, device, name, known)],
+        });
+      }
+    }
+  },
+};
+
+/** Returns the volume that isn't mounted, if there is exactly one. */
+function onlyUnmounted({ all }: PodParts, known: ReadonlySet<string>): string | undefined {
+  const mounted = new Set(
+    ['volumeMounts', 'volumeDevices'].flatMap((key) =>
+      all.flatMap(({ node }) => mapsAt(node, key).map(({ map }) => stringAt(map, 'name'))),
+    ),
+  );
+  const free = [...known].filter((name) => !mounted.has(name));
+  return free.length === 1 ? free[0] : undefined;
+}
+
+/** Returns the names of volumes that are declared in the wrong place. Another rule reports those. */
+function misplacedNames(pod: PodParts, set: MapNode | undefined): ReadonlySet<string> {
+  const containers = pod.all.map(({ node }) => node);
+  const lists = [
+    ...containers.flatMap((node) => [mapsAt(node, 'volumes'), mapsAt(node, 'volumeClaimTemplates')]),
+    mapsAt(pod.node, 'volumeClaimTemplates'),
+    mapsAt(set, 'volumes'),
+  ];
+  const names = lists.flat().map(({ map }) => stringAt(map, 'name') ?? stringAt(map, 'metadata', 'name'));
+  return new Set(names.filter((name) => name !== undefined));
+}
+
+function* fixes(
+  text: string,
+  pod: PodParts,
+  set: MapNode | undefined,
+  device: boolean,
+  node: ScalarNode,
+  known: ReadonlySet<string>,
+): Generator<Fix> {
+  const name = node.text;
+  const meant = nearest(name, known) ?? onlyUnmounted(pod, known);
+  if (meant !== undefined) yield changeTo(node, meant);
+  if (labelFault(name) !== undefined) return;
+  if (set) {
+    yield {
+      title: l10n.t('Add claim template "{0}"', name),
+      edits: addTo(text, set, 'volumeClaimTemplates', claimTemplate(name, device)),
+      ...(meant === undefined ? { preferred: true } : {}),
+    };
+  }
+  if (!device) {
+    yield {
+      title: l10n.t('Add emptyDir volume "{0}" (deleted with the pod)', name),
+      edits: addTo(text, pod.node, 'volumes', { name, emptyDir: {} }),
+    };
+  }
+}
+
+function claimTemplate(name: string, block: boolean): Json {
+  return {
+    metadata: { name },
+    spec: {
+      accessModes: ['ReadWriteOnce'],
+      ...(block ? { volumeMode: 'Block' } : {}),
+      resources: { requests: { storage: '1Gi' } },
+    },
+  };
+}
+
+function addTo(text: string, map: MapNode, key: string, item: Json): TextEdit[] {
+  const list = seqAt(map, key);
+  if (list) return insertItem(text, list, item);
+  return at(map, key) ? putIn(text, map, [key], [item]) : insertKey(text, map, key, [item]);
+}
+
+/** The types that create files in a projected volume, and the fields that contain the file paths. */
+const parts = [
+  'KeyToPath',
+  'DownwardAPIVolumeFile',
+  'ClusterTrustBundleProjection',
+  'PodCertificateProjection',
+];
+const fields = ['path', 'credentialBundlePath', 'keyPath', 'certificateChainPath'];
+
+export const projectedPathClash: Rule = {
+  code: 'projected-path-clash',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const volume of context.typed('ProjectedVolumeSource')) {
+      const taken = new Set<string>();
+      const files = parts
+        .flatMap((type) => context.typed(type))
+        .filter((part) => within(part, 'ProjectedVolumeSource') === volume);
+      for (const path of files.flatMap(({ node }) => fields.flatMap((field) => textsIn(node, field)))) {
+        if (path.value !== '' && taken.has(path.value)) {
+          yield {
+            ...problemAt(path, l10n.t('Duplicate path "{0}" in the volume.', path.value)),
+            // The API server reports this problem at the volume's source.
+            path: pathOf(volume.node),
+          };
+        }
+        taken.add(path.value);
+      }
+    }
+  },
+};

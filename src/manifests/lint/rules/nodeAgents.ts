@@ -1,0 +1,185 @@
+import * as l10n from '@vscode/l10n';
+import { insertItem, putIn } from '../../yaml/edits.ts';
+import {
+  type Json,
+  mapAt,
+  type MapNode,
+  mapsAt,
+  pathOf,
+  scalarAt,
+  seqAt,
+  stringAt,
+  toJs,
+  tokenOf,
+  type YamlNode,
+} from '../../yaml/nodes.ts';
+import type { ContainerView, SetView } from '../../yaml/objects.ts';
+import { inSteps } from '../../yaml/steps.ts';
+import { given } from '../../schema/given.ts';
+import { agentsOf, beforeContainers, isSystemAgent, isWithin } from '../agents.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { appendTo, freeVolumeName } from '../volumes.ts';
+
+export const nodeLogsNotMounted: Rule = {
+  code: 'node-logs-not-mounted',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['DaemonSet'],
+  *check(context) {
+    const { set } = context;
+    if (!set) return;
+    for (const { container, agent } of agentsOf(set)) {
+      if (agent.reads === 'logs') yield* missingLogs(context, set, container, agent.name);
+    }
+  },
+};
+
+function* missingLogs(
+  context: RuleContext,
+  set: SetView,
+  container: ContainerView,
+  agent: string,
+): Generator<Problem> {
+  const mounted = container.mounts.flatMap(({ name }) => {
+    const volume = set.volumes.find((one) => one.name !== undefined && one.name === name?.value);
+    return volume?.hostPath === undefined ? [] : [{ path: volume.hostPath, node: volume.node }];
+  });
+  if (mounted.some(({ path }) => isWithin('/var/log/pods', path) || isWithin(path, '/var/log'))) return;
+  const docker = mounted.find(
+    ({ path }) => isWithin(path, '/var/lib/docker') || isWithin('/var/lib/docker', path),
+  );
+  const image = container.node.byKey.get('image')?.value ?? container.node;
+  const fixes = (): readonly Fix[] => [mountLogs(context, set, container)];
+  if (docker) {
+    const path = pathNode(docker.node) ?? docker.node;
+    yield {
+      range: tokenOf(path),
+      path: pathOf(path),
+      message: l10n.t('Only Docker stores logs in {0}. Mount /var/log.', docker.path),
+      fixes: () => fixes().map((fix) => ({ ...fix, preferred: true })),
+    };
+  } else if (mounted.length === 0) {
+    const message = l10n.t("{0} can't read container logs. Mount /var/log.", agent);
+    yield { range: tokenOf(image), path: pathOf(image), message, severity: 'info', fixes };
+  }
+}
+
+function pathNode(volume: YamlNode): YamlNode | undefined {
+  const source = volume.kind === 'map' ? volume.byKey.get('hostPath')?.value : undefined;
+  return source?.kind === 'map' ? source.byKey.get('path')?.value : undefined;
+}
+
+function mountLogs({ file, object }: RuleContext, set: SetView, container: ContainerView): Fix {
+  const name = freeVolumeName('log', set);
+  const volume: Json = { name, hostPath: { path: '/var/log' } };
+  const index = set.containers.indexOf(container);
+  const edits = inSteps(file.manifest.text, object, [
+    (text, root) => appendTo(text, root, ['spec', 'template', 'spec'], 'volumes', volume),
+    (text, root) => {
+      const now = mapsAt(root, 'spec', 'template', 'spec', 'containers')[index]?.map;
+      const mount = { name, mountPath: '/var/log', readOnly: true };
+      return now ? appendTo(text, now, [], 'volumeMounts', mount) : [];
+    },
+  ]);
+  return { title: l10n.t('Mount /var/log of the node (read-only)'), edits };
+}
+
+export const toleratesEviction: Rule = {
+  code: 'tolerates-eviction',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'Deployment'],
+  *check(context) {
+    for (const { node } of context.typed('PodSpec')) {
+      const toleration = mapsAt(node, 'tolerations').find(({ map }) => toleratesAll(map))?.map;
+      const operator = scalarAt(toleration, 'operator');
+      if (!toleration || !operator) continue;
+      const { text } = context.file.manifest;
+      yield problemAt(operator, l10n.t('Tolerates all taints: pods stay on unreachable nodes.'), {
+        fixes: () => [
+          {
+            title: l10n.t('Only tolerate NoSchedule taints'),
+            edits: putIn(text, toleration, ['effect'], 'NoSchedule', { after: 'operator' }),
+          },
+        ],
+      });
+    }
+  },
+};
+
+function toleratesAll(toleration: MapNode): boolean {
+  const limited = ['effect', 'tolerationSeconds'].some((key) => given(toleration, key));
+  return stringAt(toleration, 'operator') === 'Exists' && !limited && !stringAt(toleration, 'key');
+}
+
+const oldTaint = 'node-role.kubernetes.io/master';
+const newTaint = 'node-role.kubernetes.io/control-plane';
+
+export const tolerationMasterOnly: Rule = {
+  code: 'toleration-master-only',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: 'any',
+  *check(context) {
+    for (const { node } of context.typed('PodSpec')) {
+      const all = mapsAt(node, 'tolerations').map(({ map }) => map);
+      const old = all.find((one) => stringAt(one, 'key') === oldTaint);
+      const key = scalarAt(old, 'key');
+      if (!old || !key) continue;
+      // A toleration without a key matches all taints.
+      if (all.some((one) => [newTaint, undefined, ''].includes(stringAt(one, 'key')))) continue;
+      yield problemAt(key, l10n.t('Kubernetes 1.25 removed this taint. Use {0}.', newTaint), {
+        tags: ['deprecated'],
+        fixes: () => {
+          const list = seqAt(node, 'tolerations');
+          const value = toJs(old) as { readonly [field: string]: Json };
+          if (!list) return [];
+          const edits = insertItem(context.file.manifest.text, list, { ...value, key: newTaint });
+          return [{ title: l10n.t('Also tolerate {0}', newTaint), edits, preferred: true }];
+        },
+      });
+    }
+  },
+};
+
+export const tolerationsMissing: Rule = {
+  code: 'tolerations-missing',
+  severity: 'hint',
+  basis: 'policy',
+  kinds: ['DaemonSet'],
+  *check({ set, file }) {
+    if (!set?.podSpec || given(set.podSpec, 'tolerations') || selectsNodes(set) || isSystemAgent(set)) return;
+    const { podSpec } = set;
+    yield problemWithout(
+      podSpec,
+      'tolerations',
+      l10n.t('No tolerations: tainted nodes, such as the control plane, are excluded.'),
+      { fixes: () => tolerationFixes(file.manifest.text, set) },
+    );
+  },
+};
+
+/** Returns whether the set only runs on certain nodes. Ignores selectors for the operating system and architecture. */
+function selectsNodes({ podSpec }: SetView): boolean {
+  if (given(podSpec, 'affinity', 'nodeAffinity') || stringAt(podSpec, 'nodeName') !== undefined) return true;
+  const keys = [...(mapAt(podSpec, 'nodeSelector')?.byKey.keys() ?? [])];
+  return keys.some((key) => !/^(?:beta\.)?kubernetes\.io\/(?:os|arch)$/.test(key));
+}
+
+function tolerationFixes(text: string, set: SetView): readonly Fix[] {
+  const { podSpec } = set;
+  if (!podSpec) return [];
+  const fix = (title: string, tolerations: Json): Fix => ({
+    title,
+    edits: putIn(text, podSpec, ['tolerations'], tolerations, beforeContainers(set)),
+  });
+  return [
+    fix(l10n.t('Tolerate control plane taints'), [
+      { key: newTaint, operator: 'Exists', effect: 'NoSchedule' },
+    ]),
+    fix(l10n.t('Tolerate all NoSchedule taints'), [{ operator: 'Exists', effect: 'NoSchedule' }]),
+    fix(l10n.t('Tolerate all taints'), [{ operator: 'Exists' }]),
+    fix(l10n.t('Keep tainted nodes excluded (tolerations: [])'), []),
+  ];
+}

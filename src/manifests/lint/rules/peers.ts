@@ -1,0 +1,188 @@
+import * as l10n from '@vscode/l10n';
+import type { TextRange } from '../../../base/text.ts';
+import { putIn } from '../../yaml/edits.ts';
+import {
+  formatPath,
+  mapAt,
+  pathOf,
+  scalarAt,
+  type ScalarNode,
+  seqAt,
+  stepsOf,
+  tokenOf,
+} from '../../yaml/nodes.ts';
+import { setOf, type SetView } from '../../yaml/objects.ts';
+import { mayShareNamespace } from '../../workspace/scope.ts';
+import { staysAlone } from '../joined.ts';
+import { nearest } from '../nearest.ts';
+import type { Problem, Rule, RuleContext } from '../rule.ts';
+import { governedBy, isHeadless } from '../services.ts';
+import { autoscalerOf, replicasOf } from '../sets.ts';
+import { known } from '../startScript.ts';
+
+// <set>-<ordinal>.<service>, optionally followed by .<namespace>, .svc and the cluster's domain.
+const host =
+  /(?<![\w.-])([a-z0-9][-a-z0-9]{0,60})-(\d{1,4})\.([a-z0-9][-a-z0-9]{0,62})((?:\.[a-z0-9][-a-z0-9]{0,62}){0,5})(?![\w-])/g;
+
+export const peerHostUnknown: Rule = {
+  code: 'peer-host-unknown',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'Job', 'CronJob', 'Pod', 'ConfigMap'],
+  *check(context) {
+    for (const node of texts(context)) {
+      if (typeof node.value !== 'string' || !/-\d+\.[a-z0-9]/.test(node.value)) continue;
+      yield* hostProblems(context, node, node.value);
+    }
+  },
+};
+
+function* texts(context: RuleContext): Generator<ScalarNode> {
+  for (const { node } of context.typed('EnvVar')) {
+    const value = scalarAt(node, 'value');
+    if (value) yield value;
+  }
+  for (const { node } of context.typed('Container')) {
+    for (const key of ['command', 'args']) {
+      for (const { value } of seqAt(node, key)?.items ?? []) if (value.kind === 'scalar') yield value;
+    }
+  }
+  if (context.object.kind !== 'ConfigMap') return;
+  for (const { value } of mapAt(context.object.node, 'data')?.byKey.values() ?? []) {
+    if (value.kind === 'scalar') yield value;
+  }
+}
+
+interface Host {
+  readonly set: string;
+  readonly ordinal: number;
+  readonly service: string;
+  /** The rest of the host name, such as `.db.svc.cluster.local`. */
+  readonly rest: string;
+}
+
+function* hostProblems(context: RuleContext, node: ScalarNode, value: string): Generator<Problem> {
+  const { text } = context.file.manifest;
+  let from = node.range.start;
+  for (const [written, set = '', ordinal = '', service = '', rest = ''] of value.matchAll(host)) {
+    const start = text.indexOf(written, from);
+    if (start < 0 || start + written.length > node.range.end) continue;
+    from = start + written.length;
+    const fault = hostFault(context, { set, ordinal: Number(ordinal), service, rest });
+    if (!fault) continue;
+    const range: TextRange = { start, end: from };
+    const path = pathOf(node);
+    if ('message' in fault) {
+      yield { range, path, message: fault.message, severity: 'info' };
+      continue;
+    }
+    const { meant } = fault;
+    yield {
+      range,
+      path,
+      message: l10n.t('Unknown host "{0}". Did you mean "{1}"?', written, meant),
+      fixes: () => [
+        { title: l10n.t('Change to "{0}"', meant), edits: [{ range, text: meant }], preferred: true },
+      ],
+    };
+  }
+}
+
+/** Either the corrected host name (`meant`) or an explanation of why the pod doesn't exist (`message`). */
+type Fault = { readonly meant: string } | { readonly message: string };
+
+function hostFault(context: RuleContext, host: Host): Fault | undefined {
+  const { scope } = context;
+  const named = scope.closest(scope.anywhere('StatefulSet', host.set));
+  if (named.length > 1) return undefined;
+  const own = named[0] && setOf(named[0].object);
+  if (own) return own.partial ? undefined : faultInSet(context, own, host);
+  const governed = scope.closest([...scope.governed(host.service)]);
+  const name = nearest(
+    host.set,
+    governed.flatMap(({ set }) => set.name ?? []),
+  );
+  if (name === undefined || differInDigits(name, host.set)) return undefined;
+  return { meant: `${name}-${host.ordinal}.${host.service}${host.rest}` };
+}
+
+/** Returns whether two names differ only in their numbers. Such a difference is unlikely to be a typo. */
+function differInDigits(a: string, b: string): boolean {
+  return a.replace(/\d/g, '') === b.replace(/\d/g, '');
+}
+
+function faultInSet(
+  context: RuleContext,
+  set: SetView,
+  { ordinal, service, rest, set: name }: Host,
+): Fault | undefined {
+  const serviceName = set.serviceName?.value;
+  if (typeof serviceName !== 'string' || serviceName === '') return undefined;
+  if (service !== serviceName) {
+    // Any other suffix indicates a domain outside the cluster.
+    const inside =
+      rest === '' || /^(?:\.[a-z0-9-]+)?\.svc(?:\.|$)/.test(rest) || rest === `.${set.namespace}`;
+    const another = context.scope.named('Service', set.namespace, service).length > 0;
+    if (!inside || !(another || nearest(service, [serviceName]) !== undefined)) return undefined;
+    return { meant: `${name}-${ordinal}.${serviceName}${rest}` };
+  }
+  const namespace = /^\.([a-z0-9-]+)\.svc(?:\.|$)/.exec(rest)?.[1];
+  if (namespace !== undefined && !mayShareNamespace(namespace, set.namespace)) {
+    return { meant: `${name}-${ordinal}.${service}${rest.replace(namespace, set.namespace ?? '')}` };
+  }
+  return outOfRange(context, set, ordinal);
+}
+
+function outOfRange(context: RuleContext, set: SetView, ordinal: number): Fault | undefined {
+  const replicas = replicasOf(set);
+  const first = scalarAt(set.spec, 'ordinals', 'start')?.value ?? 0;
+  if (replicas === undefined || typeof first !== 'number') return undefined;
+  if (ordinal >= first && (ordinal < first + replicas || autoscalerOf({ set, scope: context.scope })))
+    return undefined;
+  return { message: missingPod(set.name ?? '', ordinal, first, replicas) };
+}
+
+function missingPod(set: string, ordinal: number, first: number, replicas: number): string {
+  const pod = `${set}-${ordinal}`;
+  const firstPod = `${set}-${first}`;
+  const lastPod = `${set}-${first + replicas - 1}`;
+  if (replicas === 0) return l10n.t("{0} doesn't exist: the StatefulSet has no replicas.", pod);
+  if (replicas === 1) return l10n.t("{0} doesn't exist: the only pod is {1}.", pod, firstPod);
+  return l10n.t("{0} doesn't exist: the pods are {1} to {2}.", pod, firstPod, lastPod);
+}
+
+export const peersUnpublished: Rule = {
+  code: 'peers-unpublished',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['Service'],
+  *check(context) {
+    const { object, file } = context;
+    const spec = mapAt(object.node, 'spec');
+    if (!spec || !isHeadless(object) || scalarAt(spec, 'publishNotReadyAddresses')?.value === true) return;
+    for (const { set } of governedBy(context)) {
+      const replicas = scalarAt(set.spec, 'replicas')?.value;
+      if (typeof replicas !== 'number' || replicas < 2) continue;
+      const member = [...known({ set })].find(
+        (one) => one.facts.peers && one.container.node.byKey.has('readinessProbe') && !staysAlone(one),
+      );
+      if (!member) continue;
+      const node = scalarAt(spec, 'publishNotReadyAddresses') ?? spec;
+      yield {
+        range: tokenOf(node),
+        path: formatPath([...stepsOf(spec), 'publishNotReadyAddresses']),
+        message: l10n.t("{0} pods can't find each other until they are ready.", member.facts.title),
+        fixes: () => [
+          {
+            title: l10n.t('Set {0} to {1}', 'publishNotReadyAddresses', 'true'),
+            edits: putIn(file.manifest.text, spec, ['publishNotReadyAddresses'], true, {
+              after: 'clusterIP',
+            }),
+            preferred: true,
+          },
+        ],
+      };
+      return;
+    }
+  },
+};

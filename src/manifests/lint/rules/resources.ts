@@ -1,0 +1,305 @@
+import * as l10n from '@vscode/l10n';
+import { putIn } from '../../yaml/edits.ts';
+import { at, mapAt, type MapEntry, type MapNode, pathOf, scalarAt } from '../../yaml/nodes.ts';
+import { labelKeyFault } from '../../schema/formats/labels.ts';
+import { nano, type Nanos, parseQuantity, quantityOf } from '../../schema/formats/quantity.ts';
+import { given } from '../../schema/given.ts';
+import { isInPod } from '../../schema/typed.ts';
+import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../amounts.ts';
+import { scalarText, without } from '../fixes.ts';
+import { nearest } from '../nearest.ts';
+import { isSidecar, type PodParts, podsOf } from '../pods.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Fix, Problem, Rule } from '../rule.ts';
+
+export const podResources: Rule = {
+  code: 'pod-resources',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    const { text } = context.file.manifest;
+    for (const pod of podsOf(context)) {
+      const own = mapAt(pod.node, 'resources');
+      if (!own) continue;
+      const claims = given(own, 'claims');
+      if (claims) {
+        yield problemAt(claims, l10n.t("Pod-level resources can't contain claims."), {
+          fixes: () => [without(text, own, 'claims')],
+        });
+      }
+      const limits = amountsOf(own, 'limits');
+      yield* overLimits(pod, limits);
+      for (const field of ['requests', 'limits'] as const) {
+        for (const { name, node, amount } of amountsOf(own, field).values()) {
+          // Except for huge pages, the total of the container limits can exceed the pod limit.
+          if (field === 'limits' && !isHugePages(name)) continue;
+          if (togetherOf(pod, field, name) > amount) yield tooLittle(node, name);
+        }
+      }
+      // A pod's request defaults to the sum of its containers' requests.
+      const requests = amountsOf(own, 'requests');
+      for (const { name, node, amount } of isInPod(pod.spec) ? limits.values() : []) {
+        if (requests.has(name) || isHugePages(name)) continue;
+        if (togetherOf(pod, 'requests', name) > amount) yield tooLittle(node, name);
+      }
+    }
+  },
+};
+
+function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Generator<Problem> {
+  for (const container of pod.containers) {
+    const resources = mapAt(container.node, 'resources');
+    for (const { name, node, amount } of resources ? amountsOf(resources, 'limits').values() : []) {
+      const most = limits.get(name);
+      if (!most || amount <= most.amount) continue;
+      const message = l10n.t('{1} limit {0} exceeds the pod limit {2}.', node.text, name, most.node.text);
+      const fixes = () => [scalarText(node, most.node, l10n.t('Lower to the pod limit'), true)];
+      yield problemAt(node, message, { fixes });
+    }
+  }
+}
+
+function tooLittle(node: Parameters<typeof problemAt>[0], name: string): Problem {
+  return problemAt(node, l10n.t('Must be at least the combined {0} of all containers.', name));
+}
+
+/**
+ * Returns the pod's peak request or limit for a resource, adding up the containers that run at the same time (component-helpers
+ * `AggregateContainerRequests`).
+ */
+function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
+  const amount = (container: PodParts['all'][number]): Nanos => {
+    const resources = mapAt(container.node, 'resources');
+    const own = resources && amountsOf(resources, field).get(name);
+    // Missing requests default to the limits, but only in pods, not in templates.
+    const limit =
+      resources && pod.spec.owner?.type === 'Pod' ? amountsOf(resources, 'limits').get(name) : undefined;
+    return (own ?? limit)?.amount ?? 0n;
+  };
+  let sidecars = 0n;
+  let most = 0n;
+  for (const container of pod.initContainers) {
+    const own = amount(container);
+    if (isSidecar(container)) sidecars += own;
+    const at = isSidecar(container) ? sidecars : sidecars + own;
+    if (at > most) most = at;
+  }
+  const running = pod.containers.reduce((sum, container) => sum + amount(container), sidecars);
+  return running > most ? running : most;
+}
+
+export const requestOverLimit: Rule = {
+  code: 'request-over-limit',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const { node } of context.typed('ResourceRequirements')) {
+      const limits = amountsOf(node, 'limits');
+      for (const request of amountsOf(node, 'requests').values()) {
+        const limit = limits.get(request.name);
+        if (!limit || !isShared(request.name) || request.amount <= limit.amount) continue;
+        yield problemAt(
+          request.node,
+          l10n.t('{1} request {0} exceeds the limit {2}.', request.node.text, request.name, limit.node.text),
+          {
+            fixes: () => [
+              scalarText(request.node, limit.node, l10n.t('Lower the request to the limit'), true),
+              scalarText(limit.node, request.node, l10n.t('Raise the limit to the request')),
+            ],
+          },
+        );
+      }
+    }
+  },
+};
+
+export const resourceFraction: Rule = {
+  code: 'resource-fraction',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const { node } of context.typed('ResourceRequirements')) {
+      const names = new Set<string>();
+      for (const field of ['limits', 'requests'] as const) {
+        for (const { name, node: value, amount } of amountsOf(node, field).values()) {
+          names.add(name);
+          const fault = faultOf(name, amount);
+          if (fault !== undefined) yield problemAt(value, fault);
+        }
+      }
+      const huge = [...names].find(isHugePages);
+      if (huge !== undefined && !names.has('cpu') && !names.has('memory') && !context.partial) {
+        yield problemAt(node, l10n.t('{0} also requires cpu or memory.', huge));
+      }
+    }
+  },
+};
+
+function faultOf(name: string, amount: Nanos): string | undefined {
+  if (isExtended(name) && amount % nano !== 0n) return l10n.t('{0} must be a whole number.', name);
+  // The API server converts the amount to thousandths, stored as a 64-bit integer. Amounts above about 9.2P overflow, and most of them are
+  // rejected.
+  if (isExtended(name) && BigInt.asIntN(64, (amount * 1000n) / nano) % 1000n !== 0n)
+    return l10n.t('{0} is too large.', name);
+  if (!isHugePages(name)) return undefined;
+  const size = parseQuantity(name.slice('hugepages-'.length));
+  if (size === undefined || size <= 0n || amount % size !== 0n)
+    return l10n.t('{0} must be a multiple of the page size.', name);
+  return undefined;
+}
+
+const ofContainers = ['cpu', 'memory', 'ephemeral-storage'] as const;
+const ofPods = ['cpu', 'memory'] as const;
+
+const corrections: Readonly<Record<string, string>> = {
+  cpus: 'cpu',
+  mem: 'memory',
+  ram: 'memory',
+  storage: 'ephemeral-storage',
+  disk: 'ephemeral-storage',
+};
+
+export const resourceNameUnknown: Rule = {
+  code: 'resource-name-unknown',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const { node, owner } of context.typed('ResourceRequirements')) {
+      const ofPod = owner?.type === 'PodSpec';
+      for (const field of ['limits', 'requests']) yield* unknownIn(node, field, ofPod);
+    }
+    for (const { node } of context.typed('PodSpec')) yield* unknownIn(node, 'overhead', false);
+  },
+};
+
+function* unknownIn(owner: MapNode, field: string, ofPod: boolean): Generator<Problem> {
+  const known: readonly string[] = ofPod ? ofPods : ofContainers;
+  const map = mapAt(owner, field);
+  for (const entry of map?.byKey.values() ?? []) {
+    if (known.includes(entry.key) || accepted(entry.key, ofPod)) continue;
+    yield {
+      range: entry.keyRange,
+      path: `${pathOf(owner)}.${field}[${entry.key}]`,
+      message: l10n.t('Unknown resource "{0}".', entry.key),
+      fixes: () => fixes(entry, [...(map?.byKey.keys() ?? [])], known),
+    };
+  }
+}
+
+function accepted(name: string, ofPod: boolean): boolean {
+  if (labelKeyFault(name) !== undefined) return false;
+  if (ofPod || !name.includes('/')) return isHugePages(name);
+  return isNative(name) || isExtended(name);
+}
+
+function fixes(entry: MapEntry, taken: readonly string[], known: readonly string[]): readonly Fix[] {
+  const word = entry.key.toLowerCase();
+  const meant = corrections[word] ?? nearest(word, known);
+  if (meant === undefined || taken.includes(meant) || !known.includes(meant)) return [];
+  return [
+    {
+      title: l10n.t('Change to "{0}"', meant),
+      edits: [{ range: entry.keyRange, text: meant }],
+      preferred: true,
+    },
+  ];
+}
+
+export const resourceNotShared: Rule = {
+  code: 'resource-not-shared',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const { node } of context.typed('ResourceRequirements')) {
+      const limits = amountsOf(node, 'limits');
+      for (const { name, node: request, amount } of amountsOf(node, 'requests').values()) {
+        if (isShared(name)) continue;
+        const limit = limits.get(name);
+        if (limit && limit.amount !== amount) {
+          yield problemAt(request, l10n.t('{0} request must equal the limit {1}.', name, limit.node.text), {
+            fixes: () => [
+              scalarText(request, limit.node, l10n.t('Set the request equal to the limit'), true),
+            ],
+          });
+        } else if (!limit && !context.partial && !node.byKey.get('limits')?.alias) {
+          yield problemWithout(node, 'limits', l10n.t('{0} requires a limit.', name), {
+            fixes: () => [
+              {
+                title: l10n.t('Add limit {0}', request.text),
+                edits: putIn(context.file.manifest.text, node, ['limits', name], request.value),
+                preferred: true,
+              },
+            ],
+          });
+        }
+      }
+    }
+  },
+};
+
+export const requestsMissing: Rule = {
+  code: 'requests-missing',
+  severity: 'hint',
+  basis: 'policy',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  *check({ set, file }) {
+    for (const { node, init } of set?.containers ?? []) {
+      if (init) continue;
+      // Requests default to the limits.
+      const requested = ['cpu', 'memory'].filter(
+        (name) => given(node, 'resources', 'requests', name) ?? given(node, 'resources', 'limits', name),
+      );
+      if (requested.length === 2) continue;
+      const missing = requested[0] === 'cpu' ? 'memory' : 'cpu';
+      const message =
+        requested.length === 0
+          ? l10n.t('Missing CPU and memory requests. The pod can be placed on a full node.')
+          : l10n.t('Missing {0} request. The pod can be placed on a full node.', missing);
+      const fixes = () => {
+        const amount = { cpu: '100m', memory: '128Mi' };
+        const path = ['resources', 'requests'];
+        const { text } = file.manifest;
+        const edits =
+          requested[0] === undefined
+            ? putIn(text, node, path, amount, { after: 'image' })
+            : putIn(text, node, [...path, missing], amount[missing], { after: 'image' });
+        return [{ title: l10n.t('Add requests'), edits }];
+      };
+      const place = at(node, 'resources');
+      yield place
+        ? problemAt(place, message, { fixes })
+        : problemWithout(node, 'resources.requests', message, { fixes });
+    }
+  },
+};
+
+export const memoryLimitMissing: Rule = {
+  code: 'memory-limit-missing',
+  severity: 'hint',
+  basis: 'policy',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  *check({ set, file }) {
+    for (const { node, init } of set?.containers ?? []) {
+      if (init || given(node, 'resources', 'limits', 'memory')) continue;
+      const message = l10n.t('Missing memory limit. The container can use all the memory on its node.');
+      const fixes = () => {
+        const request = scalarAt(node, 'resources', 'requests', 'memory');
+        const amount =
+          request && quantityOf(request) !== undefined ? (request.value as string | number) : '256Mi';
+        const edits = putIn(file.manifest.text, node, ['resources', 'limits', 'memory'], amount, {
+          after: 'image',
+        });
+        return [{ title: l10n.t('Set the memory limit to {0}', amount), edits }];
+      };
+      const place = at(node, 'resources');
+      yield place
+        ? problemAt(place, message, { fixes })
+        : problemWithout(node, 'resources.limits.memory', message, { fixes });
+    }
+  },
+};

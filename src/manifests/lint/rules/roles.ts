@@ -1,0 +1,173 @@
+import * as l10n from '@vscode/l10n';
+import { insertDocumentBefore, putIn } from '../../yaml/edits.ts';
+import { type MapNode, mapsAt, scalarAt, stringAt } from '../../yaml/nodes.ts';
+import type { SetView } from '../../yaml/objects.ts';
+import { groupOfResource, resourcesOfGroup } from '../../schema/apiGroups.ts';
+import { isFalse, lengthIn, textsIn } from '../../schema/given.ts';
+import type { KeysOf, Scope } from '../../workspace/scope.ts';
+import { clusterRights, serviceAccount } from '../accounts.ts';
+import { type Agent, agentsOf, beforeContainers } from '../agents.ts';
+import { changeTo, withoutItem } from '../fixes.ts';
+import { nearest } from '../nearest.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+
+// The verbs for ordinary requests (pkg/endpoints/request/requestinfo.go), and the special verbs that some resources support.
+const usualVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
+const specialVerbs = ['use', 'bind', 'escalate', 'impersonate', 'approve', 'sign', 'attest', 'proxy', '*'];
+
+/** Maps invalid verbs, such as HTTP methods, to the Kubernetes verbs that the author probably meant. */
+const foreignVerbs: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    read: 'get',
+    view: 'get',
+    write: 'update',
+    edit: 'update',
+    put: 'update',
+    modify: 'patch',
+    post: 'create',
+    add: 'create',
+    remove: 'delete',
+  }),
+);
+
+const shortNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    po: 'pods',
+    svc: 'services',
+    cm: 'configmaps',
+    ns: 'namespaces',
+    pv: 'persistentvolumes',
+    pvc: 'persistentvolumeclaims',
+    sa: 'serviceaccounts',
+    sts: 'statefulsets',
+    ds: 'daemonsets',
+    deploy: 'deployments',
+    rs: 'replicasets',
+    pdb: 'poddisruptionbudgets',
+    hpa: 'horizontalpodautoscalers',
+  }),
+);
+
+export const roleWordUnknown: Rule = {
+  code: 'role-word-unknown',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Role', 'ClusterRole'],
+  *check(context) {
+    const { text } = context.file.manifest;
+    for (const { map } of mapsAt(context.object.node, 'rules')) {
+      if (lengthIn(map, 'nonResourceURLs') !== 0) continue;
+      const groups = textsIn(map, 'apiGroups').map(({ value }) => groupMeant(value) ?? value);
+      yield* unknown(map, 'apiGroups', text, groupMeant);
+      if (groups.length === 0 || !groups.every((group) => resourcesOfGroup.has(group))) continue;
+      yield* unknown(map, 'resources', text, (word) => resourceMeant(word, groups));
+      yield* unknown(map, 'verbs', text, verbMeant);
+    }
+  },
+};
+
+function* unknown(
+  map: MapNode,
+  key: string,
+  text: string,
+  meantBy: (word: string) => string | undefined,
+): Generator<Problem> {
+  const words = textsIn(map, key);
+  for (const node of words) {
+    const meant = meantBy(node.value);
+    if (meant === undefined) continue;
+    yield problemAt(node, l10n.t('"{0}" has no effect. Did you mean "{1}"?', node.value, meant), {
+      fixes: () =>
+        words.some(({ value }) => value === meant) ? withoutItem(text, node, true) : [changeTo(node, meant)],
+    });
+  }
+}
+
+function groupMeant(word: string): string | undefined {
+  if (word === 'core' || word === 'v1') return '';
+  return /^(.*)\/v\d\w*$/.exec(word)?.[1]?.replace(/^core$/, '');
+}
+
+function resourceMeant(word: string, groups: readonly string[]): string | undefined {
+  const [resource = ''] = word.split('/');
+  if (resource === '' || resource === '*' || groupOfResource.has(resource)) return undefined;
+  const low = resource.toLowerCase();
+  const known = groups.flatMap((group) => resourcesOfGroup.get(group) ?? []);
+  const meant =
+    [low, `${low}s`, `${low}es`, low.replace(/y$/, 'ies'), shortNames.get(low)].find(
+      (one) => one !== undefined && known.includes(one),
+    ) ?? nearest(low, known);
+  return meant === undefined ? undefined : meant + word.slice(resource.length);
+}
+
+function verbMeant(word: string): string | undefined {
+  if (usualVerbs.includes(word) || specialVerbs.includes(word) || word.includes(':')) return undefined;
+  const low = word.toLowerCase();
+  if (usualVerbs.includes(low)) return low;
+  return foreignVerbs.get(low) ?? (low.length > 3 ? nearest(low, usualVerbs) : undefined);
+}
+
+export const agentRightsMissing: Rule = {
+  code: 'agent-rights-missing',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['DaemonSet'],
+  *check(context) {
+    const { set } = context;
+    if (!set?.podSpec || isFalse(set.podSpec, 'automountServiceAccountToken')) return;
+    const agent = agentsOf(set).find((one) => one.agent.rights)?.agent;
+    if (!agent) return;
+    const name = accountOf(set);
+    const { scope } = context;
+    if (name !== undefined) {
+      // If the account isn't in the manifests, its permissions are unknown.
+      if (scope.named('ServiceAccount', set.namespace, name).length === 0 || isBound(scope, name)) return;
+    } else if (isBound(scope, 'default')) return;
+    const message = l10n.t(
+      '{0} can\'t list pods: ServiceAccount "{1}" has no role.',
+      agent.name,
+      name ?? 'default',
+    );
+    const more = { fixes: () => [...fixes(context, set, agent)] };
+    const written = scalarAt(set.podSpec, 'serviceAccountName') ?? scalarAt(set.podSpec, 'serviceAccount');
+    if (name !== undefined && written) yield problemAt(written, message, more);
+    else yield problemWithout(set.podSpec, 'serviceAccountName', message, more);
+  },
+};
+
+/** Returns the name of the set's ServiceAccount unless it is the default one. */
+function accountOf({ podSpec }: SetView): string | undefined {
+  for (const key of ['serviceAccountName', 'serviceAccount']) {
+    const name = stringAt(podSpec, key);
+    if (name !== undefined && name !== '') return name === 'default' ? undefined : name;
+  }
+  return undefined;
+}
+
+function isBound(scope: Scope, account: string): boolean {
+  return ['ClusterRoleBinding', 'RoleBinding'].some((kind) => scope.by(kind, accountsIn, account).length > 0);
+}
+
+const accountsIn: KeysOf = ({ node }) =>
+  mapsAt(node, 'subjects').map(({ map }) =>
+    stringAt(map, 'kind') === 'ServiceAccount' ? stringAt(map, 'name') : undefined,
+  );
+
+function* fixes({ file, document, facts, scope }: RuleContext, set: SetView, agent: Agent): Generator<Fix> {
+  const { podSpec, namespace } = set;
+  const { text } = file.manifest;
+  const current = accountOf(set);
+  const name = current ?? set.name;
+  if (!podSpec || name === undefined || !agent.rights) return;
+  const role = clusterRights(name, namespace ?? facts?.namespace ?? 'default', agent.rights);
+  const account =
+    scope.named('ServiceAccount', namespace, name).length > 0 ? [] : [serviceAccount(name, namespace)];
+  const written = scalarAt(podSpec, 'serviceAccount') ? 'serviceAccount' : 'serviceAccountName';
+  const use = current === undefined ? putIn(text, podSpec, [written], name, beforeContainers(set)) : [];
+  yield {
+    title: l10n.t('Create a ClusterRole for ServiceAccount "{0}"', name),
+    edits: [...[...account, ...role].flatMap((one) => insertDocumentBefore(text, document, one)), ...use],
+    preferred: true,
+  };
+}

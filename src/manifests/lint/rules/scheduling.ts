@@ -1,0 +1,156 @@
+import * as l10n from '@vscode/l10n';
+import { putIn, setScalar } from '../../yaml/edits.ts';
+import {
+  formatPath,
+  mapAt,
+  type MapNode,
+  scalarAt,
+  seqAt,
+  stepsOf,
+  toJs,
+  tokenOf,
+} from '../../yaml/nodes.ts';
+import { within } from '../../schema/typed.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Problem, Rule } from '../rule.ts';
+
+export const membersNotSpread: Rule = {
+  code: 'members-not-spread',
+  severity: 'hint',
+  basis: 'policy',
+  kinds: ['StatefulSet'],
+  *check({ set, file }) {
+    const { podSpec, spec: own } = set ?? {};
+    const replicas = scalarAt(own, 'replicas');
+    if (!set || !podSpec || typeof replicas?.value !== 'number' || replicas.value < 2) return;
+    if (mapAt(podSpec, 'affinity', 'podAntiAffinity') ?? seqAt(podSpec, 'topologySpreadConstraints')) return;
+    yield {
+      range: tokenOf(replicas),
+      path: formatPath([...stepsOf(podSpec), 'affinity']),
+      message: l10n.t('All {0} replicas can run on the same node.', replicas.value),
+      fixes: () => {
+        const labels = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
+        if (!labels || labels.entries.length === 0) return [];
+        const term = {
+          weight: 100,
+          podAffinityTerm: {
+            topologyKey: 'kubernetes.io/hostname',
+            labelSelector: { matchLabels: toJs(labels) },
+          },
+        };
+        const path = ['affinity', 'podAntiAffinity', 'preferredDuringSchedulingIgnoredDuringExecution'];
+        return [
+          {
+            title: l10n.t('Prefer different nodes'),
+            edits: putIn(file.manifest.text, podSpec, path, [term]),
+            preferred: true,
+          },
+        ];
+      },
+    };
+  },
+};
+
+/** Maps deprecated node labels to their replacements. The API server warns about these labels (`pkg/api/node/util.go`). */
+const successors: ReadonlyMap<string, string> = new Map([
+  ['beta.kubernetes.io/os', 'kubernetes.io/os'],
+  ['beta.kubernetes.io/arch', 'kubernetes.io/arch'],
+  ['beta.kubernetes.io/instance-type', 'node.kubernetes.io/instance-type'],
+  ['failure-domain.beta.kubernetes.io/zone', 'topology.kubernetes.io/zone'],
+  ['failure-domain.beta.kubernetes.io/region', 'topology.kubernetes.io/region'],
+]);
+
+export const labelDeprecated: Rule = {
+  code: 'label-deprecated',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: 'any',
+  *check(context) {
+    for (const { node } of context.typed('PodSpec')) {
+      const selector = mapAt(node, 'nodeSelector');
+      for (const { key, keyRange } of selector?.entries ?? []) {
+        const meant = successors.get(key);
+        if (!selector || meant === undefined) continue;
+        const fixes = (): readonly Fix[] =>
+          selector.byKey.has(meant)
+            ? []
+            : [
+                {
+                  title: l10n.t('Change to "{0}"', meant),
+                  edits: [{ range: keyRange, text: meant }],
+                  preferred: true,
+                },
+              ];
+        const path = formatPath([...stepsOf(selector), key]);
+        yield { range: keyRange, path, message: messageFor(key, meant), tags: ['deprecated'], fixes };
+      }
+    }
+    for (const [type, field] of places) {
+      for (const { node } of context.typed(type)) yield* inField(scalarAt(node, field));
+    }
+  },
+};
+
+const places = [
+  ['NodeSelectorRequirement', 'key'],
+  ['PodAffinityTerm', 'topologyKey'],
+  ['TopologySpreadConstraint', 'topologyKey'],
+] as const;
+
+function* inField(node: ReturnType<typeof scalarAt>): Generator<Problem> {
+  const meant = node && typeof node.value === 'string' ? successors.get(node.value) : undefined;
+  if (!node || meant === undefined) return;
+  yield problemAt(node, messageFor(node.text, meant), {
+    tags: ['deprecated'],
+    fixes: () => [
+      { title: l10n.t('Change to "{0}"', meant), edits: setScalar(node, meant), preferred: true },
+    ],
+  });
+}
+
+function messageFor(label: string, meant: string): string {
+  return l10n.t('{0} is deprecated. Use {1}.', label, meant);
+}
+
+const old = 'node-role.kubernetes.io/master';
+const now = 'node-role.kubernetes.io/control-plane';
+
+/** Kubernetes 1.24 removed the label (KEP-2067). Its replacement was added in 1.20. */
+export const masterLabelGone: Rule = {
+  code: 'master-label-gone',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: 'any',
+  *check(context) {
+    for (const { node } of context.typed('PodSpec')) {
+      const selector = mapAt(node, 'nodeSelector');
+      const entry = selector?.entries.find(({ key }) => key === old);
+      if (!selector || !entry) continue;
+      yield {
+        range: entry.keyRange,
+        path: formatPath([...stepsOf(selector), old]),
+        message: l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now),
+        fixes: () =>
+          selector.byKey.has(now)
+            ? []
+            : [
+                {
+                  title: l10n.t('Change to "{0}"', now),
+                  edits: [{ range: entry.keyRange, text: now }],
+                },
+              ],
+      };
+    }
+    const keys = context
+      .typed('NodeSelectorRequirement')
+      .map((one) => ({ one, key: scalarAt(one.node, 'key') }));
+    const twins = new Set<MapNode | undefined>();
+    for (const { one, key } of keys) if (key?.value === now) twins.add(within(one, 'NodeAffinity')?.node);
+    for (const { one, key } of keys) {
+      if (key?.value !== old || twins.has(within(one, 'NodeAffinity')?.node)) continue;
+      yield problemAt(key, l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now), {
+        fixes: () => [{ title: l10n.t('Change to "{0}"', now), edits: setScalar(key, now) }],
+      });
+    }
+  },
+};

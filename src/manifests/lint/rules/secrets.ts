@@ -1,0 +1,357 @@
+import * as l10n from '@vscode/l10n';
+import { trimEnd } from '../../../base/text.ts';
+import { insertKey, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import { formatPath, mapAt, type MapNode, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
+import { inSteps } from '../../yaml/steps.ts';
+import { dataFields } from '../../schema/constraints/config.ts';
+import {
+  base64Stop,
+  decodeBase64,
+  decodedSize,
+  decodeText,
+  encodeBase64,
+} from '../../schema/formats/base64.ts';
+import { given } from '../../schema/given.ts';
+import { without } from '../fixes.ts';
+import { isPatch } from '../patches.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Rule, RuleContext } from '../rule.ts';
+
+const keys: Readonly<Record<string, string>> = {
+  'kubernetes.io/dockerconfigjson': '.dockerconfigjson',
+  'kubernetes.io/dockercfg': '.dockercfg',
+};
+
+export const dockerConfigInvalid: Rule = {
+  code: 'docker-config-invalid',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Secret'],
+  *check({ object: { node } }) {
+    const type = scalarAt(node, 'type')?.value;
+    const key = typeof type === 'string' && Object.hasOwn(keys, type) ? keys[type] : undefined;
+    if (key === undefined) return;
+    // `stringData` overrides `data`.
+    const plain = scalarAt(node, 'stringData', key);
+    const written = plain ?? scalarAt(node, 'data', key);
+    if (typeof written?.value !== 'string') return;
+    const encoded = plain === undefined;
+    if (encoded && base64Stop(written.value) !== undefined) return;
+    const text = encoded ? decodeText(decodeBase64(written.value)) : written.value;
+    if (text !== undefined && isObject(text)) return;
+    yield problemAt(written, l10n.t('{0} must be a JSON object.', key));
+  },
+};
+
+function isObject(text: string): boolean {
+  try {
+    const value: unknown = JSON.parse(text);
+    // Go decodes null as an empty map.
+    return value === null || (typeof value === 'object' && !Array.isArray(value));
+  } catch {
+    return false;
+  }
+}
+
+export const notBase64: Rule = {
+  code: 'not-base64',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Secret', 'ConfigMap'],
+  *check(context) {
+    const field = context.object.kind === 'Secret' ? 'data' : 'binaryData';
+    const data = given(context.object.node, field);
+    if (data?.kind !== 'map') return;
+    for (const [key, { value: node }] of data.byKey) {
+      if (node.kind !== 'scalar' || typeof node.value !== 'string') continue;
+      const { value } = node;
+      const stop = base64Stop(value);
+      if (stop === undefined) continue;
+      yield problemAt(node, l10n.t('Invalid base64 in "{0}": {1}.', key, reason(value, stop)), {
+        fixes: () => base64Fixes(context, data, key, node, value),
+      });
+    }
+  },
+};
+
+function reason(value: string, stop: number): string {
+  const char = value.charAt(stop);
+  if (char === '') return l10n.t('unexpected end (the final "=" may be missing)');
+  if (char === '-' || char === '_') return l10n.t('"{0}" is only valid in URL-safe base64', char);
+  return l10n.t('unexpected "{0}" at position {1}', char, stop + 1);
+}
+
+function base64Fixes(
+  { file, object }: RuleContext,
+  data: MapNode,
+  key: string,
+  node: ScalarNode,
+  value: string,
+): readonly Fix[] {
+  const { text } = file.manifest;
+  const secret = object.kind === 'Secret';
+  const plain = secret ? 'stringData' : 'data';
+  const field = secret ? 'data' : 'binaryData';
+  const move = inSteps(text, object, [
+    (now, root) => {
+      const own = mapAt(root, field);
+      if (!own?.byKey.has(key)) return [];
+      return own.byKey.size === 1 && !mapAt(root, plain)
+        ? removeKey(now, root, field)
+        : removeKey(now, own, key);
+    },
+    (now, root) =>
+      given(root, plain)
+        ? putIn(now, root, [plain, key], value)
+        : insertKey(now, root, plain, { [key]: value }),
+  ]);
+  const repaired = repair(value);
+  const taken = mapAt(object.node, plain)?.byKey.has(key) ?? false;
+  const all: Fix[] = [
+    ...(repaired === undefined && secret ? asText(object.node, data) : []),
+    ...(repaired === undefined
+      ? []
+      : [
+          {
+            title: l10n.t('Change to standard base64'),
+            edits: setScalar(node, repaired),
+          },
+        ]),
+    ...(taken ? [] : [{ title: l10n.t('Move to {0} as plain text', plain), edits: move }]),
+    {
+      title: l10n.t('Encode as base64'),
+      edits: setScalar({ ...node, style: 'plain' }, encodeBase64(value)),
+    },
+  ].filter(({ edits }) => edits.length > 0 && data.entries.length > 0);
+  return all.map((fix, i) => ({ ...fix, preferred: i === 0 }));
+}
+
+/**
+ * Offers to rename `data` to `stringData` if none of the values is base64-encoded text. Checking the syntax isn't enough, because a plain
+ * word such as `root` can happen to be valid base64.
+ */
+function asText(secret: MapNode, data: MapNode): readonly Fix[] {
+  const entry = secret.entries.find(({ key }) => key === 'data');
+  if (!entry || data.entries.length < 2 || secret.byKey.has('stringData')) return [];
+  const texts = data.entries.every(
+    ({ value }) => value.kind === 'scalar' && typeof value.value === 'string' && !isEncodedText(value.value),
+  );
+  if (!texts) return [];
+  return [
+    { title: l10n.t('Rename data to stringData'), edits: [{ range: entry.keyRange, text: 'stringData' }] },
+  ];
+}
+
+function isEncodedText(value: string): boolean {
+  if (base64Stop(value) !== undefined) return false;
+  const text = decodeText(decodeBase64(value));
+  return text !== undefined && !/[\u0000-\u0008\u000e-\u001f\u007f]/.test(text);
+}
+
+/** Converts URL-safe base64 to the standard alphabet, and corrects its padding. */
+function repair(value: string): string | undefined {
+  const bare = trimEnd(value.replace(/[\r\n \t]/g, ''), '=');
+  // Short words are more likely plain text.
+  if (bare.length < 16 || !/^[A-Za-z0-9+/_-]+$/.test(bare) || bare.length % 4 === 1) return undefined;
+  if (!/[0-9]/.test(bare) || !/[A-Z]/.test(bare) || !/[a-z]/.test(bare)) return undefined;
+  const standard = bare.replaceAll('-', '+').replaceAll('_', '/');
+  return standard + '='.repeat((4 - (standard.length % 4)) % 4);
+}
+
+/** Keys whose values are used verbatim, so a trailing newline becomes part of the value. */
+const credentials =
+  /(?:^|[-_.])(?:pass(?:word|wd|phrase)?|pwd|user(?:name)?|token|key|secret|login|host|database|db)$/i;
+/** Keys whose values are usually files. */
+const files = /(?:tls|ssh|private|public|ca|cert|\.pem|\.crt|\.key$)/i;
+
+export const secretEndsWithNewline: Rule = {
+  code: 'secret-ends-with-newline',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['Secret'],
+  *check({ object }) {
+    const data = given(object.node, 'data');
+    if (data?.kind !== 'map') return;
+    for (const [key, { value: node }] of data.byKey) {
+      if (
+        node.kind !== 'scalar' ||
+        typeof node.value !== 'string' ||
+        !credentials.test(key) ||
+        files.test(key)
+      )
+        continue;
+      // Long values are usually keys and certificates, which end with a line break.
+      if (node.value.length > 200 || base64Stop(node.value) !== undefined) continue;
+      const text = decodeText(decodeBase64(node.value));
+      if (text === undefined || !/^[^\r\n]+\r?\n$/.test(text)) continue;
+      yield problemAt(node, l10n.t('The decoded value of {0} ends with a line break.', key), {
+        fixes: () => {
+          const edits = setScalar(node, encodeBase64(text.trimEnd()));
+          return [{ title: l10n.t('Remove the line break'), edits, preferred: true }];
+        },
+      });
+    }
+  },
+};
+
+export const secretKeyTwice: Rule = {
+  code: 'secret-key-twice',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Secret'],
+  *check({ object, file }) {
+    const data = given(object.node, 'data');
+    const plain = given(object.node, 'stringData');
+    if (data?.kind !== 'map' || plain?.kind !== 'map') return;
+    for (const [key, { keyRange }] of data.byKey) {
+      const other = plain.byKey.get(key);
+      if (!other) continue;
+      const { text } = file.manifest;
+      yield {
+        range: keyRange,
+        path: formatPath(['data', key]),
+        message: l10n.t('Ignored: stringData also has {0}.', key),
+        related: [{ uri: file.uri, range: other.keyRange, message: l10n.t('This value is used.') }],
+        fixes: () => [
+          { ...without(text, data, key, true), title: l10n.t('Remove from {0}', 'data') },
+          { ...without(text, plain, key), title: l10n.t('Remove from {0}', 'stringData') },
+        ],
+      };
+    }
+  },
+};
+
+/** The keys that each type of Secret requires. With `any`, one of them is enough. */
+const types: Readonly<
+  Record<string, { readonly keys: readonly string[]; readonly any?: true; readonly filled?: true }>
+> = {
+  'kubernetes.io/tls': { keys: ['tls.crt', 'tls.key'] },
+  'kubernetes.io/dockerconfigjson': { keys: ['.dockerconfigjson'] },
+  'kubernetes.io/dockercfg': { keys: ['.dockercfg'] },
+  'kubernetes.io/basic-auth': { keys: ['username', 'password'], any: true },
+  'kubernetes.io/ssh-auth': { keys: ['ssh-privatekey'], filled: true },
+};
+const tokenType = 'kubernetes.io/service-account-token';
+const account = 'kubernetes.io/service-account.name';
+
+export const secretKeysMissing: Rule = {
+  code: 'secret-keys-missing',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Secret'],
+  *check(context) {
+    const { object, file } = context;
+    const { node } = object;
+    const type = scalarAt(node, 'type');
+    if (typeof type?.value !== 'string' || isPatch(context)) return;
+    if (type.value === tokenType) {
+      const name = given(node, 'metadata', 'annotations', account);
+      if (name && !(name.kind === 'scalar' && name.value === '')) return;
+      const message = l10n.t('This type requires the annotation {0}.', account);
+      yield { ...problemAt(type, message), path: `metadata.annotations[${account}]` };
+      return;
+    }
+    const required = Object.hasOwn(types, type.value) ? types[type.value] : undefined;
+    if (!required) return;
+    const missing = required.keys.filter((key) => !has(node, key, required.filled === true));
+    if (missing.length === 0 || (required.any && missing.length < required.keys.length)) return;
+    const list = missing.join(required.any ? l10n.t(' or ') : l10n.t(' and '));
+    yield {
+      ...problemAt(type, l10n.t('Type {0} requires {1}.', type.value, list)),
+      path: `data[${missing[0] ?? ''}]`,
+      fixes: () => keyFixes(file.manifest.text, node, missing, required.keys),
+    };
+  },
+};
+
+function has(node: MapNode, key: string, filled: boolean): boolean {
+  return ['data', 'stringData'].some((field) => {
+    const entry = mapAt(node, field)?.byKey.get(key);
+    if (!entry) return false;
+    const empty = entry.value.kind === 'scalar' && (entry.value.value === null || entry.value.value === '');
+    return !(filled && empty);
+  });
+}
+
+/**
+ * Returns fixes that rename misspelled keys. If no key is misspelled and exactly one is missing, returns a fix that adds the missing key.
+ */
+function keyFixes(
+  text: string,
+  node: MapNode,
+  missing: readonly string[],
+  keys: readonly string[],
+): readonly Fix[] {
+  const [one] = missing;
+  const fixes: Fix[] = [];
+  for (const field of ['data', 'stringData']) {
+    const map = mapAt(node, field);
+    const others = (map?.entries ?? []).filter((entry) => !keys.includes(entry.key));
+    for (const entry of others) {
+      const meant = missing.find((key) => isSimilar(key, entry.key));
+      if (meant === undefined || map?.flow) continue;
+      const edits = [{ range: entry.keyRange, text: meant }];
+      fixes.push({
+        title: l10n.t('Rename {0} to {1}', entry.key, meant),
+        edits,
+        preferred: fixes.length === 0,
+      });
+    }
+  }
+  const plain = mapAt(node, 'stringData');
+  if (fixes.length === 0 && one !== undefined && plain && missing.length < 2) {
+    fixes.push({ title: l10n.t('Add {0}', one), edits: insertKey(text, plain, one, '') });
+  }
+  return missing.length === 1 || fixes.length > 0 ? fixes : [];
+}
+
+function isSimilar(a: string, b: string): boolean {
+  const bare = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '');
+  const [x, y] = [bare(a), bare(b)];
+  return x === y || (y.length > 2 && (x.startsWith(y) || x.endsWith(y)));
+}
+
+const limit = 1024 * 1024;
+const binary = new Set(['Secret/data', 'ConfigMap/binaryData']);
+
+export const configTooLarge: Rule = {
+  code: 'config-too-large',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['ConfigMap', 'Secret'],
+  *check({ object }) {
+    let size = 0;
+    let largest = object.node as Parameters<typeof problemAt>[0];
+    let most = 0;
+    for (const field of dataFields[object.kind] ?? []) {
+      const data = given(object.node, field);
+      if (data?.kind !== 'map') continue;
+      // Skip counting bytes if the data is far below the limit, as it usually is.
+      if (3 * (data.range.end - data.range.start) <= limit / 2) continue;
+      const encoded = binary.has(`${object.kind}/${field}`);
+      for (const { value } of data.byKey.values()) {
+        if (value.kind !== 'scalar' || typeof value.value !== 'string') continue;
+        const own = encoded ? decodedSize(value.value) : bytesOf(value.value);
+        size += own;
+        if (own > most) [most, largest] = [own, value];
+      }
+    }
+    if (size <= limit) return;
+    const message = l10n.t(
+      'Too large: {1} bytes of data. The maximum for a {0} is 1048576.',
+      object.kind,
+      size,
+    );
+    const problem = problemAt(largest, message);
+    // Mark at most 80 characters, because the data can be a megabyte long.
+    yield {
+      ...problem,
+      range: { start: problem.range.start, end: Math.min(problem.range.end, problem.range.start + 80) },
+    };
+  },
+};
+
+/** Returns the size in UTF-8 bytes. For short strings, the length serves as an estimate. */
+function bytesOf(text: string): number {
+  return text.length < 1000 ? text.length : new TextEncoder().encode(text).length;
+}

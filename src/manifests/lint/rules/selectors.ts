@@ -1,0 +1,321 @@
+import * as l10n from '@vscode/l10n';
+import { putIn } from '../../yaml/edits.ts';
+import {
+  formatPath,
+  mapAt,
+  type MapNode,
+  mapsAt,
+  pathOf,
+  scalarAt,
+  seqAt,
+  stepsOf,
+  toJs,
+  tokenOf,
+  type YamlNode,
+} from '../../yaml/nodes.ts';
+import { inSteps } from '../../yaml/steps.ts';
+import { labelValueFault } from '../../schema/formats/labels.ts';
+import { given, textsIn } from '../../schema/given.ts';
+import { type Typed, within } from '../../schema/typed.ts';
+import { mayShareNamespace } from '../../workspace/scope.ts';
+import { labelsIn, selects } from '../../workspace/selectors.ts';
+import { type Workload, workloadOf } from '../../workspace/workloads.ts';
+import { textsUnder, withoutItem } from '../fixes.ts';
+import { nearest } from '../nearest.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import { matching, selectByTemplate } from '../relabel.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+
+export const selectorMismatch: Rule = {
+  code: 'selector-mismatch',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
+  *check(context) {
+    if (context.partial) return;
+    for (const type of ['StatefulSetSpec', 'DaemonSetSpec', 'DeploymentSpec', 'ReplicaSetSpec']) {
+      for (const { node } of context.typed(type)) {
+        yield* mismatch(context, node);
+      }
+    }
+  },
+};
+
+function* mismatch(context: RuleContext, spec: MapNode): Generator<Problem> {
+  const selector = mapAt(spec, 'selector');
+  const template = mapAt(spec, 'template');
+  if (!selector || !template) return;
+  const own = mapAt(template, 'metadata', 'labels');
+  const labels = labelsIn(own);
+  // Labels that aren't strings are reported by other rules.
+  if (labels.size < (own?.byKey.size ?? 0) || selects(selector, labels)) return;
+  const wanted = labelsIn(mapAt(selector, 'matchLabels'));
+  const unmet = [...wanted].filter(([key, value]) => labels.get(key) !== value);
+  const [key = '', value] = unmet[0] ?? [];
+  const written = scalarAt(own, key);
+  const place = scalarAt(selector, 'matchLabels', key);
+  yield {
+    ...problemAt(written ?? own ?? template, messageOf(key, value, written?.text)),
+    // The API server reports the mismatch at the labels, even if the selector is wrong.
+    path: `${pathOf(template)}.metadata.labels`,
+    related: place ? [{ uri: context.file.uri, range: tokenOf(place), message: l10n.t('The selector') }] : [],
+    fixes: () => [...fixes(context, spec, unmet)],
+  };
+}
+
+function messageOf(key: string, wanted: string | undefined, found: string | undefined): string {
+  if (wanted === undefined) return l10n.t("The selector doesn't match the labels of the template.");
+  return found === undefined
+    ? l10n.t("The selector requires {0}, which the template doesn't have.", `${key}=${wanted}`)
+    : l10n.t('The selector requires {0}, but the template has {1}.', `${key}=${wanted}`, `${key}=${found}`);
+}
+
+function* fixes(
+  { file, object }: RuleContext,
+  spec: MapNode,
+  unmet: readonly (readonly [string, string])[],
+): Generator<Fix> {
+  const { text } = file.manifest;
+  const labels = new Map([...labelsIn(mapAt(spec, 'template', 'metadata', 'labels')), ...unmet]);
+  if (selects(mapAt(spec, 'selector'), labels)) {
+    const relabel = unmet.map(([key, value]) => (now: string, root: MapNode) => {
+      return putIn(now, root, ['spec', 'template', 'metadata', 'labels', key], value);
+    });
+    const title = l10n.t("Change the template's labels to match the selector");
+    yield { title, edits: inSteps(text, object, relabel), preferred: true };
+  }
+  const edits = selectByTemplate(text, spec);
+  if (edits.length > 0)
+    yield { title: l10n.t('Change the selector to match the template (new workloads only)'), edits };
+}
+
+export const selectorMissing: Rule = {
+  code: 'selector-missing',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
+  *check(context) {
+    const { partial, file } = context;
+    if (partial) return;
+    for (const type of ['StatefulSetSpec', 'DaemonSetSpec', 'DeploymentSpec', 'ReplicaSetSpec']) {
+      for (const { node } of context.typed(type)) {
+        const selector = given(node, 'selector');
+        const fixes = (): readonly Fix[] => fixesOf(file.manifest.text, node);
+        if (!selector) {
+          const found = problemWithout(node, 'selector', l10n.t('{0} is required.', 'selector'), { fixes });
+          // For a DaemonSet, the API server reports the mismatch at the template's labels.
+          const path = type === 'DaemonSetSpec' ? `${pathOf(node)}.template.metadata.labels` : found.path;
+          yield { ...found, path };
+        } else if (selector.kind === 'map' && isEmpty(selector)) {
+          yield problemAt(selector, l10n.t('Empty selector: it would match all pods.'), { fixes });
+        }
+      }
+    }
+  },
+};
+
+/** Returns whether a selector has no conditions. Unknown keys are reported by other rules. */
+function isEmpty(selector: MapNode): boolean {
+  return [...selector.byKey].every(([key, { value }]) => {
+    if (key !== 'matchLabels' && key !== 'matchExpressions') return false;
+    if (value.kind === 'scalar') return value.value === null;
+    return value.kind === 'map' ? value.byKey.size === 0 : value.items.length === 0;
+  });
+}
+
+function fixesOf(text: string, spec: MapNode): readonly Fix[] {
+  const edits = selectByTemplate(text, spec);
+  if (edits.length === 0) return [];
+  return [{ title: l10n.t("Use the template's labels"), edits, preferred: true }];
+}
+
+export const matchLabelKeysRepeated: Rule = {
+  code: 'match-label-keys-repeated',
+  severity: 'error',
+  basis: 'runtime',
+  kinds: 'any',
+  *check(context) {
+    for (const type of ['TopologySpreadConstraint', 'PodAffinityTerm']) {
+      for (const part of context.typed(type)) {
+        const owner = within(part, 'PodSpec')?.owner;
+        const labels = labelsIn(mapAt(owner?.node, 'metadata', 'labels'));
+        const selector = mapAt(part.node, 'labelSelector');
+        const expressions = mapsAt(selector, 'matchExpressions').map(({ map }) => map);
+        const taken = new Set([
+          ...(mapAt(selector, 'matchLabels')?.byKey.keys() ?? []),
+          ...textsUnder(expressions, 'key'),
+        ]);
+        for (const key of textsIn(part.node, 'matchLabelKeys')) {
+          if (!taken.has(key.value) || !labels.has(key.value)) continue;
+          yield problemAt(
+            key,
+            l10n.t('"{0}" is already in labelSelector. Pods will be rejected.', key.value),
+            { fixes: () => withoutItem(context.file.manifest.text, key, true) },
+          );
+        }
+      }
+    }
+  },
+};
+
+const componentLabel = 'app.kubernetes.io/component';
+
+export const selectorsOverlap: Rule = {
+  code: 'selectors-overlap',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
+  *check({ object, scope, file }) {
+    const workload = workloadOf(object);
+    const label = workload && firstLabel(workload.selector);
+    if (!workload || !label) return;
+    const wanted = labelsIn(mapAt(workload.selector, 'matchLabels'));
+    for (const located of scope.ownUnlike(wanted)) {
+      if (!overlap(workload, located.workload)) continue;
+      yield {
+        range: tokenOf(label),
+        path: pathOf(label),
+        message: l10n.t(
+          'Also selects the pods of {0} "{1}". Use unique labels.',
+          located.object.kind,
+          located.object.name ?? '',
+        ),
+        related: [
+          {
+            uri: file.uri,
+            range: tokenOf(firstLabel(located.workload.selector) ?? located.object.node),
+            message: l10n.t('The other selector'),
+          },
+        ],
+        fixes: () => {
+          const { name } = object;
+          if (
+            name === undefined ||
+            labelValueFault(name) !== undefined ||
+            workload.labels.has(componentLabel)
+          )
+            return [];
+          const paths = [
+            ['spec', 'selector', 'matchLabels', componentLabel],
+            ['spec', 'template', 'metadata', 'labels', componentLabel],
+          ];
+          return [
+            {
+              title: l10n.t('Add label {0}: {1} (new workloads only)', componentLabel, name),
+              edits: inSteps(
+                file.manifest.text,
+                object,
+                paths.map((path) => (text: string, root: MapNode) => putIn(text, root, path, name)),
+              ),
+            },
+          ];
+        },
+      };
+      return;
+    }
+  },
+};
+
+function firstLabel(selector: MapNode | undefined): MapNode | ReturnType<typeof scalarAt> {
+  const labels = mapAt(selector, 'matchLabels');
+  const first = labels?.entries[0];
+  return first ? scalarAt(labels, first.key) : selector;
+}
+
+function overlap(a: Workload, b: Workload): boolean {
+  // Objects with the same kind and name are versions of one object.
+  if (a.object.kind === b.object.kind && a.object.name === b.object.name) return false;
+  if (a.labels.size === 0 || b.labels.size === 0) return false;
+  if (!mayShareNamespace(a.object.namespace, b.object.namespace)) return false;
+  return selects(a.selector, b.labels) && selects(b.selector, a.labels);
+}
+
+export const spreadSelectorMismatch: Rule = {
+  code: 'spread-selector-mismatch',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
+  *check(context) {
+    const workload = workloadOf(context.object);
+    if (!workload || workload.labels.size === 0 || context.partial) return;
+    for (const term of context.typed('PodAffinityTerm')) {
+      if (within(term, 'PodAntiAffinity')) yield* spreadProblems(context, workload, term, true);
+    }
+    for (const constraint of context.typed('TopologySpreadConstraint')) {
+      yield* spreadProblems(context, workload, constraint, false);
+    }
+  },
+};
+
+function* spreadProblems(
+  { file, scope, object }: RuleContext,
+  workload: Workload,
+  { node }: Typed,
+  affinity: boolean,
+) {
+  const selector = mapAt(node, 'labelSelector');
+  if (selects(selector, workload.labels)) return;
+  if (affinity && (!selector || node.byKey.has('namespaces') || !looksOwn(selector, workload))) return;
+  if (scope.selected(selector).length > 0) return;
+  const requirement = firstRequirement(selector) ?? node;
+  yield {
+    range: tokenOf(requirement),
+    path: selector ? pathOf(requirement) : formatPath([...stepsOf(node), 'labelSelector']),
+    message: selector
+      ? l10n.t("The selector doesn't match these pods, so they aren't spread.")
+      : l10n.t("No labelSelector: pods aren't spread."),
+    related: [
+      {
+        uri: file.uri,
+        range: tokenOf(workload.labelsNode ?? node),
+        message: l10n.t('Labels of the pods'),
+      },
+    ],
+    fixes: () => {
+      const labels = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
+      if (!labels || labels.entries.length === 0) return [];
+      const { text } = file.manifest;
+      return [
+        {
+          title: l10n.t('Select these pods'),
+          edits:
+            selector && !selector.byKey.has('matchExpressions')
+              ? matching(text, object, selector, 'matchLabels', workload.labels, labels)
+              : putIn(text, node, ['labelSelector'], { matchLabels: toJs(labels) }),
+          preferred: true,
+        },
+      ];
+    },
+  };
+}
+
+/** Returns whether the selector seems intended for the workload's own pods. A near match with one of their labels is enough. */
+function looksOwn(selector: YamlNode, { labels }: Workload): boolean {
+  const own = [...labels.values()].filter((value) => value !== '');
+  const isOwn = (key: string, value: string): boolean => {
+    if (labels.get(key) === value) return false;
+    const near = labels.get(key);
+    return own.includes(value) || (near !== undefined && nearest(value, [near]) !== undefined);
+  };
+  for (const [key, { value }] of mapAt(selector, 'matchLabels')?.byKey ?? []) {
+    if (value.kind === 'scalar' && isOwn(key, value.text)) return true;
+  }
+  for (const { map } of mapsAt(selector, 'matchExpressions')) {
+    const key = scalarAt(map, 'key')?.text ?? '';
+    if (scalarAt(map, 'operator')?.text !== 'In') continue;
+    for (const { value } of seqAt(map, 'values')?.items ?? []) {
+      if (value.kind === 'scalar' && isOwn(key, value.text)) return true;
+    }
+  }
+  return false;
+}
+
+function firstRequirement(selector: YamlNode | undefined): YamlNode | undefined {
+  const labels = mapAt(selector, 'matchLabels');
+  const first = labels?.entries[0]?.key;
+  return (
+    (first === undefined ? undefined : scalarAt(labels, first)) ??
+    scalarAt(selector, 'matchExpressions', 0, 'key') ??
+    selector
+  );
+}

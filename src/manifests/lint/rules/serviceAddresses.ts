@@ -1,0 +1,222 @@
+import * as l10n from '@vscode/l10n';
+import { insertDocumentAfter, putIn, removeKey } from '../../yaml/edits.ts';
+import { entryOf, type Json, mapAt, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
+import { inSteps } from '../../yaml/steps.ts';
+import { addressFault, addressOf, strictSince } from '../../schema/formats/address.ts';
+import { given, textIn, textsIn } from '../../schema/given.ts';
+import { type ServiceParts, servicesOf } from '../../schema/service.ts';
+import { changeMaybe, without, withoutItem } from '../fixes.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+
+export const clusterIpInvalid: Rule = {
+  code: 'cluster-ip-invalid',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Service'],
+  *check(context) {
+    for (const service of servicesOf(context)) {
+      if (service.type === 'ExternalName') continue;
+      const invalid = [...invalidAddresses(service)];
+      yield* invalid;
+      yield* differentLists(service, context.file.manifest.text);
+      if (invalid.length === 0) yield* wrongFamilies(service);
+    }
+  },
+};
+
+function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<Problem> {
+  for (const [i, node] of clusterIPs.entries()) {
+    const { value } = node;
+    if (value === 'None' && i === 0) {
+      if (clusterIPs.length > 1)
+        yield problemAt(node, l10n.t('"None" can\'t be combined with other cluster IPs.'));
+      continue;
+    }
+    const fault = addressFault(value);
+    if (fault === undefined) continue;
+    const meant = value.toLowerCase() === 'none' ? 'None' : undefined;
+    const since = strictSince(value);
+    yield problemAt(node, l10n.t('Invalid cluster IP "{0}": {1}.', value, fault), {
+      fixes: () => changeMaybe(node, meant),
+      ...(since !== undefined && { since }),
+    });
+  }
+}
+
+function* differentLists({ node, clusterIPs }: ServiceParts, text: string): Generator<Problem> {
+  const one = textIn(node, 'clusterIP');
+  const [first, , third] = textsIn(node, 'clusterIPs');
+  if (first && one !== undefined && one !== first.value) {
+    const message =
+      one === ''
+        ? l10n.t('clusterIPs requires clusterIP.')
+        : l10n.t('clusterIPs must start with {0}, the value of clusterIP.', one);
+    const many = given(node, 'clusterIPs') ?? first;
+    yield problemAt(many, message, { fixes: () => [without(text, node, 'clusterIPs')] });
+  }
+  if (third && clusterIPs.length > 2)
+    yield problemAt(third, l10n.t('Must have at most two cluster IPs, one of each IP family.'));
+}
+
+function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator<Problem> {
+  const sizes = clusterIPs.map(({ value }) => addressOf(value)?.bytes.length);
+  const second = clusterIPs[1];
+  if (second && sizes[0] === sizes[1]) {
+    yield problemAt(second, l10n.t('Both cluster IPs have the same IP family.'));
+  }
+  if (headless) return;
+  const families = textsIn(node, 'ipFamilies');
+  for (const [i, ip] of clusterIPs.entries()) {
+    const family = families[i]?.value;
+    const wanted = family === 'IPv4' ? 4 : family === 'IPv6' ? 16 : sizes[i];
+    if (wanted === sizes[i]) continue;
+    yield problemAt(ip, l10n.t('{0} must be an {1} address to match ipFamilies.', ip.value, family ?? ''));
+  }
+}
+
+export const ipFamiliesInvalid: Rule = {
+  code: 'ip-families-invalid',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Service'],
+  *check(context) {
+    const { text } = context.file.manifest;
+    for (const { node, type, clusterIPs, headless } of servicesOf(context)) {
+      if (type === 'ExternalName') continue;
+      yield* duplicateFamilies(text, node);
+      const families = new Set(textsIn(node, 'ipFamilies').map(({ value }) => value));
+      const policy = scalarAt(node, 'ipFamilyPolicy');
+      const policyText = policy?.value ?? '';
+      // A headless Service without a selector has two IP families by default.
+      const single =
+        policyText === 'SingleStack' || (policyText === '' && !(headless && isEmpty(node, 'selector')));
+      if (!single || (families.size !== 2 && clusterIPs.length !== 2)) continue;
+      const place =
+        policyText === ''
+          ? (given(node, families.size === 2 ? 'ipFamilies' : 'clusterIPs') ?? node)
+          : (policy ?? node);
+      const message = l10n.t('Two IP families require ipFamilyPolicy: PreferDualStack or RequireDualStack.');
+      const edits = () => putIn(text, node, ['ipFamilyPolicy'], 'PreferDualStack');
+      yield {
+        ...problemAt(place, message),
+        path: 'spec.ipFamilyPolicy',
+        fixes: () => [
+          {
+            title: l10n.t('Set {0} to {1}', 'ipFamilyPolicy', 'PreferDualStack'),
+            edits: edits(),
+            preferred: true,
+          },
+        ],
+      };
+    }
+  },
+};
+
+function* duplicateFamilies(text: string, spec: MapNode): Generator<Problem> {
+  const seen = new Set<string>();
+  for (const family of textsIn(spec, 'ipFamilies')) {
+    if (seen.has(family.value)) {
+      yield problemAt(family, l10n.t('Duplicate IP family {0}.', family.value), {
+        fixes: () => withoutItem(text, family, true),
+      });
+    }
+    seen.add(family.value);
+  }
+}
+
+function isEmpty(spec: MapNode, key: string): boolean {
+  const found = given(spec, key);
+  return found?.kind !== 'map' || found.byKey.size === 0;
+}
+
+export const sessionAffinityIgnored: Rule = {
+  code: 'session-affinity-ignored',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Service'],
+  *check(context) {
+    for (const { node } of context.typed('ServiceSpec')) {
+      const affinity = textIn(node, 'sessionAffinity');
+      const written = given(node, 'sessionAffinity');
+      const config = given(node, 'sessionAffinityConfig');
+      if (written && affinity === 'ClientIP' && textIn(node, 'clusterIP') === 'None') {
+        yield problemAt(written, l10n.t('A headless Service ignores sessionAffinity.'));
+      }
+      if (config?.kind === 'map' && config.byKey.size > 0 && (affinity === '' || affinity === 'None')) {
+        yield problemAt(config, l10n.t('sessionAffinityConfig requires sessionAffinity: ClientIP.'));
+      }
+    }
+  },
+};
+
+export const serviceHeadlessExposed: Rule = {
+  code: 'service-headless-exposed',
+  severity: 'error',
+  basis: 'api',
+  kinds: ['Service'],
+  *check(context) {
+    for (const { node, type, headless, clusterIPs } of servicesOf(context)) {
+      const [none] = clusterIPs;
+      if (!headless || !none || (type !== 'NodePort' && type !== 'LoadBalancer')) continue;
+      const message = l10n.t("A headless Service can't have type {0}.", type);
+      yield problemAt(none, message, { fixes: () => fixes(context, node) });
+    }
+  },
+};
+
+/** Fields that a headless Service can't have. */
+const notHeadless = [
+  'type',
+  'externalTrafficPolicy',
+  'healthCheckNodePort',
+  'loadBalancerIP',
+  'loadBalancerClass',
+  'loadBalancerSourceRanges',
+  'allocateLoadBalancerNodePorts',
+];
+
+function fixes({ file, object, document }: RuleContext, spec: MapNode): readonly Fix[] {
+  const { text } = file.manifest;
+  const drop = (key: string) => (now: string, root: MapNode) => {
+    const own = mapAt(root, 'spec');
+    return own?.byKey.has(key) ? removeKey(now, own, key) : [];
+  };
+  const dropNodePort = (index: number) => (now: string, root: MapNode) => {
+    const port = mapAt(root, 'spec', 'ports', index);
+    return port?.byKey.has('nodePort') ? removeKey(now, port, 'nodePort') : [];
+  };
+  const count = spec.byKey.get('ports')?.value;
+  const ports = count?.kind === 'seq' ? count.items.map((_, i) => dropNodePort(i)) : [];
+  const headless = inSteps(text, object, [...notHeadless.map(drop), ...ports]);
+  const own = inSteps(text, object, ['clusterIP', 'clusterIPs'].map(drop));
+  const client = clientService(object.node, spec);
+  const alone = document.objects.length === 1 && client !== undefined;
+  return [
+    ...(alone
+      ? [
+          {
+            title: l10n.t('Split into a headless Service and one for clients'),
+            edits: [...headless, ...insertDocumentAfter(text, document, client)],
+            preferred: true,
+          },
+        ]
+      : []),
+    { title: l10n.t('Keep it headless'), edits: headless },
+    { title: l10n.t('Assign a cluster IP'), edits: own },
+  ].filter(({ edits }) => edits.length > 0);
+}
+
+/** Returns a copy of a headless Service. The copy has a different name and gets a cluster IP. */
+function clientService(root: MapNode, spec: MapNode): Json | undefined {
+  const object = toJs(root) as Record<string, Json>;
+  const metadata = object['metadata'] as Record<string, Json> | undefined;
+  const name = metadata?.['name'];
+  if (typeof name !== 'string' || !entryOf(spec)) return undefined;
+  const rest = Object.fromEntries(
+    Object.entries(object['spec'] as Record<string, Json>).filter(
+      ([key]) => key !== 'clusterIP' && key !== 'clusterIPs' && key !== 'publishNotReadyAddresses',
+    ),
+  );
+  return { ...object, metadata: { ...metadata, name: `${name}-client` }, spec: rest };
+}

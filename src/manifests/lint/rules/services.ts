@@ -1,0 +1,378 @@
+import * as l10n from '@vscode/l10n';
+import { insertDocumentBefore, insertKey, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import {
+  at,
+  formatPath,
+  mapAt,
+  type MapNode,
+  mapsAt,
+  pathOf,
+  scalarAt,
+  type ScalarNode,
+  stepsOf,
+  stringAt,
+  tokenOf,
+} from '../../yaml/nodes.ts';
+import type { SetView } from '../../yaml/objects.ts';
+import { type EditStep, inSteps } from '../../yaml/steps.ts';
+import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../workspace/scope.ts';
+import { hasAll, labelsIn, selects } from '../../workspace/selectors.ts';
+import { isSlip, nearest } from '../nearest.ts';
+import { matching } from '../relabel.ts';
+import type { Fix, Rule, RuleContext } from '../rule.ts';
+import { governedBy, headlessService, isHeadless, isLabel } from '../services.ts';
+
+export const serviceNameMissing: Rule = {
+  code: 'service-name-missing',
+  severity: 'hint',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check({ set, scope, document, file }) {
+    const { name, spec } = set ?? {};
+    const written = spec?.byKey.get('serviceName')?.value;
+    if (
+      !set ||
+      !spec ||
+      (written && !(written.kind === 'scalar' && (written.value === '' || written.value === null)))
+    )
+      return;
+    yield {
+      range: tokenOf(written ?? spec),
+      path: formatPath([...stepsOf(spec), 'serviceName']),
+      message: l10n.t("No serviceName: pods have no DNS names. This field can't be added later."),
+      fixes: () => {
+        if (written || name === undefined || !isLabel(name)) return [];
+        const { text } = file.manifest;
+        const add = insertKey(text, spec, 'serviceName', name, { after: 'replicas' });
+        if (scope.named('Service', set.namespace, name).length > 0) {
+          return [{ title: l10n.t('Use Service "{0}"', name), edits: add }];
+        }
+        const create = insertDocumentBefore(text, document, headlessService(set, name));
+        return [{ title: l10n.t('Create headless Service "{0}"', name), edits: [...create, ...add] }];
+      },
+    };
+  },
+};
+
+// Fields that are invalid or ignored in a headless Service.
+const notHeadless = [
+  'type',
+  'clusterIPs',
+  'externalTrafficPolicy',
+  'healthCheckNodePort',
+  'loadBalancerIP',
+  'loadBalancerClass',
+  'loadBalancerSourceRanges',
+  'allocateLoadBalancerNodePorts',
+];
+
+export const serviceNotHeadless: Rule = {
+  code: 'service-not-headless',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Service'],
+  *check(context) {
+    const { object, file } = context;
+    const spec = mapAt(object.node, 'spec');
+    if (!spec || isHeadless(object) || !mapAt(spec, 'selector')) return;
+    const [governed] = governedBy(context);
+    if (!governed?.set.serviceName) return;
+    const node =
+      scalarAt(spec, 'clusterIP') ??
+      scalarAt(spec, 'type') ??
+      scalarAt(object.node, 'metadata', 'name') ??
+      spec;
+    const type = stringAt(spec, 'type');
+    yield {
+      range: tokenOf(node),
+      path: pathOf(node),
+      ...(replicasOf(governed.set) < 2 ? { severity: 'info' } : {}),
+      message: l10n.t(
+        'Not headless: pods of StatefulSet "{0}" might not find each other.',
+        governed.set.name ?? '',
+      ),
+      related: [
+        {
+          uri: governed.file.uri,
+          range: governed.set.serviceName.range,
+          message: l10n.t('This StatefulSet uses the Service.'),
+        },
+      ],
+      fixes: () => {
+        if (type === 'ExternalName') return [];
+        const exposed = type === 'NodePort' || type === 'LoadBalancer';
+        return [
+          {
+            title: exposed
+              ? l10n.t('Make it headless and remove type {0}', type)
+              : l10n.t('Make it headless (clusterIP: None)'),
+            edits: inSteps(file.manifest.text, object, headlessSteps(spec)),
+            // A headless Service doesn't map ports, so clients would have to use the target port.
+            ...(exposed || mapsPorts(spec) ? {} : { preferred: true }),
+          },
+        ];
+      },
+    };
+  },
+};
+
+function replicasOf({ spec }: SetView): number {
+  const replicas = scalarAt(spec, 'replicas')?.value;
+  return typeof replicas === 'number' ? replicas : 1;
+}
+
+function headlessSteps(spec: MapNode): EditStep[] {
+  const first = spec.entries[0]?.key;
+  const steps: EditStep[] = [
+    (text, root) =>
+      putIn(text, root, ['spec', 'clusterIP'], 'None', first === undefined ? {} : { after: first }),
+  ];
+  for (const key of notHeadless) {
+    steps.push((text, root) => {
+      const now = mapAt(root, 'spec');
+      return now ? removeKey(text, now, key) : [];
+    });
+  }
+  for (const { index } of mapsAt(spec, 'ports')) {
+    steps.push((text, root) => {
+      const port = mapAt(root, 'spec', 'ports', index);
+      return port ? removeKey(text, port, 'nodePort') : [];
+    });
+  }
+  return steps;
+}
+
+function mapsPorts(spec: MapNode): boolean {
+  return mapsAt(spec, 'ports').some(({ map }) => {
+    const target = scalarAt(map, 'targetPort')?.value;
+    return typeof target === 'number' && target !== scalarAt(map, 'port')?.value;
+  });
+}
+
+export const serviceSelectorMismatch: Rule = {
+  code: 'service-selector-mismatch',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Service'],
+  *check(context) {
+    const { object, file } = context;
+    const spec = mapAt(object.node, 'spec');
+    if (!spec || stringAt(spec, 'type') === 'ExternalName') return;
+    const selector = mapAt(spec, 'selector');
+    const wanted = labelsIn(selector);
+    const governed = comparable(governedBy(context));
+    const missed = governed.byLabels.find(({ labels }) => wanted.size === 0 || !hasAll(labels, wanted));
+    if (!missed) return;
+    const { labels } = missed;
+    const wrong = [...wanted].find(([key, value]) => labels.get(key) !== value)?.[0];
+    const node = (wrong === undefined ? undefined : at(selector, wrong)) ?? selector ?? spec;
+    const name = missed.set.name ?? '';
+    yield {
+      range: tokenOf(node),
+      path: formatPath([...stepsOf(spec), 'selector']),
+      // Without a selector, the endpoints could be managed by something else.
+      ...(wanted.size === 0 && !isHeadless(object) ? { severity: 'info' } : {}),
+      message:
+        wrong === undefined
+          ? l10n.t('No selector: pods of StatefulSet "{0}" have no DNS names.', name)
+          : l10n.t(
+              'Pods of StatefulSet "{0}" aren\'t selected: they don\'t have {1}.',
+              name,
+              `${wrong}=${wanted.get(wrong) ?? ''}`,
+            ),
+      related: [
+        {
+          uri: missed.file.uri,
+          range: tokenOf(missed.set.templateLabels ?? missed.set.object.node),
+          message: l10n.t('Labels of the pods'),
+        },
+      ],
+      fixes: () => {
+        if (governed.count > 1) return [];
+        const own = mapAt(missed.set.selector, 'matchLabels') ?? missed.set.templateLabels;
+        if (!own || own.entries.length === 0) return [];
+        return [
+          {
+            title: l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name),
+            edits: matching(file.manifest.text, object, spec, 'selector', labels, own),
+            ...(wanted.size > 0 ? { preferred: true } : {}),
+          },
+        ];
+      },
+    };
+  },
+};
+
+interface Comparable {
+  readonly count: number;
+  /** One StatefulSet for each distinct set of labels. */
+  readonly byLabels: readonly (LocatedSet & { readonly labels: ReadonlyMap<string, string> })[];
+}
+
+const compared = new WeakMap<readonly LocatedSet[], Comparable>();
+
+/** Returns the StatefulSets to compare with the Service. Skips any that don't select their own pods, because their labels may be wrong. */
+function comparable(governed: readonly LocatedSet[]): Comparable {
+  let known = compared.get(governed);
+  if (!known) {
+    const byLabels = new Map<string, Comparable['byLabels'][number]>();
+    let count = 0;
+    for (const located of governed) {
+      const { partial, templateLabels, selector } = located.set;
+      const labels = labelsIn(templateLabels);
+      if (partial || !templateLabels || (selector && !selects(selector, labels))) continue;
+      count++;
+      const key = JSON.stringify([...labels]);
+      if (!byLabels.has(key)) byLabels.set(key, { ...located, labels });
+    }
+    compared.set(governed, (known = { count, byLabels: [...byLabels.values()] }));
+  }
+  return known;
+}
+
+// Labels that controllers add to pods.
+const generatedLabels =
+  /^(?:statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index|controller-revision-hash|pod-template-(?:hash|generation)|(?:batch\.kubernetes\.io\/)?(?:job-name|controller-uid|job-completion-index))$/;
+
+export const serviceSelectsNothing: Rule = {
+  code: 'service-selects-nothing',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Service'],
+  *check(context) {
+    const { object } = context;
+    const selector = mapAt(object.node, 'spec', 'selector');
+    if (!selector || stringAt(object.node, 'spec', 'type') === 'ExternalName') return;
+    const wanted = new Map([...labelsIn(selector)].filter(([key]) => !generatedLabels.test(key)));
+    if (wanted.size === 0 || governedBy(context).length > 0) return;
+    if (selectsPods(context, wanted)) return;
+    const meant = meantBy(context, wanted);
+    const wrong = meant && [...wanted].find(([key, value]) => meant.workload.labels.get(key) !== value);
+    if (!meant || !wrong) return;
+    const node = scalarAt(selector, wrong[0]) ?? selector;
+    yield {
+      range: tokenOf(node),
+      path: pathOf(node),
+      message: l10n.t(
+        'No pods with label {0}. Did you mean {1}?',
+        wrong.join('='),
+        `${wrong[0]}=${meant.workload.labels.get(wrong[0]) ?? ''}`,
+      ),
+      related: [
+        {
+          uri: meant.file.uri,
+          range: tokenOf(meant.workload.labelsNode ?? meant.object.node),
+          message: l10n.t('Labels of the pods'),
+        },
+      ],
+      fixes: () => labelFixes(selector, wanted, meant),
+    };
+  },
+};
+
+function selectsPods({ scope, object }: RuleContext, wanted: ReadonlyMap<string, string>): boolean {
+  for (const { workload } of scope.labelled(wanted)) {
+    if (mayShareNamespace(workload.object.namespace, object.namespace)) return true;
+  }
+  return false;
+}
+
+/** Finds a workload in the same file whose labels differ from the selector only by typos. */
+function meantBy(
+  { scope, object }: RuleContext,
+  wanted: ReadonlyMap<string, string>,
+): LocatedWorkload | undefined {
+  return scope.ownUnlike().find(({ workload: { labels, object: made } }) => {
+    if (!mayShareNamespace(made.namespace, object.namespace)) return false;
+    const unmatched = [...wanted].filter(([key, value]) => labels.get(key) !== value);
+    return unmatched.every(([key, value]) => isSlip(value, labels.get(key)));
+  });
+}
+
+function labelFixes(
+  selector: MapNode,
+  wanted: ReadonlyMap<string, string>,
+  { object, workload }: LocatedWorkload,
+): Fix[] {
+  const edits = [...wanted].flatMap(([key, value]) => {
+    const node = scalarAt(selector, key);
+    const label = workload.labels.get(key);
+    return node && label !== undefined && label !== value ? setScalar(node, label) : [];
+  });
+  return edits.length === 0
+    ? []
+    : [
+        {
+          title: l10n.t('Select the pods of {0} "{1}"', object.kind, object.name ?? ''),
+          edits,
+          preferred: true,
+        },
+      ];
+}
+
+export const targetPortUnknown: Rule = {
+  code: 'target-port-unknown',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['Service'],
+  *check(context) {
+    const { object, file } = context;
+    const targets = mapsAt(object.node, 'spec', 'ports').flatMap(({ map }) => {
+      const target = scalarAt(map, 'targetPort');
+      return target && typeof target.value === 'string' && target.value !== '' ? [target] : [];
+    });
+    if (targets.length === 0) return;
+    const pods = selectedBy(context);
+    if (pods.length === 0) return;
+    const names = new Set(pods.flatMap(({ workload }) => [...portNames(workload.podSpec)]));
+    for (const target of targets) {
+      if (names.has(target.text)) continue;
+      yield {
+        range: tokenOf(target),
+        path: pathOf(target),
+        message: l10n.t(
+          'No port named "{0}" in {1} "{2}".',
+          target.text,
+          pods[0]?.object.kind ?? '',
+          pods[0]?.object.name ?? '',
+        ),
+        related: pods.slice(0, 3).map((pod) => ({
+          uri: pod.file.uri,
+          range: tokenOf(scalarAt(pod.object.node, 'metadata', 'name') ?? pod.object.node),
+          message: l10n.t('The Service selects these pods.'),
+        })),
+        fixes: () => portFixes(target, names, file.uri === pods[0]?.file.uri),
+      };
+    }
+  },
+};
+
+function selectedBy({ object, scope }: RuleContext): LocatedWorkload[] {
+  const wanted = labelsIn(mapAt(object.node, 'spec', 'selector'));
+  return [...scope.labelled(wanted)].filter(
+    ({ workload }) =>
+      workload.podSpec !== undefined &&
+      stringAt(workload.podSpec, 'containers', 0, 'image') !== undefined &&
+      mayShareNamespace(workload.object.namespace, object.namespace),
+  );
+}
+
+function* portNames(podSpec: LocatedWorkload['workload']['podSpec']): Generator<string> {
+  for (const field of ['containers', 'initContainers']) {
+    for (const { map } of mapsAt(podSpec, field)) {
+      for (const port of mapsAt(map, 'ports')) {
+        const name = stringAt(port.map, 'name');
+        if (name !== undefined) yield name;
+      }
+    }
+  }
+}
+
+function portFixes(target: ScalarNode, names: ReadonlySet<string>, sameFile: boolean): Fix[] {
+  const meant = names.size === 1 && sameFile ? [...names][0] : nearest(target.text, names);
+  return [...names].map((name) => ({
+    title: l10n.t('Change to "{0}"', name),
+    edits: setScalar(target, name),
+    ...(name === meant ? { preferred: true } : {}),
+  }));
+}

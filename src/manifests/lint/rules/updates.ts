@@ -1,0 +1,291 @@
+import * as l10n from '@vscode/l10n';
+import { putIn, removeItem, setScalar } from '../../yaml/edits.ts';
+import { at, mapAt, mapsAt, pathOf, scalarAt, type ScalarNode, stringAt, tokenOf } from '../../yaml/nodes.ts';
+import { defaults } from '../../schema/defaults.ts';
+import { given, integerIn } from '../../schema/given.ts';
+import { labelsIn, selects } from '../../workspace/selectors.ts';
+import { agentsOf, beforeContainers, isNetworkAgent } from '../agents.ts';
+import { changeTo } from '../fixes.ts';
+import { imageFacts } from '../images.ts';
+import { problemAt, problemWithout } from '../problem.ts';
+import type { Problem, Rule, RuleContext } from '../rule.ts';
+import { autoscalerOf, replicasOf } from '../sets.ts';
+import { known, type Known } from '../startScript.ts';
+
+/** A pod keeps the old revision if its ordinal is less than `start` + `partition` (`stateful_set_control.go`). */
+export const partitionHoldsBack: Rule = {
+  code: 'partition-holds-back',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const { set } = context;
+    const node = scalarAt(set?.spec, 'updateStrategy', 'rollingUpdate', 'partition');
+    const partition = node?.value;
+    if (!set?.spec || !node || typeof partition !== 'number' || partition <= 0) return;
+    const replicas = replicasOf(set);
+    // With zero replicas, there is nothing to update. With an autoscaler, the replica count is unknown.
+    if (replicas === undefined || replicas === 0 || autoscalerOf(context)) return;
+    if (integerIn(set.spec, 'replicas', -1) === -1 && partition > 1) return;
+    const all = partition >= replicas;
+    yield problemAt(
+      node,
+      all
+        ? l10n.t('Excludes all pods from updates. Use a value below {0}.', replicas)
+        : l10n.t('Excludes {0} of {1} pods from updates.', partition, replicas),
+      {
+        ...(all ? {} : { severity: 'info' as const }),
+        fixes: () => [{ title: l10n.t('Change to "{0}"', '0'), edits: setScalar(node, 0) }],
+      },
+    );
+  },
+};
+
+export const rollingUpdateIgnored: Rule = {
+  code: 'rolling-update-ignored',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['DaemonSet'],
+  *check({ set }) {
+    const strategy = mapAt(set?.spec, 'updateStrategy');
+    const type = scalarAt(strategy, 'type');
+    const block = mapAt(strategy, 'rollingUpdate');
+    if (!strategy || type?.value !== 'OnDelete' || !block) return;
+    yield problemAt(block, l10n.t('rollingUpdate is ignored with type: OnDelete.'), {
+      tags: ['unnecessary'],
+      fixes: () => [
+        {
+          title: l10n.t('Change the type to "{0}"', 'RollingUpdate'),
+          edits: setScalar(type, 'RollingUpdate'),
+        },
+      ],
+    });
+  },
+};
+
+export const startOrder: Rule = {
+  code: 'start-order',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const { set } = context;
+    if (!set?.spec || (replicasOf(set) ?? 1) < 2) return;
+    const { spec } = set;
+    const policy = scalarAt(spec, 'podManagementPolicy');
+    const parallel = policy?.value === 'Parallel';
+    for (const one of known(context)) {
+      if (parallel ? one.facts.order !== 'one-by-one' : !needsOthers(one)) continue;
+      const { title } = one.facts;
+      const place = policy ?? scalarAt(spec, 'replicas') ?? spec;
+      const value = parallel ? 'OrderedReady' : 'Parallel';
+      yield {
+        range: tokenOf(place),
+        path: `${pathOf(spec)}.podManagementPolicy`,
+        message: parallel
+          ? l10n.t('{0} members must join one at a time. Use OrderedReady.', title)
+          : l10n.t("{0} members can't become ready one at a time. Use Parallel.", title),
+        fixes: () => [
+          {
+            title: l10n.t('Set podManagementPolicy to {0} (new workloads only)', value),
+            edits: putIn(context.file.manifest.text, spec, ['podManagementPolicy'], value, {
+              after: 'replicas',
+            }),
+          },
+        ],
+      };
+      return;
+    }
+  },
+};
+
+// Systems that report healthy only when a majority of their members are up.
+const healthyTogether = new Set(['etcd', 'elasticsearch', 'opensearch']);
+
+/** Returns whether the readiness probe can succeed only after other members have started. Exec probes aren't analyzed. */
+function needsOthers({ container, facts }: Known): boolean {
+  const path = scalarAt(container.node, 'readinessProbe', 'httpGet', 'path')?.text ?? '';
+  return (
+    healthyTogether.has(facts.system) &&
+    at(container.node, 'readinessProbe', 'httpGet') !== undefined &&
+    /health|ready/.test(path)
+  );
+}
+
+export const updateOnDelete: Rule = {
+  code: 'update-on-delete',
+  severity: 'info',
+  basis: 'policy',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  *check({ set }) {
+    const type = scalarAt(set?.spec, 'updateStrategy', 'type');
+    if (type?.value !== 'OnDelete') return;
+    const rolling = mapAt(set?.spec, 'updateStrategy', 'rollingUpdate');
+    if (rolling) return; // reported by `rolling-update-ignored` or `conflicting-fields`
+    yield problemAt(type, l10n.t('Pods get a new revision only after you delete them.'), {
+      fixes: () => [
+        { title: l10n.t('Change to "{0}"', 'RollingUpdate'), edits: setScalar(type, 'RollingUpdate') },
+      ],
+    });
+  },
+};
+
+export const graceShort: Rule = {
+  code: 'grace-short',
+  severity: 'info',
+  basis: 'runtime',
+  kinds: ['StatefulSet'],
+  *check(context) {
+    const [first] = [...known(context)].sort((a, b) => (b.facts.grace ?? 0) - (a.facts.grace ?? 0));
+    const podSpec = context.set?.podSpec;
+    const needed = first?.facts.grace;
+    if (!podSpec || !first || needed === undefined) return;
+    const seconds = integerIn(
+      podSpec,
+      'terminationGracePeriodSeconds',
+      defaults.PodSpec.terminationGracePeriodSeconds,
+    );
+    if (seconds === undefined || seconds === 0 || seconds >= needed) return;
+    const node = scalarAt(podSpec, 'terminationGracePeriodSeconds');
+    const message = l10n.t(
+      '{0} may need {1} seconds to shut down, but is killed after {2}.',
+      first.facts.title,
+      needed,
+      seconds,
+    );
+    const fixes = () => [
+      {
+        title: l10n.t('Set terminationGracePeriodSeconds to {0}', needed),
+        edits: putIn(
+          context.file.manifest.text,
+          podSpec,
+          ['terminationGracePeriodSeconds'],
+          needed,
+          beforeContainers(first.set),
+        ),
+        preferred: true,
+      },
+    ];
+    yield node && seconds < 30
+      ? problemAt(node, message, { fixes })
+      : node
+        ? problemAt(node, message, { fixes, severity: 'hint' })
+        : problemWithout(podSpec, 'terminationGracePeriodSeconds', message, { fixes, severity: 'hint' });
+  },
+};
+
+/** See kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod. */
+export const graceZero: Rule = {
+  code: 'grace-zero',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['StatefulSet', 'DaemonSet'],
+  *check({ set }) {
+    const node = scalarAt(set?.podSpec, 'terminationGracePeriodSeconds');
+    if (!set || node?.value !== 0) return;
+    const grace = Math.max(30, ...set.containers.map(({ image }) => imageFacts(image)?.grace ?? 0));
+    yield problemAt(
+      node,
+      set.kind === 'StatefulSet'
+        ? l10n.t('Pods are killed immediately. The old pod and its replacement may write to the same volume.')
+        : l10n.t('Pods are killed immediately.'),
+      {
+        ...(set.kind === 'DaemonSet' ? { severity: 'hint' as const } : {}),
+        fixes: () => [
+          {
+            title: l10n.t('Change to {0} seconds', grace),
+            edits: setScalar(node, grace),
+            preferred: set.kind === 'StatefulSet',
+          },
+        ],
+      },
+    );
+  },
+};
+
+const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+
+export const surgeBlocked: Rule = {
+  code: 'surge-blocked',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: ['DaemonSet'],
+  *check({ set, file }) {
+    const surge = scalarAt(set?.spec, 'updateStrategy', 'rollingUpdate', 'maxSurge');
+    if (!set?.podSpec || !surge || surge.value === null || /^0+%?$/.test(surge.text)) return;
+    const labels = labelsIn(set.templateLabels);
+    const terms = mapAt(set.podSpec, 'affinity', 'podAntiAffinity')?.byKey.get(required)?.value;
+    for (const { map, index } of mapsAt(terms)) {
+      const key = scalarAt(map, 'topologyKey');
+      if (!key || !selects(mapAt(map, 'labelSelector'), labels) || isForOthers(map, set.namespace)) continue;
+      const message = l10n.t('Blocks updates: maxSurge requires two pods on the same node.');
+      yield problemAt(key, message, {
+        related: [{ uri: file.uri, range: surge.range, message: l10n.t('maxSurge is set here.') }],
+        fixes: () => {
+          const { text } = file.manifest;
+          if (terms?.kind !== 'seq') return [];
+          return [
+            {
+              title: l10n.t('Remove the anti-affinity'),
+              edits: removeItem(text, terms, index),
+              preferred: true,
+            },
+          ];
+        },
+      });
+    }
+  },
+};
+
+/** Returns whether an affinity term selects pods in other namespaces. */
+function isForOthers(term: Parameters<typeof mapAt>[0], own: string | undefined): boolean {
+  if (mapAt(term, 'namespaceSelector')) return true;
+  const items = term?.kind === 'map' ? term.byKey.get('namespaces')?.value : undefined;
+  if (items?.kind !== 'seq' || items.items.length === 0) return false;
+  return !items.items.some(({ value }) => value.kind === 'scalar' && value.text === own);
+}
+
+export const agentUpdatePace: Rule = {
+  code: 'agent-update-pace',
+  severity: 'warning',
+  basis: 'policy',
+  kinds: ['DaemonSet'],
+  *check(context) {
+    const { set } = context;
+    if (!set?.spec || stringAt(set.spec, 'updateStrategy', 'type') === 'OnDelete') return;
+    const most = scalarAt(set.spec, 'updateStrategy', 'rollingUpdate', 'maxUnavailable');
+    if (isNetworkAgent(set)) {
+      if (most) yield* tooMany(most);
+    } else if (agentsOf(set).length > 0) yield* oneByOne(context, most);
+  },
+};
+
+function* tooMany(most: ScalarNode): Generator<Problem> {
+  const percent = /^(\d{1,3})%$/.exec(most.text)?.[1];
+  if (percent === undefined || Number(percent) < 50) return;
+  yield problemAt(
+    most,
+    l10n.t('Updates interrupt the network on {0} of the nodes at the same time.', most.text),
+    {
+      fixes: () => [changeTo(most, '10%')],
+    },
+  );
+}
+
+function* oneByOne({ set, file }: RuleContext, most: ScalarNode | undefined): Generator<Problem> {
+  const spec = set?.spec;
+  if (!spec || (most && most.value !== null && most.value !== 1)) return;
+  // With maxSurge, the old pod runs until the new one is ready.
+  if (given(spec, 'updateStrategy', 'rollingUpdate', 'maxSurge')) return;
+  const message = l10n.t('Slow updates: one node at a time. Increase maxUnavailable.');
+  const more = {
+    severity: 'hint' as const,
+    fixes: () => {
+      const path = ['updateStrategy', 'rollingUpdate', 'maxUnavailable'];
+      const edits = putIn(file.manifest.text, spec, path, '10%', { after: 'selector' });
+      return [{ title: l10n.t('Set {0} to {1}', 'maxUnavailable', '10%'), edits }];
+    },
+  };
+  if (most) yield problemAt(most, message, more);
+  else yield problemWithout(spec, 'updateStrategy.rollingUpdate.maxUnavailable', message, more);
+}

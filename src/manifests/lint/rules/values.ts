@@ -1,0 +1,319 @@
+import * as l10n from '@vscode/l10n';
+import { mapAt, type ScalarNode, type YamlNode } from '../../yaml/nodes.ts';
+import type { InRange } from '../../schema/constraints/constraint.ts';
+import { type Choice, enums } from '../../schema/enums.ts';
+import { meantQuantity } from '../../schema/formats/quantity.ts';
+import { given } from '../../schema/given.ts';
+import { type Range, ranges } from '../../schema/ranges.ts';
+import { checkOf } from '../constraints.ts';
+import { boundsOf, decodedOf, type Mismatch, type Expected } from '../decode.ts';
+import { fitFixes } from '../fit.ts';
+import { changeMaybe, without } from '../fixes.ts';
+import { nearest } from '../nearest.ts';
+import { problemAt } from '../problem.ts';
+import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+
+export const valueQuoted: Rule = {
+  code: 'value-quoted',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check({ object }) {
+    for (const { node, expected } of decodedOf(object).mismatches) {
+      if (node.kind !== 'scalar' || typeof node.value !== 'string') continue;
+      if (!isQuotedFor(node.value, node.style, expected)) continue;
+      const message =
+        expected === 'bool'
+          ? l10n.t('Must be true or false: remove the quotes.')
+          : l10n.t('Must be a number: remove the quotes.');
+      const plain = expected === 'bool' ? String(/^(?:true|yes|on)$/i.test(node.value)) : node.value;
+      yield problemAt(node, message, {
+        fixes: () => [
+          {
+            title: l10n.t('Remove the quotes'),
+            edits: [{ range: node.range, text: plain }],
+            preferred: true,
+          },
+        ],
+      });
+    }
+  },
+};
+
+const synonyms: Readonly<Record<string, string>> = {
+  RWO: 'ReadWriteOnce',
+  ROX: 'ReadOnlyMany',
+  RWX: 'ReadWriteMany',
+  RWOP: 'ReadWriteOncePod',
+  Equals: 'Equal',
+  Headless: 'ClusterIP',
+  DualStack: 'PreferDualStack',
+  File: 'Filesystem',
+};
+
+export const valueUnknown: Rule = {
+  code: 'value-unknown',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const { type, node } of context.parts) {
+      for (const [name, choice] of Object.entries(enums[type] ?? {})) {
+        const value = node.byKey.get(name)?.value;
+        const nodes = value?.kind === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
+        for (const one of nodes) if (one.kind === 'scalar') yield* unknown(one, choice);
+      }
+    }
+  },
+};
+
+function* unknown(node: ScalarNode, { values, notEmpty, later }: Choice): Generator<Problem> {
+  const { value } = node;
+  if (typeof value !== 'string' || (value === '' && !notEmpty)) return;
+  const since = later?.[value];
+  if (since !== undefined) {
+    const known = values.filter((one) => (later?.[one] ?? 0) < since).join(', ');
+    yield {
+      ...problemAt(node, l10n.t('Unsupported value "{0}". Valid values: {1}.', value, known)),
+      until: since - 1,
+    };
+  }
+  if (values.includes(value)) return;
+  const meant = meantBy(value, values);
+  const known = values.join(', ');
+  const message =
+    meant === undefined
+      ? l10n.t('Invalid value "{0}". Valid values: {1}.', value, known)
+      : l10n.t('Invalid value "{0}". Did you mean "{1}"?', value, meant);
+  yield problemAt(node, message, { fixes: () => changeMaybe(node, meant) });
+}
+
+function meantBy(value: string, values: readonly string[]): string | undefined {
+  const plain = (text: string): string => text.toLowerCase().replace(/[-_ ]/g, '');
+  const same = values.find((one) => plain(one) === plain(value));
+  if (same !== undefined) return same;
+  const long = synonyms[value];
+  return long !== undefined && values.includes(long)
+    ? long
+    : value === ''
+      ? undefined
+      : (nearest(value, values) ?? completed(value, values));
+}
+
+/** Completes a prefix if exactly one value starts with it. For example, `Rolling` becomes `RollingUpdate`. */
+function completed(text: string, values: readonly string[]): string | undefined {
+  const longer = values.filter((one) => text.length > 3 && one.startsWith(text));
+  return longer.length === 1 ? longer[0] : undefined;
+}
+
+export const valueUnquoted: Rule = {
+  code: 'value-unquoted',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check({ object }) {
+    for (const { node, expected, field } of decodedOf(object).mismatches) {
+      if (expected !== 'text' || node.kind !== 'scalar') continue;
+      // `.nan` and `.inf` are reported by `yaml-syntax`.
+      if (typeof node.value === 'number' && !Number.isFinite(node.value)) continue;
+      const message =
+        typeof node.value === 'number'
+          ? l10n.t('Must be a string: quote this number.')
+          : l10n.t(
+              'Must be a string: YAML reads {0} as the boolean {1}. Quote it.',
+              node.text,
+              String(node.value),
+            );
+      yield problemAt(node, message, {
+        fixes: () => {
+          const edits = [{ range: node.range, text: `"${node.text}"` }];
+          // The data of a Secret must also be valid base64.
+          const isValid = field.type !== 'bytes' || node.text.length % 4 === 0;
+          return node.style === 'plain' && isValid
+            ? [{ title: l10n.t('Quote it'), edits, preferred: true }]
+            : [];
+        },
+      });
+    }
+  },
+};
+
+export const wrongType: Rule = {
+  code: 'wrong-type',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    for (const mismatch of decodedOf(context.object).mismatches) {
+      if (!isWrongType(mismatch)) continue;
+      const { node, expected } = mismatch;
+      yield problemAt(node, l10n.t('Must be {0}, not {1}.', expectedText(expected), actualText(node)), {
+        fixes: () => fitFixes(context.file.manifest.text, mismatch),
+      });
+    }
+  },
+};
+
+/** Returns whether `wrong-type` reports the value. Other rules check quoting, quantities, times and number ranges. */
+function isWrongType({ node, expected }: Mismatch): boolean {
+  if (node.kind !== 'scalar' || expected === 'list' || expected === 'map') return true;
+  if (expected === 'quantity' || expected === 'time' || expected === 'text') return false;
+  if (typeof node.value === 'string') return !isQuotedFor(node.value, node.style, expected);
+  return typeof node.value === 'boolean' || (expected !== 'integer' && expected !== 'intOrString');
+}
+
+/** Returns whether a quoted value would be valid without its quotes. */
+export function isQuotedFor(value: string, style: string, expected: Expected): boolean {
+  if (style !== 'single' && style !== 'double') return false;
+  if (expected === 'bool') return /^(?:true|false|yes|no|on|off)$/i.test(value);
+  return (expected === 'integer' || expected === 'number') && /^-?(?:0|[1-9]\d{0,17})$/.test(value);
+}
+
+function expectedText(expected: Expected): string {
+  switch (expected) {
+    case 'list':
+      return l10n.t('a list');
+    case 'map':
+      return l10n.t('a map (key: value)');
+    case 'text':
+      return l10n.t('a string');
+    case 'bool':
+      return l10n.t('true or false');
+    case 'integer':
+      return l10n.t('an integer');
+    case 'number':
+      return l10n.t('a number');
+    case 'intOrString':
+      return l10n.t('an integer or a string');
+    case 'quantity':
+      return l10n.t('a quantity such as 500m or 1Gi');
+    case 'time':
+      return l10n.t('a time such as 2026-01-31T12:00:00Z');
+  }
+}
+
+function actualText(node: YamlNode): string {
+  if (node.kind === 'seq') return l10n.t('a list');
+  if (node.kind === 'map') return l10n.t('a map');
+  if (typeof node.value === 'boolean') return String(node.value);
+  return typeof node.value === 'number' ? node.text : l10n.t('the string "{0}"', shortened(node.text));
+}
+
+function shortened(text: string): string {
+  const line = text.trim().split(/\r\n|\n|\r/)[0] ?? '';
+  return line.length > 40 ? `${line.slice(0, 39)}…` : line;
+}
+
+export const quantityInvalid: Rule = {
+  code: 'quantity-invalid',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check({ object }) {
+    for (const { node, expected } of decodedOf(object).mismatches) {
+      if (expected !== 'quantity' || node.kind !== 'scalar') continue;
+      const meant = meantQuantity(node.text);
+      const message =
+        meant === undefined
+          ? l10n.t('Invalid quantity "{0}". Use a number with a unit, such as 500m or 1Gi.', node.text)
+          : l10n.t('Invalid quantity "{0}". Use {1}.', node.text, meant);
+      yield problemAt(node, message, { fixes: () => changeMaybe(node, meant) });
+    }
+  },
+};
+
+export const timeInvalid: Rule = {
+  code: 'time-invalid',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    const { object } = context;
+    for (const { node, expected, typed, field } of decodedOf(object).mismatches) {
+      if (expected !== 'time' || node.kind !== 'scalar') continue;
+      const message = l10n.t('Invalid time {0}. Use a format such as 2026-01-31T12:00:00Z.', node.text);
+      const own = typed.node === mapAt(object.node, 'metadata');
+      yield problemAt(node, message, {
+        fixes: () => (own ? [without(context.file.manifest.text, typed.node, field.name, true)] : []),
+      });
+    }
+  },
+};
+
+const outOfRangeUnderCondition = checkOf('range', function* ({ field, range }: InRange, { node }) {
+  yield* problemsOf(given(node, field), range);
+});
+
+export const numberOutOfRange: Rule = {
+  code: 'number-out-of-range',
+  severity: 'error',
+  basis: 'api',
+  kinds: 'any',
+  *check(context) {
+    yield* undecodable(context);
+    yield* outOfRange(context);
+    yield* outOfRangeUnderCondition(context);
+  },
+};
+
+/** Reports numbers that don't fit the field's Go type. */
+function* undecodable({ object }: RuleContext): Generator<Problem> {
+  for (const mismatch of decodedOf(object).mismatches) {
+    const { node, expected } = mismatch;
+    if (node.kind !== 'scalar' || typeof node.value !== 'number') continue;
+    if (expected !== 'integer' && expected !== 'intOrString') continue;
+    const bounds = boundsOf(mismatch);
+    const message = bounds
+      ? l10n.t('Must be between {0} and {1}.', ...bounds)
+      : l10n.t('Must be an integer.');
+    yield problemAt(node, message);
+  }
+}
+
+function* outOfRange({ parts }: RuleContext): Generator<Problem> {
+  for (const { type, node } of parts) {
+    for (const [name, range] of Object.entries(ranges[type] ?? {}))
+      yield* problemsOf(node.byKey.get(name)?.value, range);
+  }
+}
+
+/** Reports out-of-range numbers. `value` can be a single number or a list. */
+function* problemsOf(value: YamlNode | undefined, range: Range): Generator<Problem> {
+  const nodes = value?.kind === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
+  for (const node of nodes) {
+    if (node.kind !== 'scalar') continue;
+    const { since, earlier } = range;
+    if (isOutside(node, range)) yield { ...problemOf(node, range), ...(since !== undefined && { since }) };
+    else if (earlier && isOutside(node, earlier)) yield { ...problemOf(node, earlier), until: earlier.until };
+  }
+}
+
+function isOutside({ value }: ScalarNode, { min, max, orZero }: Range): boolean {
+  if (typeof value !== 'number' || !Number.isInteger(value) || (value === 0 && orZero)) return false;
+  return value < min || value > (max ?? Infinity);
+}
+
+function problemOf(node: ScalarNode, range: Range): Problem {
+  if (range.lax) return problemAt(node, laxMessage(range.lax), { severity: 'warning' });
+  return problemAt(node, messageOf(node, range), { fixes: () => fixes(node, range) });
+}
+
+function messageOf({ text }: ScalarNode, { min, max, octal }: Range): string {
+  if (octal) return l10n.t('Invalid file mode {0}. Use 0 to 0777 (octal, with a leading 0).', text);
+  return max === undefined
+    ? l10n.t('Must be at least {0}.', min)
+    : l10n.t('Must be between {0} and {1}.', min, max);
+}
+
+function laxMessage(lax: NonNullable<Range['lax']>): string {
+  return lax === 'one-second'
+    ? l10n.t('Negative value: Kubernetes uses 1 second instead.')
+    : l10n.t('Negative value: Kubernetes keeps all old revisions.');
+}
+
+/** Suggests `0644` for `644`. */
+function fixes(node: ScalarNode, { octal }: Range): readonly Fix[] {
+  if (!octal || node.style !== 'plain' || !/^[0-7]{3}$/.test(node.text)) return [];
+  const edits = [{ range: node.range, text: `0${node.text}` }];
+  return [{ title: l10n.t('Change to {0} (octal)', `0${node.text}`), edits, preferred: true }];
+}

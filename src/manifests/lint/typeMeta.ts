@@ -1,0 +1,164 @@
+import * as l10n from '@vscode/l10n';
+import type { TextEdit } from '../../base/text.ts';
+import { setScalar } from '../yaml/edits.ts';
+import { columnOf, eolOf } from '../yaml/layout.ts';
+import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
+import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
+import { kinds, knownKind, successorOf } from '../schema/kinds.ts';
+import { isServed, kindLike, type KindLike } from '../schema/served.ts';
+import { nearest } from './nearest.ts';
+import type { Fix, Problem, Rule } from './rule.ts';
+import { apiVersionMissing, kindMissing, kindUnknown } from './rules/types.ts';
+
+// Checks `apiVersion` and `kind`. Other rules only run for objects with a known type.
+
+type TypeField = 'apiVersion' | 'kind';
+
+export function* typeProblems(text: string, document: ManifestDocument): Generator<readonly [Rule, Problem]> {
+  for (const problem of missingType(text, document, 'apiVersion')) yield [apiVersionMissing, problem];
+  for (const problem of missingType(text, document, 'kind')) yield [kindMissing, problem];
+  for (const object of document.objects) {
+    for (const problem of unknownType(object)) yield [kindUnknown, problem];
+  }
+}
+
+/** Returns the document's map if it seems to be a Kubernetes object without an `apiVersion` or `kind`. */
+export function untyped({ root, objects }: ManifestDocument): MapNode | undefined {
+  if (root?.kind !== 'map' || objects.length > 0) return undefined;
+  const has = root.byKey.has('metadata') || root.byKey.has('spec') || root.byKey.has('data');
+  if (!has || isPatchList(root)) return undefined;
+  const kind = wordOf(root, 'kind');
+  const version = wordOf(root, 'apiVersion');
+  const likeKind = kind !== undefined && kindLike(kind)?.kind === kind;
+  const likeVersion = version !== undefined && kinds.some((one) => one.apiVersion === version);
+  const named = mapAt(root, 'metadata') !== undefined;
+  return (likeKind && (named || version !== undefined)) || (likeVersion && named) ? root : undefined;
+}
+
+function isPatchList(root: MapNode): boolean {
+  return root.byKey.has('resources') || root.byKey.has('patches') || root.byKey.has('services');
+}
+
+/** Returns a field's value as text, matching the key case-insensitively. */
+function wordOf(root: MapNode, field: TypeField): string | undefined {
+  const value = entryLike(root, field)?.value;
+  return value?.kind === 'scalar' && typeof value.value === 'string' && value.value !== ''
+    ? value.value
+    : undefined;
+}
+
+function entryLike(root: MapNode, field: TypeField): MapEntry | undefined {
+  const exact = root.byKey.get(field);
+  if (exact) return exact;
+  return root.entries.find((entry) => entry.key.toLowerCase() === field.toLowerCase());
+}
+
+function* missingType(text: string, document: ManifestDocument, field: TypeField): Generator<Problem> {
+  const root = untyped(document);
+  if (!root) return;
+  const entry = entryLike(root, field);
+  const value = entry?.value;
+  if (
+    entry?.key === field &&
+    value?.kind === 'scalar' &&
+    typeof value.value === 'string' &&
+    value.value !== ''
+  )
+    return;
+  const known = kindLike(wordOf(root, 'kind') ?? '');
+  if (!entry || entry.key === field) {
+    const message = l10n.t('{0} is required.', field);
+    const fixes = () =>
+      field === 'apiVersion' && known ? [versionFix(text, root, entry, known.apiVersion)].flat() : [];
+    const range = entry ? tokenOf(entry.value) : tokenOf(root);
+    yield { range, path: field, message, fixes };
+    return;
+  }
+  const quote = /^['"]/.exec(text.slice(entry.keyRange.start))?.[0] ?? '';
+  yield {
+    range: entry.keyRange,
+    path: field,
+    message: l10n.t('Unknown field "{0}". Did you mean "{1}"?', entry.key, field),
+    fixes: () => [
+      {
+        title: l10n.t('Change to "{0}"', field),
+        edits: [{ range: entry.keyRange, text: `${quote}${field}${quote}` }],
+        preferred: true,
+      },
+    ],
+  };
+}
+
+function versionFix(
+  text: string,
+  root: MapNode,
+  entry: MapEntry | undefined,
+  apiVersion: string,
+): readonly Fix[] {
+  const title = l10n.t('Set apiVersion to {0}', apiVersion);
+  if (entry) {
+    if (entry.value.kind !== 'scalar' || entry.alias) return [];
+    return [{ title, edits: setScalar(entry.value, apiVersion), preferred: true }];
+  }
+  return [{ title, edits: atTop(text, root, 'apiVersion', apiVersion), preferred: true }];
+}
+
+function atTop(text: string, root: MapNode, key: string, value: string): readonly TextEdit[] {
+  const [first] = root.entries;
+  if (!first) return [];
+  const { start } = first.keyRange;
+  const quoted = text.charAt(start) === '"' ? `"${key}": "${value}"` : `${key}: ${value}`;
+  const between = root.flow ? ', ' : eolOf(text) + ' '.repeat(columnOf(text, start));
+  return [{ range: { start, end: start }, text: quoted + between }];
+}
+
+function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<Problem> {
+  if (knownKind(apiVersion, kind) || successorOf(apiVersion, kind) !== undefined) return;
+  // Placeholders such as `${VERSION}` are replaced before the manifest is used.
+  if (!/^[\w./-]+$/.test(apiVersion + kind)) return;
+  const served = isServed(apiVersion, kind);
+  if (served === 'yes' || served === 'unknown') return;
+  const meant = kindLike(kind) ?? kindNear(kind);
+  // Custom resources aren't checked, unless the kind is well known.
+  if (served === 'unlikely' && meant?.kind !== kind) return;
+  const kindNode = scalarOf(node, 'kind');
+  const versionNode = scalarOf(node, 'apiVersion');
+  if (!kindNode || !versionNode) return;
+  const ofKind = meant !== undefined && meant.kind !== kind;
+  yield {
+    range: (ofKind ? kindNode : versionNode).range,
+    path: ofKind ? 'kind' : 'apiVersion',
+    message: unknownMessage(apiVersion, kind, meant),
+    ...(served === 'unlikely' ? { severity: 'warning' as const } : {}),
+    fixes: () => (meant ? typeFix(versionNode, kindNode, meant) : []),
+  };
+}
+
+function unknownMessage(apiVersion: string, kind: string, meant: KindLike | undefined): string {
+  if (!meant) return l10n.t('Unknown kind "{0}" in {1}.', kind, apiVersion);
+  return meant.kind === kind
+    ? l10n.t('Unknown kind "{0}" in {1}. Use {2}.', kind, apiVersion, meant.apiVersion)
+    : l10n.t('Unknown kind "{0}". Did you mean "{1}"?', kind, meant.kind);
+}
+
+function typeFix(version: ScalarNode, kind: ScalarNode, meant: KindLike): readonly Fix[] {
+  const edits = [
+    ...(meant.kind === kind.value ? [] : setScalar(kind, meant.kind)),
+    ...(meant.apiVersion === version.value ? [] : setScalar(version, meant.apiVersion)),
+  ];
+  const title = l10n.t('Change to {0} in {1}', meant.kind, meant.apiVersion);
+  return edits.length === 0 ? [] : [{ title, edits, preferred: true }];
+}
+
+function kindNear(kind: string): KindLike | undefined {
+  const near = nearest(
+    kind,
+    kinds.map((one) => one.kind),
+  );
+  return near === undefined ? undefined : kindLike(near);
+}
+
+function scalarOf(node: MapNode, key: TypeField): ScalarNode | undefined {
+  const entry = node.byKey.get(key);
+  return entry?.value.kind === 'scalar' && !entry.alias ? entry.value : undefined;
+}

@@ -1,0 +1,81 @@
+import * as l10n from '@vscode/l10n';
+import { mapAt, type MapNode } from '../yaml/nodes.ts';
+import type { Manifest } from '../yaml/parse.ts';
+import { nameOf, type ObjectName } from './layout.ts';
+import { problemOf, scaffold } from './scaffold.ts';
+import type { Answers, SuggestedKind, System } from './system.ts';
+
+export interface KnownObject extends ObjectName {
+  /** The display name of the file or context that contains the object. */
+  readonly where: string;
+  /** The keys of a Secret. */
+  readonly keys?: readonly string[];
+}
+
+/** Returns every named object in the manifests. `where` identifies each object's file. */
+export function objectsOf(
+  files: Iterable<{ readonly where: string; readonly manifest: Manifest }>,
+): readonly KnownObject[] {
+  return [...files].flatMap(({ where, manifest }) =>
+    manifest.documents.flatMap(({ objects }) =>
+      objects.flatMap(({ kind, name, namespace, node }) =>
+        name === undefined
+          ? []
+          : [{ kind, name, namespace, where, ...(kind === 'Secret' ? { keys: keysOf(node) } : {}) }],
+      ),
+    ),
+  );
+}
+
+function keysOf(secret: MapNode): readonly string[] {
+  const entries = ['data', 'stringData'].flatMap((field) => mapAt(secret, field)?.entries ?? []);
+  return [...new Set(entries.map(({ key }) => key))];
+}
+
+export interface Suggestion {
+  readonly value: string;
+  readonly detail: string;
+}
+
+/** Suggests existing objects of a kind. Skips objects that are in a namespace other than `namespace`. */
+export function suggestions(
+  kind: SuggestedKind,
+  namespace: string | undefined,
+  objects: readonly KnownObject[],
+): readonly Suggestion[] {
+  const names = new Map<string, string>();
+  for (const object of objects) {
+    if (object.kind !== kind || names.has(object.name)) continue;
+    if (object.namespace !== undefined && object.namespace !== namespace) continue;
+    const keys = object.keys?.length ? l10n.t('keys: {0}', object.keys.join(', ')) : '';
+    names.set(object.name, [keys, object.where].filter(Boolean).join(' · '));
+  }
+  return [...names]
+    .map(([value, detail]) => ({ value, detail }))
+    .sort((a, b) => (a.value < b.value ? -1 : 1));
+}
+
+const zeroes = (count: number): Uint8Array => new Uint8Array(count);
+
+/** Returns a warning if one of the scaffold's objects already exists. Skips the check if any answer is invalid. */
+export function existingObject(
+  system: System,
+  answers: Answers,
+  objects: readonly KnownObject[],
+): string | undefined {
+  if (objects.length === 0) return undefined;
+  const valid = system.questions.every((q) => problemOf(q, answers[q.id] ?? q.default) === undefined);
+  if (!valid) return undefined;
+  const created = scaffold(system, answers, zeroes)
+    .text.split(/^---\n/m)
+    .map(nameOf);
+  const { namespace: target } = created.find(({ namespace }) => namespace !== undefined) ?? {};
+  for (const { kind, name, namespace } of [...created.filter((o) => o.kind === system.kind), ...created]) {
+    // Objects without a namespace count as being in the scaffold's namespace.
+    const existing = objects.find(
+      (o) => o.kind === kind && o.name === name && (o.namespace ?? target) === (namespace ?? target),
+    );
+    if (existing) return l10n.t('{0} {1} already exists in {2}.', kind, name, existing.where);
+  }
+  return undefined;
+}

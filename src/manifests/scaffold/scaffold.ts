@@ -1,0 +1,83 @@
+import * as l10n from '@vscode/l10n';
+import { clusterDomain } from '../../base/clusterDomain.ts';
+import { UserError } from '../../base/errors.ts';
+import { namespaceDocument, namespaceScalar } from './common.ts';
+import type { Scaffold, ScaffoldFile } from './layout.ts';
+import { toFiles } from './layout.ts';
+import type { RandomBytes } from './secrets.ts';
+import type { Answers, Objects, Question, System } from './system.ts';
+import { documents, toSnippet, toText } from './template.ts';
+
+/**
+ * Returns the manifest for `system` as a single string. The same answers produce the same output, except for generated passwords and IDs.
+ * @throws `UserError` ('invalid') if an answer isn't valid
+ */
+export function scaffold(system: System, answers: Answers, random: RandomBytes): Scaffold {
+  return toScaffold(objectsOf(system, complete(system, answers), random));
+}
+
+export interface ScaffoldFiles {
+  readonly files: readonly ScaffoldFile[];
+  /** The whole manifest in one piece, as a fallback if the files can't be saved. */
+  readonly whole: Scaffold;
+}
+
+/**
+ * Returns the manifest as a single file, or as a folder with one file per object and a `kustomization.yaml`. `fileName` is the name of the
+ * folder, or of the file without its extension.
+ * @throws the same errors as {@link scaffold}
+ */
+export function scaffoldFiles(
+  system: System,
+  answers: Answers,
+  random: RandomBytes,
+  fileName?: string,
+): ScaffoldFiles {
+  const all = complete(system, answers);
+  const objects = objectsOf(system, all, random);
+  const whole = toScaffold(objects);
+  const base = fileName ?? all['name'] ?? system.id;
+  const files =
+    all['layout'] === 'each'
+      ? toFiles(objects, system.kind, base, toText(namespaceScalar(all['namespace'] ?? '')))
+      : [{ path: `${base}.yaml`, main: true, ...whole }];
+  return { files, whole };
+}
+
+function toScaffold(objects: Objects): Scaffold {
+  const template = documents(objects);
+  return { text: toText(template), snippet: toSnippet(template) };
+}
+
+function complete(system: System, answers: Answers): Answers {
+  const asked = system.questions.map((question) => [question.id, answerTo(question, answers)] as const);
+  return { ...Object.fromEntries(asked), domain: clusterDomain(answers['domain']) };
+}
+
+function objectsOf(system: System, answers: Answers, random: RandomBytes): Objects {
+  const answer = (id: string): string => {
+    const text = answers[id];
+    if (text === undefined) throw new Error(`${system.id} has no question ${id}`);
+    return text;
+  };
+  const place = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
+  return [...namespaceDocument(place.namespace), ...system.render({ place, random, answer })];
+}
+
+function answerTo(question: Question, answers: Answers): string {
+  const text = answers[question.id] ?? question.default;
+  const problem = problemOf(question, text);
+  if (problem === undefined) return text;
+  throw new UserError({
+    code: 'invalid',
+    message: `${question.title}: ${problem}`,
+    remedy: l10n.t('Enter another value.'),
+  });
+}
+
+export function problemOf(question: Question, text: string): string | undefined {
+  if (question.type === 'text') return question.validate(text);
+  const values = question.options.map(({ value }) => value);
+  if (values.includes(text)) return undefined;
+  return l10n.t('"{0}" isn\'t one of {1}.', text, values.join(', '));
+}

@@ -1,0 +1,243 @@
+import * as l10n from '@vscode/l10n';
+import { stringAt } from '../../yaml/nodes.ts';
+import {
+  cpuDivisorFault,
+  fileFieldFault,
+  fileFields,
+  resourceFieldFault,
+  resourceFields,
+  sizeDivisorFault,
+  variableFieldFault,
+  variableFields,
+} from '../formats/downwardApi.ts';
+import {
+  asName,
+  configKeyFault,
+  envNameFault,
+  headerNameFault,
+  labelFault,
+  portNameFault,
+  prefixFault,
+  subdomainFault,
+} from '../formats/names.ts';
+import { pathFault } from '../formats/paths.ts';
+import { given, integerIn, isTrue, textIn } from '../given.ts';
+import { isInPod, within, type Typed } from '../typed.ts';
+import { replacing, type Constraint } from './constraint.ts';
+
+// Validation of containers, including variables, ports and probes: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
+
+/** Selects the probes and hooks that the API server validates. An init container can have probes and hooks only if it is a sidecar. */
+const runs = (part: Typed): boolean => {
+  const container = within(part, 'Container');
+  if (!container) return false;
+  return container.field === 'containers' || stringAt(container.node, 'restartPolicy') === 'Always';
+};
+const isInitContainer = (part: Typed): boolean => within(part, 'Container')?.field === 'initContainers';
+const isInFile = ({ owner }: Typed): boolean => owner?.type === 'DownwardAPIVolumeFile';
+const isKnownResource = ({ node }: Typed): boolean =>
+  resourceFieldFault(textIn(node, 'resource') ?? '') === undefined;
+const isCpu = ({ node }: Typed): boolean => textIn(node, 'resource')?.endsWith('.cpu') ?? false;
+
+/** Returns whether `lifecycle` contains only a stop signal. API servers that don't support stop signals drop it. */
+const isStopSignal = ({ node }: Typed): boolean => {
+  const lifecycle = given(node, 'lifecycle');
+  const fields = lifecycle?.kind === 'map' ? [...lifecycle.byKey.keys()] : [];
+  return (
+    given(lifecycle, 'stopSignal') !== undefined &&
+    fields.every((field) => field === 'stopSignal' || !given(lifecycle, field))
+  );
+};
+
+/** Suggests a replacement for an invalid port name or a quoted port number. */
+const asPort = (text: string): string | number | undefined =>
+  /^[0-9]{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65535
+    ? Number(text)
+    : asName(text, portNameFault);
+
+export const containerConstraints: readonly Constraint[] = [
+  ...replacing('container-name-invalid', [
+    { type: 'Container', fields: ['name'], format: labelFault },
+    { type: 'EphemeralContainer', fields: ['name'], format: labelFault },
+  ]),
+  {
+    type: 'Container',
+    fields: ['image'],
+    format: (image) => (image === image.trim() ? undefined : l10n.t('remove the spaces around it')),
+    nearest: (image) => image.trim(),
+    when: isInPod,
+    formerly: 'image-unreadable',
+  },
+  ...replacing('container-restart-rules', [
+    { type: 'Container', field: 'restartPolicyRules', requires: { restartPolicy: true } },
+    { type: 'Container', list: 'restartPolicyRules', maxItems: 20 },
+    { type: 'ContainerRestartRule', requires: { exitCodes: true } },
+    { type: 'ContainerRestartRuleOnExitCodes', list: 'values', maxItems: 255 },
+  ]),
+  ...replacing('resize-policy', [
+    { type: 'Container', list: 'resizePolicy', uniqueBy: ['resourceName'] },
+    {
+      type: 'ContainerResizePolicy',
+      field: 'restartPolicy',
+      is: ['RestartContainer'],
+      forbids: { 'PodSpec.restartPolicy': ['Never'] },
+    },
+  ]),
+  {
+    type: 'ContainerResizePolicy',
+    field: 'restartPolicy',
+    is: ['RestartContainer'],
+    requires: { 'Container.restartPolicy': ['Always'] },
+    when: isInitContainer,
+    reports: 'field',
+    formerly: 'init-container-probe',
+    since: 36,
+  },
+  {
+    type: 'Container',
+    notAllowed: ['restartPolicy'],
+    when: ({ field }) => field === 'containers',
+    until: 33,
+  },
+
+  // Environment variables
+  { type: 'EnvVar', fields: ['name'], format: envNameFault, formerly: 'env-name-invalid' },
+  {
+    type: 'EnvVar',
+    oneOf: ['value', 'valueFrom'],
+    optional: true,
+    reports: 'second',
+    formerly: 'env-value-and-source',
+  },
+  ...replacing('env-source', [
+    {
+      type: 'EnvVarSource',
+      oneOf: ['fieldRef', 'resourceFieldRef', 'configMapKeyRef', 'secretKeyRef', 'fileKeyRef'],
+    },
+    { type: 'EnvFromSource', oneOf: ['configMapRef', 'secretRef'] },
+  ]),
+  { type: 'EnvFromSource', fields: ['prefix'], format: envNameFault, formerly: 'env-name-invalid' },
+  ...['SecretEnvSource', 'ConfigMapEnvSource'].map((type): Constraint => ({
+    type,
+    fields: ['name'],
+    format: prefixFault,
+    formerly: 'reference-name-invalid',
+  })),
+  ...['SecretKeySelector', 'ConfigMapKeySelector'].flatMap((type): readonly Constraint[] => [
+    { type, fields: ['name'], format: subdomainFault, formerly: 'reference-name-invalid' },
+    { type, fields: ['key'], format: configKeyFault, formerly: 'config-key-invalid' },
+  ]),
+  { type: 'FileKeySelector', fields: ['volumeName'], format: labelFault, formerly: 'reference-name-invalid' },
+  { type: 'FileKeySelector', fields: ['path'], format: pathFault, formerly: 'path-outside' },
+  { type: 'FileKeySelector', fields: ['key'], format: envNameFault, formerly: 'env-name-invalid' },
+
+  // Downward API references to pod fields and container resources
+  ...replacing('field-ref-unsupported', [
+    {
+      type: 'ObjectFieldSelector',
+      fields: ['fieldPath'],
+      format: variableFieldFault,
+      nearest: variableFields,
+      when: (selector) => !isInFile(selector),
+    },
+    {
+      type: 'ObjectFieldSelector',
+      fields: ['fieldPath'],
+      format: fileFieldFault,
+      nearest: fileFields,
+      when: isInFile,
+    },
+    {
+      type: 'ObjectFieldSelector',
+      field: 'fieldPath',
+      requires: { apiVersion: ['v1', ''] },
+      reports: 'field',
+    },
+  ]),
+  ...replacing('resource-field-unsupported', [
+    {
+      type: 'ResourceFieldSelector',
+      fields: ['resource'],
+      format: resourceFieldFault,
+      nearest: resourceFields,
+    },
+    { type: 'ResourceFieldSelector', requires: { containerName: true }, when: isInFile },
+    { type: 'ResourceFieldSelector', fields: ['divisor'], format: cpuDivisorFault, when: isCpu },
+    {
+      type: 'ResourceFieldSelector',
+      fields: ['divisor'],
+      format: sizeDivisorFault,
+      when: (selector) => isKnownResource(selector) && !isCpu(selector),
+    },
+  ]),
+
+  // Ports
+  { type: 'ContainerPort', fields: ['name'], format: portNameFault, formerly: 'port-name-invalid' },
+  {
+    type: 'Container',
+    list: 'ports',
+    uniqueBy: ['name'],
+    rename: 15,
+    items: (port) => portNameFault(textIn(port, 'name') ?? '') === undefined,
+    formerly: 'port-name-duplicate',
+  },
+  {
+    type: 'ContainerPort',
+    fields: ['hostPort'],
+    format: (port, { node }) =>
+      ['0', String(integerIn(node, 'containerPort', 0) ?? port)].includes(port)
+        ? undefined
+        : l10n.t('with {0}, it must be equal to containerPort', 'hostNetwork: true'),
+    nearest: (_, { node }) => integerIn(node, 'containerPort', 0) || undefined,
+    when: ({ owner }) => owner?.field === 'containers' && isTrue(owner.owner?.node, 'hostNetwork'),
+    formerly: 'host-port-differs',
+  },
+
+  // Probes and hooks
+  ...['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'].map((field): Constraint => ({
+    type: 'Container',
+    field,
+    requires: { restartPolicy: ['Always'] },
+    reports: 'field',
+    when: (container) => isInitContainer(container) && !(field === 'lifecycle' && isStopSignal(container)),
+    formerly: 'init-container-probe',
+  })),
+  ...replacing('probe-handler', [
+    { type: 'Probe', oneOf: ['exec', 'httpGet', 'tcpSocket', 'grpc'], reports: 'second', when: runs },
+    {
+      type: 'LifecycleHandler',
+      oneOf: ['exec', 'httpGet', 'tcpSocket', 'sleep'],
+      reports: 'second',
+      when: runs,
+    },
+  ]),
+  ...['HTTPGetAction', 'TCPSocketAction'].map((type): Constraint => ({
+    type,
+    fields: ['port'],
+    format: portNameFault,
+    nearest: asPort,
+    empty: true,
+    formerly: 'probe-port-invalid',
+  })),
+  { type: 'HTTPHeader', fields: ['name'], format: headerNameFault, formerly: 'header-name-invalid' },
+  {
+    type: 'Probe',
+    notAllowed: ['terminationGracePeriodSeconds'],
+    when: ({ field }) => field === 'readinessProbe',
+    formerly: 'readiness-grace',
+  },
+  {
+    type: 'Probe',
+    field: 'successThreshold',
+    atMost: 1,
+    when: (probe) => probe.field !== 'readinessProbe' && runs(probe),
+    formerly: 'probe-success-threshold',
+  },
+  {
+    type: 'SleepAction',
+    field: 'seconds',
+    atMost: 'PodSpec.terminationGracePeriodSeconds',
+    when: runs,
+    formerly: 'sleep-too-long',
+  },
+];

@@ -1,0 +1,176 @@
+import * as l10n from '@vscode/l10n';
+import { scalarAt } from '../../yaml/nodes.ts';
+import {
+  addressFault,
+  isWithin,
+  maskedText,
+  rangeFault,
+  rangeOf,
+  serviceAddressFault,
+  strictSince,
+} from '../formats/address.ts';
+import { asName, subdomainFault } from '../formats/names.ts';
+import { given, textIn } from '../given.ts';
+import type { Typed } from '../typed.ts';
+import { replacing, type Constraint } from './constraint.ts';
+
+// Validation of Services and network policies: pkg/apis/{core,networking}/validation/validation.go in k8s.io/kubernetes.
+
+const startsWithLetter = (text: string): string | undefined =>
+  /^\d/.test(text) ? l10n.t('it must start with a letter') : undefined;
+
+const isAlias = ({ node }: Typed): boolean => textIn(node, 'type') === 'ExternalName';
+
+const sourceRanges = 'annotations.service.beta.kubernetes.io/load-balancer-source-ranges';
+const oldTopologyMode = 'service.kubernetes.io/topology-aware-hints';
+
+export const networkConstraints: readonly Constraint[] = [
+  {
+    type: 'ObjectMeta',
+    fields: ['name'],
+    format: startsWithLetter,
+    when: ({ owner }) => owner?.type === 'Service',
+    until: 35,
+  },
+  ...replacing('node-port-invalid', [
+    {
+      type: 'ServicePort',
+      fields: ['nodePort'],
+      format: nodePortFault,
+      when: ({ owner }) => /^(?:NodePort|LoadBalancer)$/.test(textIn(owner?.node, 'type') ?? ''),
+    },
+    {
+      type: 'ServiceSpec',
+      fields: ['healthCheckNodePort'],
+      format: nodePortFault,
+      when: ({ node }) =>
+        textIn(node, 'type') === 'LoadBalancer' && textIn(node, 'externalTrafficPolicy') === 'Local',
+    },
+  ]),
+  ...replacing('external-name-invalid', [
+    { type: 'ServiceSpec', requires: { externalName: true }, when: isAlias },
+    {
+      type: 'ServiceSpec',
+      fields: ['externalName'],
+      format: (name) => subdomainFault(name.replace(/\.$/, '')),
+      nearest: (name) => {
+        const [host = ''] = name.replace(/^[a-z]+:\/\//i, '').split(/[/:]/);
+        return subdomainFault(host.toLowerCase()) === undefined
+          ? host.toLowerCase()
+          : asName(name, subdomainFault);
+      },
+      when: isAlias,
+    },
+  ]),
+  ...replacing('address-invalid', [
+    {
+      type: 'ServiceSpec',
+      fields: ['externalIPs'],
+      format: serviceAddressFault,
+      empty: true,
+      rejectedSince: strictSince,
+    },
+    {
+      type: 'ServiceSpec',
+      fields: ['loadBalancerSourceRanges'],
+      format: (range) => rangeFault(range.trim()),
+      nearest: (range) => meantRange(range.trim()),
+      rejectedSince: strictSince,
+    },
+    {
+      type: 'ObjectMeta',
+      fields: [sourceRanges],
+      format: () => l10n.t('it requires {0}', 'type: LoadBalancer'),
+      empty: true,
+      when: ({ owner }) => owner?.type === 'Service' && textIn(owner.node, 'spec', 'type') !== 'LoadBalancer',
+    },
+    {
+      type: 'ObjectMeta',
+      fields: [sourceRanges],
+      format: (ranges) => (ranges.trim() === '' ? undefined : listFault(ranges.split(','))),
+      rejectedSince: strictSince,
+      // `loadBalancerSourceRanges` takes precedence over the annotation.
+      when: ({ owner }) =>
+        owner?.type === 'Service' && given(owner.node, 'spec', 'loadBalancerSourceRanges', 0) === undefined,
+    },
+  ]),
+  {
+    type: 'ObjectMeta',
+    fields: ['annotations.service.kubernetes.io/topology-mode'],
+    format: (mode, { node }) =>
+      [mode, ''].includes(textIn(node, 'annotations', oldTopologyMode) ?? '')
+        ? undefined
+        : l10n.t('it must match {0}', oldTopologyMode),
+    when: ({ owner }) => owner?.type === 'Service',
+  },
+  ...replacing('address-invalid', [
+    {
+      type: 'IPBlock',
+      fields: ['cidr'],
+      format: rangeFault,
+      nearest: meantRange,
+      rejectedSince: strictSince,
+    },
+    {
+      type: 'IPBlock',
+      fields: ['except'],
+      format: rangeFault,
+      when: ({ node }) => rangeOf(textIn(node, 'cidr') ?? '') !== undefined,
+      nearest: meantRange,
+      rejectedSince: strictSince,
+      empty: true,
+    },
+    {
+      type: 'IPBlock',
+      fields: ['except'],
+      format: (text, { node }) => {
+        const outer = rangeOf(textIn(node, 'cidr') ?? '');
+        const inner = rangeOf(text);
+        return !outer || !inner || isWithin(inner, outer)
+          ? undefined
+          : l10n.t('it must be within {0}', 'cidr');
+      },
+    },
+  ]),
+  ...replacing('network-policy-peer', [
+    { type: 'NetworkPolicyPeer', oneOf: ['podSelector', 'namespaceSelector', 'ipBlock'], several: true },
+    ...['podSelector', 'namespaceSelector'].map((selector): Constraint => ({
+      type: 'NetworkPolicyPeer',
+      oneOf: ['ipBlock', selector],
+      optional: true,
+    })),
+    { type: 'NetworkPolicySpec', list: 'policyTypes', maxItems: 2 },
+  ]),
+  ...replacing('network-policy-port-range', [
+    {
+      type: 'NetworkPolicyPort',
+      fields: ['endPort'],
+      format: (end, { node }) => {
+        const port = scalarAt(node, 'port')?.value;
+        if (typeof port !== 'number') return l10n.t('{0} must be a number', 'port');
+        return Number(end) < port && port <= 65535
+          ? l10n.t('it must be at least {0} ({1})', 'port', port)
+          : undefined;
+      },
+    },
+  ]),
+];
+
+/** Checks a node port against the default range. API servers can be configured with a different range. */
+function nodePortFault(text: string): string | undefined {
+  const port = Number(text);
+  return port === 0 || (port >= 30000 && port <= 32767)
+    ? undefined
+    : l10n.t('node ports are between 30000 and 32767 by default');
+}
+
+function listFault(ranges: readonly string[]): string | undefined {
+  return ranges.map((range) => rangeFault(range.trim())).find((fault) => fault !== undefined);
+}
+
+/** Returns the range that was probably meant. Removes host bits from a range, and adds a prefix length to an address. */
+function meantRange(text: string): string | undefined {
+  const range = rangeOf(text);
+  if (range) return maskedText(range);
+  return addressFault(text) === undefined ? `${text}/${text.includes(':') ? 128 : 32}` : undefined;
+}

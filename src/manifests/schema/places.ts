@@ -1,0 +1,61 @@
+import type { Path } from '../yaml/nodes.ts';
+import { fieldsOf, type Field } from './fields.ts';
+import { knownKind, kinds } from './kinds.ts';
+import { requiredFields } from './required.ts';
+
+/** The schema of a value in an object. */
+export interface SchemaPlace {
+  readonly type: string;
+  readonly holds: Field['holds'];
+  /** The field that contains the value. For an item in a list or map, the field that contains that list or map. */
+  readonly field: Field;
+  /** The type that declares the field, such as `Container`. */
+  readonly owner: string;
+}
+
+const root = (kind: string): SchemaPlace => ({
+  type: kind,
+  holds: 'one',
+  field: { name: '', holds: 'one', type: kind, required: true },
+  owner: '',
+});
+
+/** Returns the type of an object, even if its `apiVersion` is missing. */
+export function objectType(apiVersion: string | undefined, kind: string | undefined): string | undefined {
+  const known = kind === undefined ? undefined : knownKind(apiVersion ?? '', kind);
+  if (known) return known.kind;
+  return apiVersion === undefined ? kinds.find((one) => one.kind === kind)?.kind : undefined;
+}
+
+/** Returns the schema at `path` below an object; undefined for unknown fields. */
+export function placeAt(type: string, path: Path): SchemaPlace | undefined {
+  let place: SchemaPlace | undefined = root(type);
+  for (const step of path) {
+    if (!place) return undefined;
+    place = typeof step === 'number' ? itemOf(place) : entryOf(place, step);
+  }
+  return place;
+}
+
+function itemOf(place: SchemaPlace): SchemaPlace | undefined {
+  return place.holds === 'list' ? { ...place, holds: 'one' } : undefined;
+}
+
+function entryOf(place: SchemaPlace, key: string): SchemaPlace | undefined {
+  if (place.holds === 'map') return { ...place, holds: 'one' };
+  if (place.holds === 'lists') return { ...place, holds: 'list' };
+  if (place.holds === 'list') return undefined;
+  const field = fieldsOf(place.type)?.get(key);
+  return field && { type: field.type, holds: field.holds, field, owner: place.type };
+}
+
+/** Returns whether the API server requires the field in objects of this type. */
+export function isRequired(type: string, field: Field): boolean {
+  return requiredFields[type]?.includes(field.name) ?? field.required;
+}
+
+/** Formats a field's type: `[]Container`, `map[string]string`. */
+export function typeText({ holds, type }: Pick<Field, 'holds' | 'type'>): string {
+  if (holds === 'one') return type;
+  return holds === 'list' ? `[]${type}` : holds === 'map' ? `map[string]${type}` : `map[string][]${type}`;
+}

@@ -1,0 +1,130 @@
+import { toJs, type Json, type MapNode, type Path, type YamlNode } from '../yaml/nodes.ts';
+import { fieldsOf, type Field } from './fields.ts';
+import { jsonNumber, parseQuantity } from './formats/quantity.ts';
+
+// The API server's defaults for immutable fields (pkg/apis/*/v1/defaults.go).
+const defaults: Readonly<Record<string, Json>> = {
+  'StatefulSetSpec.podManagementPolicy': 'OrderedReady',
+  'PersistentVolumeClaim.apiVersion': 'v1',
+  'PersistentVolumeClaim.kind': 'PersistentVolumeClaim',
+  'PersistentVolumeClaimSpec.volumeMode': 'Filesystem',
+  'PersistentVolumeSpec.volumeMode': 'Filesystem',
+  'JobSpec.completionMode': 'NonIndexed',
+  'StorageClass.reclaimPolicy': 'Delete',
+  'StorageClass.volumeBindingMode': 'Immediate',
+  'PriorityClass.preemptionPolicy': 'PreemptLowerPriority',
+  'PriorityClass.value': 0,
+  'Secret.type': 'Opaque',
+  'ContainerPort.protocol': 'TCP',
+  'Container.terminationMessagePath': '/dev/termination-log',
+  'Container.terminationMessagePolicy': 'File',
+  'PodSpec.dnsPolicy': 'ClusterFirst',
+  'PodSpec.schedulerName': 'default-scheduler',
+  'PodSpec.terminationGracePeriodSeconds': 30,
+  'PodSpec.enableServiceLinks': true,
+};
+
+export interface Difference {
+  /** The path of the difference, relative to the compared maps. */
+  readonly path: Path;
+  readonly before: YamlNode | undefined;
+  readonly after: YamlNode | undefined;
+  /** In the new version, the innermost map or list that contains the difference. */
+  readonly within: YamlNode;
+}
+
+/**
+ * Compares two maps of a Kubernetes type the way the API server does. Null, empty and default values count as missing. Quantities are
+ * compared by amount, so `1Gi` equals `1024Mi`.
+ */
+export function* differences(
+  type: string,
+  before: MapNode | undefined,
+  after: MapNode,
+  path: Path = [],
+): Generator<Difference> {
+  const fields = fieldsOf(type);
+  for (const key of new Set([...(before?.byKey.keys() ?? []), ...after.byKey.keys()])) {
+    const old = before?.byKey.get(key)?.value;
+    const now = after.byKey.get(key)?.value;
+    const field = fields?.get(key);
+    if (valueOf(type, key, field, old) === valueOf(type, key, field, now)) continue;
+    yield* inside(field, old, now, after, [...path, key]);
+  }
+}
+
+function* inside(
+  field: Field | undefined,
+  before: YamlNode | undefined,
+  after: YamlNode | undefined,
+  within: YamlNode,
+  path: Path,
+): Generator<Difference> {
+  const parts = field && before && after ? partsOf(field, before, after) : undefined;
+  if (parts === undefined || !field || after === undefined) yield { path, before, after, within };
+  else if (parts === 'fields') yield* differences(field.type, before as MapNode, after as MapNode, path);
+  else {
+    const one: Field = { ...field, holds: 'one' };
+    for (const [step, old, now] of parts) {
+      if (textOf(one, old) !== textOf(one, now)) yield* inside(one, old, now, after, [...path, step]);
+    }
+  }
+}
+
+type Pair = readonly [step: string | number, before: YamlNode | undefined, after: YamlNode | undefined];
+
+/** Returns how to compare two values: field by field, item by item, or as a whole (undefined). */
+function partsOf(field: Field, before: YamlNode, after: YamlNode): 'fields' | readonly Pair[] | undefined {
+  if (before.kind === 'map' && after.kind === 'map' && after.entries.length > 0) {
+    if (field.holds === 'one') return fieldsOf(field.type) ? 'fields' : undefined;
+    if (field.holds !== 'map') return undefined;
+    const keys = new Set([...before.byKey.keys(), ...after.byKey.keys()]);
+    return [...keys].map((key) => [key, before.byKey.get(key)?.value, after.byKey.get(key)?.value]);
+  }
+  if (field.holds !== 'list' || before.kind !== 'seq' || after.kind !== 'seq') return undefined;
+  if (before.items.length !== after.items.length) return undefined;
+  return after.items.map(({ value }, i) => [i, before.items[i]?.value, value]);
+}
+
+function valueOf(type: string, key: string, field: Field | undefined, node: YamlNode | undefined): string {
+  const text = textOf(field, node);
+  if (text !== '') return text;
+  const value = defaults[`${type}.${key}`];
+  return value === undefined ? '' : JSON.stringify(value);
+}
+
+/** Returns a canonical string, so that values match if the API server treats them as equal. Returns '' if the value counts as missing. */
+function textOf(field: Field | undefined, node: YamlNode | undefined): string {
+  if (!node) return '';
+  if (node.kind === 'scalar') {
+    if (node.value === null || node.value === '') return '';
+    const quantity = field?.type === 'quantity' && typeof node.value !== 'boolean';
+    const amount = quantity ? parseQuantity(jsonNumber(node.value)) : undefined;
+    return amount === undefined ? JSON.stringify(node.value) : amount.toString();
+  }
+  if (!field) return JSON.stringify(toJs(node));
+  const one: Field = { ...field, holds: 'one' };
+  if (node.kind === 'seq') {
+    const items = node.items.map(
+      ({ value }) => textOf(field.holds === 'lists' ? field : one, value) || 'null',
+    );
+    return items.length === 0 ? '' : `[${items.join()}]`;
+  }
+  const typed = field.holds === 'one' ? fieldsOf(field.type) : undefined;
+  const parts = [...node.byKey].map(([key, { value }]): string => {
+    const text = typed ? valueOf(field.type, key, typed.get(key), value) : textOf(one, value);
+    const usual = typed ? valueOf(field.type, key, typed.get(key), undefined) : '';
+    return text === usual && typed ? '' : `${JSON.stringify(key)}:${text}`;
+  });
+  const written = parts.filter((part) => part !== '').sort();
+  return written.length === 0 ? '' : `{${written.join()}}`;
+}
+
+/** Returns a canonical string that doesn't depend on the order of list items. */
+export function unordered(value: Json): string {
+  if (value === null || typeof value !== 'object') return JSON.stringify(value);
+  const parts = Object.entries(value).map(([key, one]) =>
+    Array.isArray(value) ? unordered(one) : `${key}: ${unordered(one)}`,
+  );
+  return `{${parts.sort().join(', ')}}`;
+}

@@ -1,0 +1,42 @@
+import { mapsAt, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
+import { lengthIn, textIn, textsIn } from './given.ts';
+import type { Typed } from './typed.ts';
+
+/** The spec of a Service, with the API server's defaults applied. */
+export interface ServiceParts {
+  readonly node: MapNode;
+  /** The Service's type, or '' if it is invalid. */
+  readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'ExternalName' | '';
+  readonly ports: readonly MapNode[];
+  /** The addresses in `clusterIPs`. Falls back to `clusterIP` if that list is missing. */
+  readonly clusterIPs: readonly (ScalarNode & { readonly value: string })[];
+  readonly headless: boolean;
+}
+
+const types = new Set<string>(['ClusterIP', 'NodePort', 'LoadBalancer', 'ExternalName']);
+
+export function serviceOf(node: MapNode): ServiceParts {
+  const type = textIn(node, 'type');
+  const many = textsIn(node, 'clusterIPs');
+  const clusterIPs = many.length > 0 ? many : textsIn(node, 'clusterIP').filter(({ value }) => value !== '');
+  return {
+    node,
+    type: type === '' ? 'ClusterIP' : types.has(type ?? '') ? (type as ServiceParts['type']) : '',
+    ports: mapsAt(node, 'ports').map(({ map }) => map),
+    clusterIPs,
+    headless: clusterIPs.length === 1 && clusterIPs[0]?.value === 'None',
+  };
+}
+
+export function servicesOf(context: { typed(type: string): readonly Typed[] }): readonly ServiceParts[] {
+  return context.typed('ServiceSpec').map(({ node }) => serviceOf(node));
+}
+
+/** Returns whether a Service can be reached from outside the cluster. `externalTrafficPolicy` requires this. */
+export function isExposed({ type, node }: ServiceParts): boolean {
+  return (
+    type === 'NodePort' ||
+    type === 'LoadBalancer' ||
+    (type === 'ClusterIP' && (lengthIn(node, 'externalIPs') ?? 0) > 0)
+  );
+}

@@ -1,0 +1,139 @@
+import { addTo } from '../../base/maps.ts';
+import { isKustomization, kustomizationNames } from '../yaml/kustomization.ts';
+import { seqAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
+
+export interface WrittenKustomization {
+  readonly uri: string;
+  readonly node: YamlNode;
+}
+
+interface Kustomization extends WrittenKustomization {
+  /** The files that the kustomization applies: its own resources and those of its bases. */
+  readonly applied: ReadonlySet<string>;
+  readonly resources: ReadonlySet<string>;
+  readonly patches: ReadonlySet<string>;
+  /** The resources that are kustomizations themselves. */
+  readonly bases: readonly Kustomization[];
+}
+
+/**
+ * The relations between files and kustomizations. Paths are relative to the URI of the kustomization. Remote and unknown resources are
+ * ignored.
+ */
+export class Kustomizations {
+  /** For each file, the kustomizations that list it as a resource or patch. */
+  readonly #naming = new Map<string, Kustomization[]>();
+  readonly #inFolder = new Map<string, Kustomization[]>();
+  /** For each kustomization, the kustomizations that include it. */
+  readonly #above = new Map<Kustomization, Kustomization[]>();
+  readonly #namespaces = new Map<string, { readonly namespace: string | undefined }>();
+  readonly #rings = new Map<string, readonly (readonly Kustomization[])[]>();
+
+  constructor(found: readonly WrittenKustomization[]) {
+    const byUri = new Map(found.map(({ uri, node }) => [uri, node]));
+    const built = new Map<string, Kustomization>();
+    const build = (uri: string, node: YamlNode): Kustomization => {
+      const known = built.get(uri);
+      if (known) return known;
+      const applied = new Set<string>();
+      const bases: Kustomization[] = [];
+      const resources = new Set(filesIn({ uri, node }, ['resources', 'bases', 'components', 'crds']));
+      const patches = new Set(
+        filesIn({ uri, node }, ['patches', 'patchesStrategicMerge', 'patchesJson6902']),
+      );
+      const kustomization = { node, uri, applied, resources, patches, bases };
+      built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
+      for (const path of resources) {
+        const other = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)].find(
+          (one) => byUri.has(one),
+        );
+        const base = other === undefined ? undefined : byUri.get(other);
+        if (other === undefined || !base) {
+          applied.add(path);
+          continue;
+        }
+        const below = build(other, base);
+        bases.push(below);
+        for (const file of below.applied) applied.add(file);
+      }
+      return kustomization;
+    };
+    for (const one of [...byUri].map(([uri, node]) => build(uri, node))) {
+      for (const uri of new Set([...one.resources, ...one.patches])) addTo(this.#naming, uri, one);
+      for (const base of new Set(one.bases)) addTo(this.#above, base, one);
+      if (isKustomization(one.uri)) addTo(this.#inFolder, folderOf(one.uri), one);
+    }
+  }
+
+  /**
+   * Returns one predicate for each level of kustomizations that include the file, innermost first. Each predicate tests whether another
+   * file is applied at that level.
+   */
+  beside(uri: string): readonly ((other: string) => boolean)[] {
+    return this.#ringsOf(uri).map((ring) => (other) => ring.some(({ applied }) => applied.has(other)));
+  }
+
+  /** Returns the namespace that kustomizations set for a file. Returns undefined if they set none or several. */
+  namespaceOf(uri: string): string | undefined {
+    const known = this.#namespaces.get(uri);
+    if (known) return known.namespace;
+    const namespaces = new Set<string | undefined>();
+    const seen = new Set<string>();
+    const outwards = (one: Kustomization, inner: string | undefined): void => {
+      // The outermost kustomization takes precedence.
+      const namespace = stringAt(one.node, 'namespace') ?? inner;
+      if (seen.has(`${one.uri} ${namespace}`)) return;
+      seen.add(`${one.uri} ${namespace}`);
+      const above = this.#above.get(one) ?? [];
+      if (above.length === 0) namespaces.add(namespace);
+      for (const next of above) outwards(next, namespace);
+    };
+    for (const one of this.#ringsOf(uri)[0] ?? []) outwards(one, undefined);
+    const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
+    this.#namespaces.set(uri, { namespace });
+    return namespace;
+  }
+
+  /** Returns whether the file is a patch. A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
+  isPatch(uri: string): boolean {
+    if (this.#naming.get(uri)?.some(({ patches }) => patches.has(uri))) return true;
+    return (this.#inFolder.get(folderOf(uri)) ?? []).some(({ resources }) => !resources.has(uri));
+  }
+
+  /** Returns the kustomizations that apply or patch the file, the innermost first. */
+  around(uri: string): readonly (WrittenKustomization & { readonly patches: ReadonlySet<string> })[] {
+    return this.#ringsOf(uri).flat();
+  }
+
+  #ringsOf(uri: string): readonly (readonly Kustomization[])[] {
+    const known = this.#rings.get(uri);
+    if (known) return known;
+    const rings: Kustomization[][] = [];
+    const seen = new Set<Kustomization>();
+    let ring = this.#naming.get(uri) ?? [];
+    while (ring.length > 0) {
+      rings.push(ring);
+      for (const one of ring) seen.add(one);
+      const above = new Set(ring.flatMap((one) => this.#above.get(one) ?? []));
+      ring = [...above].filter((one) => !seen.has(one));
+    }
+    this.#rings.set(uri, rings);
+    return rings;
+  }
+}
+
+function folderOf(uri: string): string {
+  return uri.slice(0, uri.lastIndexOf('/') + 1);
+}
+
+/** Returns the URIs of the files in these lists. An item is a path or a map with a `path`. Skips inline patches. */
+function filesIn({ node, uri }: WrittenKustomization, keys: readonly string[]): string[] {
+  const folder = folderOf(uri);
+  return keys
+    .flatMap((key) => seqAt(node, key)?.items ?? [])
+    .flatMap(({ value }) => {
+      const path = value.kind === 'scalar' ? value.text : stringAt(value, 'path');
+      if (path === undefined || path.includes('\n') || !URL.canParse(path, folder)) return [];
+      return [new URL(path, folder).href];
+    });
+}

@@ -1,0 +1,266 @@
+import { mapsAt, scalarAt, type MapNode } from '../yaml/nodes.ts';
+import { setOf } from '../yaml/objects.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import type { ManifestFile } from './file.ts';
+import { namesIn, type FileNames } from './fileNames.ts';
+import type { Kustomizations } from './kustomizations.ts';
+import {
+  isClusterWide,
+  keyOf,
+  placeOf,
+  type HostCondition,
+  type NameKind,
+  type Occurrence,
+  type Selecting,
+} from './occurrence.ts';
+import { closest, folderOf, kustomizationsIn, mayShareNamespace } from './scope.ts';
+import { workloadOf } from './workloads.ts';
+
+/** The place from which a name is resolved. */
+export interface NameContext extends Partial<Pick<Occurrence, 'namespace' | 'of' | 'pod'>> {
+  readonly file: ManifestFile;
+}
+
+/** Resolves the names in a set of files. Cheap to create, because the names in each file are cached. */
+export class Names {
+  readonly files: readonly ManifestFile[];
+  readonly kustomizations: Kustomizations;
+  readonly #files: readonly FileNames[];
+  readonly #selected = new Map<Selecting, ReadonlySet<KubeObject>>();
+  readonly #definitionsByOccurrence = new Map<Occurrence, readonly Occurrence[]>();
+  readonly #definitions = new Map<string, readonly Occurrence[]>();
+  readonly #near = new Map<string, readonly Occurrence[]>();
+  readonly #hosts = new Map<string, boolean>();
+  readonly #byPod = new Map<string, ReadonlyMap<MapNode | undefined, readonly Occurrence[]>>();
+
+  constructor(files: readonly ManifestFile[]) {
+    this.files = files;
+    this.#files = files.map(namesIn);
+    this.kustomizations = kustomizationsIn(files);
+  }
+
+  /** Returns the names in a file. Host names are included only if they match an object. */
+  in(uri: string): readonly Occurrence[] {
+    const names = this.#files.find(({ file }) => file.uri === uri);
+    return names?.all.filter((one) => this.#isName(one)) ?? [];
+  }
+
+  /** Returns the innermost name at an offset. If the same text is a definition and a reference, returns the definition. */
+  at(uri: string, offset: number): Occurrence | undefined {
+    const found = this.in(uri).filter((one) => {
+      const { start, end } = placeOf(one);
+      return start <= offset && offset <= end;
+    });
+    const size = (one: Occurrence): number => {
+      const { start, end } = placeOf(one);
+      return (end - start) * 2 + (one.role === 'definition' ? 0 : 1);
+    };
+    return found.sort((a, b) => size(a) - size(b))[0];
+  }
+
+  /** Returns all definitions of this kind that are visible from the given context. */
+  defined(kind: NameKind, { file, namespace, of, pod }: NameContext): readonly Occurrence[] {
+    const byName = new Map<string, Occurrence[]>();
+    for (const { all } of this.#files) {
+      for (const one of all) {
+        if (one.kind !== kind || one.role !== 'definition') continue;
+        if (pod && one.pod !== pod) continue;
+        if (of !== undefined && one.of !== of) continue;
+        if (!isClusterWide(kind) && !mayShareNamespace(one.namespace, namespace)) continue;
+        const same = byName.get(one.name);
+        if (same) same.push(one);
+        else byName.set(one.name, [one]);
+      }
+    }
+    return [...byName.values()].flatMap((same) => this.#closest(file, same));
+  }
+
+  /** Returns the definitions that a reference may point to. Given a definition, returns all definitions of the same name. */
+  definitions(one: Occurrence): readonly Occurrence[] {
+    return memo(this.#definitionsByOccurrence, one, () =>
+      this.#isName(one) ? this.#findDefinitions(one) : [],
+    );
+  }
+
+  /**
+   * Returns all occurrences that refer to the same thing, including the given occurrence. If the name has no definition, only occurrences
+   * in the same namespace or folder count.
+   */
+  same(one: Occurrence): readonly Occurrence[] {
+    const all = this.#ofKey(keyOf(one)).filter((other) => this.#isName(other));
+    const definitions = new Set(this.definitions(one));
+    if (definitions.size === 0) {
+      return all.filter((other) => this.definitions(other).length === 0 && isNearby(one, other));
+    }
+    // Most occurrences share the same list of definitions, so compare each list only once.
+    const groups = new Map<readonly Occurrence[], Occurrence[]>();
+    for (const other of all) listIn(groups, this.definitions(other)).push(other);
+    const found = new Set<Occurrence>();
+    for (let before = -1; before < found.size;) {
+      before = found.size;
+      for (const [meant, others] of groups) {
+        if (!meant.some((definition) => definitions.has(definition))) continue;
+        groups.delete(meant);
+        for (const other of others) found.add(other);
+        for (const definition of meant) definitions.add(definition);
+      }
+    }
+    return all.filter((other) => found.has(other));
+  }
+
+  #ofKey(key: string): readonly Occurrence[] {
+    return this.#files.flatMap(({ byKey }) => byKey.get(key) ?? []);
+  }
+
+  #definitionsOf(key: string): readonly Occurrence[] {
+    return memo(this.#definitions, key, () => this.#ofKey(key).filter(({ role }) => role === 'definition'));
+  }
+
+  #findDefinitions(one: Occurrence): readonly Occurrence[] {
+    const candidates = this.#definitionsOf(keyOf(one));
+    switch (one.kind) {
+      case 'volume':
+      case 'container':
+      case 'port':
+        if (one.pod) return this.#inPod(one.pod, keyOf(one));
+        return this.#amongSelected(one, candidates);
+      case 'labelKey':
+      case 'labelValue':
+        if (one.role === 'definition') return [one];
+        return this.#amongSelected(one, candidates);
+      case 'SecretKey':
+      case 'ConfigMapKey':
+        return this.#keys(one, candidates);
+      default:
+        return this.#nearest(one, one);
+    }
+  }
+
+  #inPod(of: MapNode, key: string): readonly Occurrence[] {
+    const byPod = memo(this.#byPod, key, () => {
+      const pods = new Map<MapNode | undefined, Occurrence[]>();
+      for (const one of this.#definitionsOf(key)) listIn(pods, one.pod).push(one);
+      return pods;
+    });
+    return byPod.get(of) ?? [];
+  }
+
+  #amongSelected(
+    { selecting = [], file }: Occurrence,
+    candidates: readonly Occurrence[],
+  ): readonly Occurrence[] {
+    return candidates.filter(({ object }) =>
+      selecting.some((one) => this.#selectedBy(one, file).has(object)),
+    );
+  }
+
+  #keys(one: Occurrence, candidates: readonly Occurrence[]): readonly Occurrence[] {
+    const kind = one.kind === 'SecretKey' ? 'Secret' : 'ConfigMap';
+    const holders = this.#nearest(one, { kind, name: one.of ?? '' });
+    return candidates.filter((key) =>
+      holders.some(({ object, namespace }) => object === key.object && namespace === key.namespace),
+    );
+  }
+
+  #selectedBy(selecting: Selecting, file: ManifestFile): ReadonlySet<KubeObject> {
+    return memo(this.#selected, selecting, () => new Set(this.#select(selecting, file)));
+  }
+
+  #select({ own, pairs, namespaces, matches }: Selecting, file: ManifestFile): readonly KubeObject[] {
+    if (own) return [own];
+    const found = this.#labelled(pairs).filter(({ object }) => {
+      const workload = workloadOf(object);
+      if (!workload || !matches(workload.labels)) return false;
+      return !namespaces || namespaces.some((one) => mayShareNamespace(one, object.namespace));
+    });
+    const folder = folderOf(file.uri);
+    const sure = found.filter(
+      ({ object, file: other }) =>
+        object.namespace !== undefined &&
+        namespaces?.includes(object.namespace) &&
+        folderOf(other.uri) === folder,
+    );
+    return [...this.#closest(file, found), ...sure].map(({ object }) => object);
+  }
+
+  /**
+   * Narrows the search to workloads that have the first label in `pairs`. The caller checks the rest of the selector. If `pairs` is empty,
+   * returns all workloads that have labels.
+   */
+  #labelled(pairs: Selecting['pairs']): readonly Occurrence[] {
+    for (const [of, name] of pairs) {
+      if (name !== '') return this.#definitionsOf(keyOf({ kind: 'labelValue', name, of }));
+    }
+    const seen = new Set<KubeObject>();
+    return this.#files.flatMap(({ all }) =>
+      all.filter(({ kind, role, object }) => {
+        if (kind !== 'labelKey' || role !== 'definition' || seen.has(object)) return false;
+        seen.add(object);
+        return true;
+      }),
+    );
+  }
+
+  /** Returns whether a possible host name matches a Service. */
+  #isName(one: Occurrence): boolean {
+    const { host } = one;
+    if (!host) return true;
+    const cacheKey = JSON.stringify([one.name, one.namespace, one.file.uri, host]);
+    return memo(this.#hosts, cacheKey, () => this.#isHost(one, host));
+  }
+
+  #isHost(one: Occurrence, host: HostCondition): boolean {
+    if ('set' in host) {
+      const sets = this.#nearest(one, { kind: 'StatefulSet', name: host.set });
+      return sets.some(({ object }) => setOf(object)?.serviceName?.value === host.service);
+    }
+    return this.#nearest(one, { kind: 'Service', name: one.name }).some(
+      ({ object }) =>
+        host.port === undefined ||
+        mapsAt(object.node, 'spec', 'ports').some(({ map }) => scalarAt(map, 'port')?.value === host.port),
+    );
+  }
+
+  /** Returns the nearest definitions of a name. Definitions in the same namespace take precedence over those without a namespace. */
+  #nearest(
+    { namespace, file }: Pick<Occurrence, 'namespace' | 'file'>,
+    named: Pick<Occurrence, 'kind' | 'name' | 'of'>,
+  ): readonly Occurrence[] {
+    const key = keyOf(named);
+    return memo(this.#near, JSON.stringify([key, namespace, file.uri]), () => {
+      const candidates = this.#definitionsOf(key);
+      if (isClusterWide(named.kind)) return this.#closest(file, candidates);
+      const found = this.#closest(
+        file,
+        candidates.filter((one) => mayShareNamespace(one.namespace, namespace)),
+      );
+      const equal = found.filter((one) => one.namespace === namespace);
+      return equal.length > 0 ? equal : found;
+    });
+  }
+
+  #closest<T extends { readonly file: ManifestFile }>(file: ManifestFile, found: readonly T[]): readonly T[] {
+    return closest(found, file.uri, this.kustomizations);
+  }
+}
+
+function memo<K, V>(known: Map<K, V>, key: K, find: () => V): V {
+  let value = known.get(key);
+  if (value === undefined) known.set(key, (value = find()));
+  return value;
+}
+
+function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {
+  return memo(lists, key, () => []);
+}
+
+function isNearby(one: Occurrence, other: Occurrence): boolean {
+  if (one.pod ?? other.pod) return one.pod === other.pod;
+  // A label or port that has no definition matches only within the same object.
+  if (one.selecting ?? other.selecting) return one.object === other.object;
+  if (isClusterWide(one.kind)) return true;
+  if (one.namespace !== undefined && one.namespace === other.namespace) return true;
+  return (
+    mayShareNamespace(one.namespace, other.namespace) && folderOf(one.file.uri) === folderOf(other.file.uri)
+  );
+}

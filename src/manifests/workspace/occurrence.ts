@@ -1,0 +1,73 @@
+import type { TextRange } from '../../base/text.ts';
+import type { MapEntry, MapNode, ScalarNode } from '../yaml/nodes.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import { kindNamed } from '../schema/kinds.ts';
+import type { ManifestFile } from './file.ts';
+
+/** What a name identifies: either an object kind or something inside an object. A `volume` can come from a claim template. */
+export type NameKind =
+  'SecretKey' | 'ConfigMapKey' | 'volume' | 'container' | 'port' | 'labelKey' | 'labelValue' | (string & {});
+
+/** The pods that a selector applies to. */
+export interface Selecting {
+  /** The labels that every selected pod has. */
+  readonly pairs: ReadonlyMap<string, string>;
+  readonly matches: (labels: ReadonlyMap<string, string>) => boolean;
+  /**
+   * The namespaces that the selector applies to, or undefined for all namespaces. An undefined item matches objects without a namespace.
+   */
+  readonly namespaces: readonly (string | undefined)[] | undefined;
+  /** If present, the selector applies only to the pods of this object. */
+  readonly own?: KubeObject;
+}
+
+/** A name in the text of an object. */
+export interface Mention {
+  readonly kind: NameKind;
+  readonly name: string;
+  readonly role: 'definition' | 'reference';
+  readonly object: KubeObject;
+  /**
+   * The range of the name. It excludes quotes, unless the name contains escapes or line breaks. For an alias, this is the name's range at
+   * the anchor.
+   */
+  readonly range: TextRange;
+  /** The range of `*anchor`. */
+  readonly alias?: TextRange;
+  /** The scalar that contains the name, or the map entry if the name is a key. */
+  readonly written: ScalarNode | MapEntry;
+  /** True if the name is only part of the scalar. */
+  readonly part?: true;
+  /** The namespace of the named object. For a key or label, the namespace of its object. */
+  readonly namespace: string | undefined;
+  /** The pod spec that contains the volume, container or port. */
+  readonly pod?: MapNode;
+  /** For a key, the name of its Secret or ConfigMap. For the value of a label, the label's key. */
+  readonly of?: string;
+  /** For a reference to a label or port, the selectors of the pods that may define it. A pod must match at least one selector. */
+  readonly selecting?: readonly Selecting[];
+  /** Present if the text might be a host name. The text counts as a host name only if this condition holds. */
+  readonly host?: HostCondition;
+}
+
+/** A string counts as a host name only if this Service or StatefulSet exists. */
+export type HostCondition =
+  { readonly set: string; readonly service: string } | { readonly port: number | undefined };
+
+export interface Occurrence extends Mention {
+  readonly file: ManifestFile;
+}
+
+export function isClusterWide(kind: NameKind): boolean {
+  return kindNamed(kind)?.namespaced === false;
+}
+
+/** Returns a lookup key for mentions of the same name. Mentions with the same key can still refer to different things. */
+export function keyOf({ kind, name, of = '' }: Pick<Mention, 'kind' | 'name' | 'of'>): string {
+  return `${kind}\n${of}\n${name}`;
+}
+
+/** Returns where a mention appears in the text. For an alias, returns the range of the alias, not of the anchor. */
+export function placeOf({ alias, range }: Pick<Mention, 'alias' | 'range'>): TextRange {
+  return alias ?? range;
+}

@@ -1,0 +1,132 @@
+import { at, mapAt, mapsAt, stringAt, type MapNode } from '../yaml/nodes.ts';
+import type { KubeObject } from '../yaml/parse.ts';
+import { isBuiltIn, kindOf, references, type Reference } from '../schema/references.ts';
+import type { Typed } from '../schema/typed.ts';
+import { templateOfClaim } from './claims.ts';
+import { isClusterWide } from './occurrence.ts';
+import type { KeysOf, Scope } from './scope.ts';
+
+export interface NamedObject {
+  /** The object that contains the reference. */
+  readonly object: KubeObject;
+  readonly reference: Reference;
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string | undefined;
+  /** The map that holds the reference. `field` is the key whose value is the name. */
+  readonly holder: MapNode;
+  readonly field: string;
+  /** The maps that select a key from the referenced object through their `key` field. */
+  readonly keys: readonly MapNode[];
+}
+
+const rows = Object.entries(references).map(([name, reference]) => {
+  const [type = '', field = ''] = name.split('.');
+  return { type, field, reference };
+});
+
+/** Yields an object's references in the order of the `references` table. `typed` looks up the object's parts by type. */
+export function* namedObjects(
+  object: KubeObject,
+  typed: (type: string) => readonly Typed[],
+): Generator<NamedObject> {
+  for (const { type, field, reference } of rows) {
+    for (const { node } of typed(type)) {
+      for (const place of placesOf(node, field)) {
+        const name = stringAt(place.holder, place.field);
+        const kind = kindOf(reference, stringAt(place.holder, 'kind'));
+        if (name === undefined || name === '' || kind === undefined) continue;
+        const namespace = isClusterWide(kind)
+          ? undefined
+          : (stringAt(place.holder, 'namespace') ?? object.namespace);
+        const keys = keysBeside(reference, place.holder);
+        yield { ...place, object, reference, kind, name, namespace, keys };
+      }
+    }
+  }
+}
+
+/** Returns the location of each name in a field. A field holds the name either directly or in the `name` field of nested objects. */
+function placesOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
+  const value = node.byKey.get(field)?.value;
+  if (value?.kind === 'scalar') return [{ holder: node, field }];
+  const held = value?.kind === 'map' ? [value] : mapsAt(value).map(({ map }) => map);
+  return held.map((holder) => ({ holder, field: 'name' }));
+}
+
+function keysBeside({ keys }: Reference, holder: MapNode): readonly MapNode[] {
+  if (keys === 'key') return [holder];
+  return keys === 'items' ? mapsAt(holder, 'items').map(({ map }) => map) : [];
+}
+
+/** Returns the keys of a Secret or ConfigMap. Returns undefined if it is empty, because its keys may be added later. */
+export function keysIn({ node }: KubeObject): readonly string[] | undefined {
+  const parts = ['data', 'stringData', 'binaryData'].flatMap((part) => [
+    ...(mapAt(node, part)?.byKey.keys() ?? []),
+  ]);
+  return parts.length === 0 ? undefined : parts;
+}
+
+/** Returns whether the object is in scope, is created by something in scope, or exists in every cluster. */
+export function isDefined(scope: Scope, named: NamedObject): boolean {
+  const { kind, name, namespace } = named;
+  if (isBuiltIn(kind, name) || scope.named(kind, namespace, name).length > 0) return true;
+  const others = scope.anywhere(kind, name);
+  return (
+    others.some((one) => isClusterWide(kind) || scope.namespaceOf(one) === namespace) ||
+    isCreated(scope, named)
+  );
+}
+
+/** Returns whether the object is created by something in scope, such as kustomize, an operator or a StatefulSet. */
+export function isCreated(scope: Scope, { object, kind, name, namespace, holder }: NamedObject): boolean {
+  switch (kind) {
+    case 'Secret':
+      return (
+        scope.by('Kustomization', generatedSecrets, name).length > 0 ||
+        [...kindsOfMakers].some((maker) => scope.by(maker, madeSecrets, name).length > 0) ||
+        // cert-manager creates the certificates for any Ingress that has a cert-manager annotation.
+        certificateAnnotations.some((key) => at(object.node, 'metadata', 'annotations', key))
+      );
+    case 'ConfigMap':
+      return scope.by('Kustomization', generatedConfigMaps, name).length > 0;
+    case 'PersistentVolumeClaim':
+      return templateOfClaim(scope, { name, namespace }) !== undefined;
+    case 'StorageClass':
+      // The StorageClass object doesn't have to exist if a volume has the same class name as the claim.
+      return holder.byKey.has('volumeName') || scope.by('PersistentVolume', classOfVolume, name).length > 0;
+    default:
+      return false;
+  }
+}
+
+const generatedSecrets: KeysOf = ({ node }) => namesAt(node, 'secretGenerator');
+const generatedConfigMaps: KeysOf = ({ node }) => namesAt(node, 'configMapGenerator');
+const classOfVolume: KeysOf = ({ node }) => [stringAt(node, 'spec', 'storageClassName')];
+
+function namesAt(node: MapNode, generator: string): (string | undefined)[] {
+  return mapsAt(node, generator).map(({ map }) => stringAt(map, 'name'));
+}
+
+type Field = readonly [kind: string, path: readonly string[]];
+
+/** The custom resource fields that tell an operator which Secret to create. */
+export const makersOfSecrets: readonly Field[] = [
+  ['SealedSecret', ['metadata', 'name']],
+  ['ExternalSecret', ['metadata', 'name']],
+  ['ExternalSecret', ['spec', 'target', 'name']],
+  ['Certificate', ['spec', 'secretName']],
+  ['VaultStaticSecret', ['spec', 'destination', 'name']],
+  ['OnePasswordItem', ['metadata', 'name']],
+];
+
+const certificateAnnotations = [
+  'cert-manager.io/cluster-issuer',
+  'cert-manager.io/issuer',
+  'kubernetes.io/tls-acme',
+];
+
+const kindsOfMakers: ReadonlySet<string> = new Set(makersOfSecrets.map(([kind]) => kind));
+
+const madeSecrets: KeysOf = ({ kind, node }) =>
+  makersOfSecrets.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));

@@ -1,0 +1,368 @@
+import { addTo } from '../../base/maps.ts';
+import { isKustomization } from '../yaml/kustomization.ts';
+import { mapAt, stringAt, walk, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import { setOf, type SetView } from '../yaml/objects.ts';
+import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
+import type { ManifestFile } from './file.ts';
+import { Kustomizations, type WrittenKustomization } from './kustomizations.ts';
+import { hasAll, labelsIn, selects } from './selectors.ts';
+import { identityOf, workloadOf, type Workload } from './workloads.ts';
+
+export interface Located {
+  readonly object: KubeObject;
+  readonly file: ManifestFile;
+}
+
+export interface LocatedWorkload extends Located {
+  readonly workload: Workload;
+}
+
+export interface LocatedSet {
+  readonly set: SetView;
+  readonly file: ManifestFile;
+}
+
+interface Contents {
+  readonly objects: readonly KubeObject[];
+  /** The names of all mounted claims. */
+  readonly claimNames: ReadonlySet<string>;
+}
+
+const contents = new WeakMap<Manifest, Contents>();
+
+function contentsOf(manifest: Manifest): Contents {
+  const known = contents.get(manifest);
+  if (known) return known;
+  const objects: KubeObject[] = [];
+  const claimNames = new Set<string>();
+  for (const document of manifest.documents) {
+    objects.push(...document.objects);
+    for (const name of claimNamesIn(document)) claimNames.add(name);
+  }
+  const computed = { objects, claimNames };
+  contents.set(manifest, computed);
+  return computed;
+}
+
+const claims = new WeakMap<ManifestDocument, readonly string[]>();
+
+function claimNamesIn(document: ManifestDocument): readonly string[] {
+  const known = claims.get(document);
+  if (known) return known;
+  const names: string[] = [];
+  if (document.root && document.objects.length > 0) {
+    for (const node of walk(document.root)) {
+      const name = node.kind === 'map' ? stringAt(node, 'claimName') : undefined;
+      if (name !== undefined) names.push(name);
+    }
+  }
+  claims.set(document, names);
+  return names;
+}
+
+/** Returns the keys by which an object can be found; see {@link Scope.by}. */
+export type KeysOf = (object: KubeObject) => Iterable<string | undefined>;
+
+class Index {
+  readonly byKind = new Map<string, Located[]>();
+  readonly byName = new Map<string, Located[]>();
+  readonly workloads: LocatedWorkload[] = [];
+  readonly byLabel = new Map<string, LocatedWorkload[]>();
+  /** StatefulSets by their `serviceName`. */
+  readonly byService = new Map<string, LocatedSet[]>();
+  readonly claimNames = new Map<string, { readonly file: ManifestFile }[]>();
+  readonly writtenKustomizations: WrittenKustomization[] = [];
+  readonly manifests = new Map<string, Manifest>();
+  readonly #positions = new Map<string, Map<KeysOf, ReadonlyMap<string, readonly number[]>>>();
+  #kustomizations: Kustomizations | undefined;
+
+  get kustomizations(): Kustomizations {
+    return (this.#kustomizations ??= new Kustomizations(this.writtenKustomizations));
+  }
+
+  constructor(files: readonly ManifestFile[]) {
+    for (const file of files) {
+      const { objects, claimNames } = contentsOf(file.manifest);
+      this.manifests.set(file.uri, file.manifest);
+      for (const name of claimNames) addTo(this.claimNames, name, { file });
+      for (const object of objects) this.#add({ object, file });
+      const kustomization = kustomizationIn(file);
+      if (kustomization) this.writtenKustomizations.push({ uri: file.uri, node: kustomization });
+    }
+  }
+
+  by(kind: string, keysOf: KeysOf, keys: readonly string[]): readonly Located[] {
+    const all = this.byKind.get(kind);
+    if (!all) return [];
+    const positions = this.#positionsOf(kind, keysOf, all);
+    return [...new Set(keys.flatMap((key) => positions.get(key) ?? []))]
+      .sort((a, b) => a - b)
+      .map((position) => all[position] as Located);
+  }
+
+  #positionsOf(
+    kind: string,
+    keysOf: KeysOf,
+    all: readonly Located[],
+  ): ReadonlyMap<string, readonly number[]> {
+    const known = this.#positions.get(kind) ?? new Map<KeysOf, ReadonlyMap<string, readonly number[]>>();
+    this.#positions.set(kind, known);
+    let found = known.get(keysOf);
+    if (!found) {
+      const built = new Map<string, number[]>();
+      all.forEach(({ object }, position) => {
+        for (const key of keysOf(object)) if (key !== undefined) addTo(built, key, position);
+      });
+      known.set(keysOf, (found = built));
+    }
+    return found;
+  }
+
+  #add(located: Located): void {
+    const { object } = located;
+    addTo(this.byKind, object.kind, located);
+    if (object.name !== undefined) addTo(this.byName, `${object.kind}/${object.name}`, located);
+    const workload = workloadOf(object);
+    if (!workload) return;
+    const set = object.kind === 'StatefulSet' ? setOf(object) : undefined;
+    const service = set?.serviceName?.value;
+    if (set && typeof service === 'string') addTo(this.byService, service, { set, file: located.file });
+    const locatedWorkload = { ...located, workload };
+    this.workloads.push(locatedWorkload);
+    for (const [key, value] of workload.labels) addTo(this.byLabel, `${key}=${value}`, locatedWorkload);
+  }
+}
+
+/** Finds a kustomization by its kind, or by its file name, because `kind` is optional. */
+function kustomizationIn({ uri, manifest }: ManifestFile): YamlNode | undefined {
+  const object = contentsOf(manifest).objects.find(
+    ({ kind }) => kind === 'Kustomization' || kind === 'Component',
+  );
+  return object?.node ?? (isKustomization(uri) ? manifest.documents[0]?.root : undefined);
+}
+
+interface Indexed {
+  readonly files: readonly ManifestFile[];
+  readonly index: Index;
+}
+
+// A cache of indexes, keyed by the first file's manifest. An edit creates a new array of files, but usually keeps the first manifest.
+const indexes = new WeakMap<Manifest, Indexed>();
+
+function indexOf(files: readonly ManifestFile[]): Index {
+  const first = files[0]?.manifest;
+  const known = first && indexes.get(first);
+  if (known && areSame(known.files, files)) return known.index;
+  const index = new Index(files);
+  if (first) indexes.set(first, { files, index });
+  return index;
+}
+
+function areSame(a: readonly ManifestFile[], b: readonly ManifestFile[]): boolean {
+  if (a === b) return true;
+  return (
+    a.length === b.length &&
+    a.every(({ manifest, uri }, i) => manifest === b[i]?.manifest && uri === b[i]?.uri)
+  );
+}
+
+/** Finds the objects that references can point to: first in the current file, then in the others. */
+export class Scope {
+  readonly kustomizations: Kustomizations;
+  readonly #uri: string;
+  readonly #own: Index;
+  /** An index of all files. Lookups in this index skip the current file, which has its own index. */
+  readonly #all: Index;
+  readonly #named = new Map<string, readonly Located[]>();
+  readonly #labelled = new Map<string, readonly LocatedWorkload[]>();
+  readonly #ownUnlike = new Map<string, readonly LocatedWorkload[]>();
+
+  /**
+   * Creates the scope of the file `own`. Lookups return that file's objects first. `files` may include `own`. Pass the same files to each
+   * scope, so that they are indexed only once.
+   */
+  constructor(own: ManifestFile, files: readonly ManifestFile[]) {
+    this.#own = indexOf([own]);
+    this.#all = indexOf(files);
+    this.#uri = own.uri;
+    const manifest = this.#all.manifests.get(own.uri);
+    const written = this.#own.writtenKustomizations;
+    this.kustomizations =
+      manifest === own.manifest || (manifest === undefined && written.length === 0)
+        ? this.#all.kustomizations
+        : new Kustomizations([
+            ...written,
+            ...this.#all.writtenKustomizations.filter(({ uri }) => uri !== own.uri),
+          ]);
+  }
+
+  *objects(): Generator<Located> {
+    for (const same of this.#own.byKind.values()) yield* same;
+    for (const same of this.#all.byKind.values()) yield* this.#elsewhere(same);
+  }
+
+  *all(kind: string): Generator<Located> {
+    yield* this.own(kind);
+    yield* this.#elsewhere(this.#all.byKind.get(kind));
+  }
+
+  own(kind: string): readonly Located[] {
+    return this.#own.byKind.get(kind) ?? [];
+  }
+
+  /** Returns each object of the given kind for which `keysOf` yields one of `keys`. `keysOf` must be a constant, because its results are cached. */
+  by(kind: string, keysOf: KeysOf, ...keys: readonly string[]): readonly Located[] {
+    return this.#both((index) => index.by(kind, keysOf, keys));
+  }
+
+  #both<T extends { readonly file: ManifestFile }>(
+    find: (index: Index) => readonly T[] | undefined,
+  ): readonly T[] {
+    const own = find(this.#own) ?? [];
+    const others = this.#elsewhere(find(this.#all));
+    return own.length === 0 ? others : [...own, ...others];
+  }
+
+  #elsewhere<T extends { readonly file: ManifestFile }>(found: readonly T[] = []): readonly T[] {
+    return this.#all.manifests.has(this.#uri) ? found.filter(({ file }) => file.uri !== this.#uri) : found;
+  }
+
+  /**
+   * Returns the objects with this kind and name that can be in `namespace`, as seen from the file `from`. An object without a namespace can
+   * be in any namespace.
+   */
+  named(kind: string, namespace: string | undefined, name: string, from = this.#uri): readonly Located[] {
+    const asked = [kind, name, namespace, from].join(' ');
+    let found = this.#named.get(asked);
+    if (!found) {
+      const own = this.#namespaceIn(from, namespace);
+      found = this.anywhere(kind, name).filter((one) => mayShareNamespace(this.namespaceOf(one), own));
+      this.#named.set(asked, found);
+    }
+    return found;
+  }
+
+  /** Returns the objects with this kind and name in all namespaces. */
+  anywhere(kind: string, name: string): readonly Located[] {
+    const key = `${kind}/${name}`;
+    return this.#both(({ byName }) => byName.get(key));
+  }
+
+  /** Returns the namespace that kustomizations set for an object. If they set none, returns the object's own namespace. */
+  namespaceOf({ object, file }: Located): string | undefined {
+    return this.#namespaceIn(file.uri, object.namespace);
+  }
+
+  #namespaceIn(uri: string, written: string | undefined): string | undefined {
+    return this.kustomizations.namespaceOf(uri) ?? written;
+  }
+
+  /**
+   * Selects the candidates that a file most likely refers to, because environments in a workspace often reuse the same names. Prefers
+   * candidates in the same file, then in the nearest kustomization that includes the file, then in the same folder. Otherwise, accepts a
+   * candidate only if there are no others.
+   */
+  closest<T extends { readonly file: ManifestFile }>(found: readonly T[], from = this.#uri): readonly T[] {
+    return closest(found, from, this.kustomizations);
+  }
+
+  *sets(kind: SetView['kind']): Generator<LocatedSet> {
+    for (const { object, file } of this.all(kind)) {
+      const set = setOf(object);
+      if (set) yield { set, file };
+    }
+  }
+
+  *workloads(): Generator<LocatedWorkload> {
+    yield* this.#own.workloads;
+    yield* this.#elsewhere(this.#all.workloads);
+  }
+
+  /** Returns the workloads whose pods have all the given labels. The result is empty if `labels` is empty. */
+  labelled(labels: ReadonlyMap<string, string>): readonly LocatedWorkload[] {
+    const pairs = [...labels].map(([key, value]) => `${key}=${value}`);
+    const asked = pairs.join();
+    let found = this.#labelled.get(asked);
+    if (!found) {
+      found = this.#both(({ byLabel }) => {
+        const those = pairs.map((pair) => byLabel.get(pair) ?? []);
+        const [fewest = []] = those.sort((a, b) => a.length - b.length);
+        return fewest.filter(({ workload }) => hasAll(workload.labels, labels));
+      });
+      this.#labelled.set(asked, found);
+    }
+    return found;
+  }
+
+  selected(selector: MapNode | undefined): readonly LocatedWorkload[] {
+    const labels = labelsIn(mapAt(selector, 'matchLabels'));
+    const possible = labels.size > 0 ? this.labelled(labels) : selector ? [...this.workloads()] : [];
+    return possible.filter(({ workload }) => selects(selector, workload.labels));
+  }
+
+  /**
+   * Returns the current file's workloads whose pods have all the given labels. If the file contains several variants of a workload, only
+   * the first variant is included.
+   */
+  ownUnlike(labels: ReadonlyMap<string, string> = new Map()): readonly LocatedWorkload[] {
+    const asked = [...labels].map((pair) => pair.join('=')).join();
+    let found = this.#ownUnlike.get(asked);
+    if (!found) {
+      const those = labels.size > 0 ? this.labelled(labels) : this.#own.workloads;
+      const firsts = new Map<string, LocatedWorkload>();
+      for (const one of those) {
+        if (one.file.uri !== this.#uri) break; // The current file comes first.
+        const identity = identityOf(one.workload);
+        if (!firsts.has(identity)) firsts.set(identity, one);
+      }
+      found = [...firsts.values()];
+      this.#ownUnlike.set(asked, found);
+    }
+    return found;
+  }
+
+  /** Returns the StatefulSets with this `serviceName` in all namespaces. */
+  governed(service: string): readonly LocatedSet[] {
+    return this.#both(({ byService }) => byService.get(service));
+  }
+
+  /** Returns whether a pod or workload mounts the claim by its name. */
+  mountsClaim(name: string): boolean {
+    return this.#both(({ claimNames }) => claimNames.get(name)).length > 0;
+  }
+}
+
+export function mayShareNamespace(a: string | undefined, b: string | undefined): boolean {
+  return a === undefined || b === undefined || a === b;
+}
+
+/** See {@link Scope.closest}. */
+export function closest<T extends { readonly file: ManifestFile }>(
+  found: readonly T[],
+  from: string,
+  kustomizations: Pick<Kustomizations, 'beside'>,
+): readonly T[] {
+  if (found.length === 0) return found;
+  const same = found.filter(({ file }) => file.uri === from);
+  if (same.length > 0) return same;
+  for (const applies of kustomizations.beside(from)) {
+    const applied = found.filter(({ file }) => applies(file.uri));
+    if (applied.length > 0) return applied;
+  }
+  const folder = folderOf(from);
+  const beside = found.filter(({ file }) => folderOf(file.uri) === folder);
+  return beside.length > 0 || found.length > 1 ? beside : found;
+}
+
+export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
+  return new Kustomizations(
+    files.flatMap((file) => {
+      const node = kustomizationIn(file);
+      return node ? [{ uri: file.uri, node }] : [];
+    }),
+  );
+}
+
+export function folderOf(uri: string): string {
+  return uri.slice(0, uri.lastIndexOf('/'));
+}

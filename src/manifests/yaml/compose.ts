@@ -1,0 +1,281 @@
+import { CHOMPING_MODE, COLLECTION_STYLE, EVENT_ID, SCALAR_STYLE, getScalarValue, type Event } from 'js-yaml';
+import type { TextRange } from '../../base/text.ts';
+import { TooComplex } from './events.ts';
+import type {
+  MapEntry,
+  MapNode,
+  Parent,
+  ScalarNode,
+  ScalarStyle,
+  SeqItem,
+  SeqNode,
+  YamlNode,
+} from './nodes.ts';
+import { keyText, resolvePlain, resolveTagged } from './scalars.ts';
+import { skipTrivia } from './trivia.ts';
+
+/** Constructs that YAML parsers accept but Kubernetes rejects. */
+export type ProblemCode =
+  'unknown-alias' | 'alias-in-itself' | 'bad-merge' | 'bad-key' | 'bad-tag' | 'not-a-number';
+
+export interface Problem {
+  readonly code: ProblemCode;
+  readonly range: TextRange;
+  readonly token: string;
+}
+
+type ScalarEvent = Extract<Event, { type: typeof EVENT_ID.SCALAR }>;
+type AliasEvent = Extract<Event, { type: typeof EVENT_ID.ALIAS }>;
+type OpenEvent = Extract<Event, { type: typeof EVENT_ID.MAPPING | typeof EVENT_ID.SEQUENCE }>;
+
+// Nodes are mutable only while their children are added.
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+type OpenMap = Mutable<MapNode> & {
+  entries: MapEntry[];
+  byKey: Map<string, MapEntry>;
+  duplicates: MapEntry[];
+};
+type OpenSeq = Mutable<SeqNode> & { items: SeqItem[] };
+
+interface Frame {
+  readonly node: OpenMap | OpenSeq;
+  readonly anchor: string | undefined;
+  /** True for a pair in a flow sequence. In `[a: b]`, the item is a map without braces. */
+  bare: boolean;
+  readonly keys: Set<string>;
+  /** The key whose value is expected next. */
+  key: { readonly text: string | undefined; readonly range: TextRange; readonly merge: boolean } | undefined;
+}
+
+interface Arrival {
+  readonly value: YamlNode;
+  readonly alias?: TextRange;
+}
+
+const maxHeight = 500;
+const mostProblems = 100;
+const flowStyle: number = COLLECTION_STYLE.FLOW;
+const styles: Readonly<Record<number, ScalarStyle>> = {
+  [SCALAR_STYLE.PLAIN]: 'plain',
+  [SCALAR_STYLE.SINGLE_QUOTED]: 'single',
+  [SCALAR_STYLE.DOUBLE_QUOTED]: 'double',
+  [SCALAR_STYLE.LITERAL_BLOCK]: 'literal',
+  [SCALAR_STYLE.FOLDED_BLOCK]: 'folded',
+};
+
+/** Builds a document's tree from the parser's events. `base` is the document's offset in the file. */
+export class Composer {
+  readonly problems: Problem[] = [];
+  root: YamlNode | undefined;
+  readonly #text: string;
+  readonly #base: number;
+  readonly #anchors = new Map<string, YamlNode | 'open'>();
+  readonly #frames: Frame[] = [];
+  /** The total size of all expanded aliases. It can grow exponentially when aliases are nested. */
+  #repeated = 0;
+  /** The offset in `#text` after the last processed token. */
+  #cursor = 0;
+
+  constructor(text: string, base: number) {
+    this.#text = text;
+    this.#base = base;
+  }
+
+  add(event: Event): void {
+    switch (event.type) {
+      case EVENT_ID.SCALAR:
+        return this.#scalar(event);
+      case EVENT_ID.ALIAS:
+        return this.#alias(event);
+      case EVENT_ID.MAPPING:
+      case EVENT_ID.SEQUENCE:
+        return this.#open(event);
+      case EVENT_ID.POP:
+        return this.#close();
+      default:
+    }
+  }
+
+  #range(start: number, end: number): TextRange {
+    return { start: this.#base + start, end: this.#base + end };
+  }
+
+  #report(code: ProblemCode, range: TextRange): void {
+    if (this.problems.length === mostProblems) return;
+    const token = this.#text.slice(range.start - this.#base, range.end - this.#base);
+    this.problems.push({ code, range, token: token.length > 60 ? `${token.slice(0, 60)}…` : token });
+  }
+
+  #parent(): Parent | undefined {
+    const frame = this.#frames.at(-1);
+    if (!frame) return undefined;
+    if (frame.node.kind === 'seq') return { node: frame.node, step: frame.node.items.length };
+    return { node: frame.node, step: frame.key?.text ?? '' };
+  }
+
+  /** Skips the `:`, `-` or `,` before a value. */
+  #toValue(): void {
+    const frame = this.#frames.at(-1);
+    if (!frame) return;
+    const next = skipTrivia(this.#text, this.#cursor);
+    const c = this.#text.charAt(next);
+    const introduces =
+      frame.node.kind === 'map' ? c === ':' || c === '?' || c === ',' : c === '-' || c === ',';
+    if (introduces) this.#cursor = next + 1;
+  }
+
+  #scalar(event: ScalarEvent): void {
+    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.kind === 'seq') this.#toValue();
+    const style = styles[event.style] ?? 'plain';
+    this.#cursor = Math.max(this.#cursor, event.tagEnd, event.anchorEnd);
+    const { start, end } = this.#extent(event, style);
+    this.#cursor = Math.max(this.#cursor, end);
+    const range = this.#range(start, end);
+    const text = event.valueStart < 0 ? '' : getScalarValue(this.#text, event);
+    let value = style === 'plain' ? resolvePlain(text) : text;
+    if (event.tagStart >= 0) {
+      const tagged = resolveTagged(this.#text.slice(event.tagStart, event.tagEnd), text);
+      if (tagged === undefined) this.#report('bad-tag', range);
+      value = tagged ?? text;
+    }
+    if (typeof value === 'number' && !Number.isFinite(value)) this.#report('not-a-number', range);
+    const size = 1 + (text.length >> 4);
+    const node: ScalarNode = {
+      kind: 'scalar',
+      range,
+      parent: this.#parent(),
+      height: 1,
+      size,
+      value,
+      text,
+      style,
+    };
+    if (event.anchorStart >= 0) this.#anchors.set(this.#text.slice(event.anchorStart, event.anchorEnd), node);
+    this.#arrive({ value: node }, style === 'plain' && event.tagStart < 0);
+  }
+
+  #extent(event: ScalarEvent, style: ScalarStyle): { start: number; end: number } {
+    if (style === 'single' || style === 'double')
+      return { start: event.valueStart - 1, end: event.valueEnd + 1 };
+    if (style === 'plain') {
+      if (event.valueStart < 0) return { start: this.#cursor, end: this.#cursor };
+      return { start: event.valueStart, end: event.valueEnd };
+    }
+    const header = skipTrivia(this.#text, this.#cursor);
+    const content = this.#text.slice(event.valueStart, event.valueEnd);
+    const kept = event.chomping === CHOMPING_MODE.KEEP ? content.replace(/\r?\n$/, '') : content.trimEnd();
+    if (kept === '') return { start: header, end: this.#text.slice(0, event.valueStart).trimEnd().length };
+    return { start: header, end: event.valueStart + kept.length };
+  }
+
+  #alias(event: AliasEvent): void {
+    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.kind === 'seq') this.#toValue();
+    const name = this.#text.slice(event.anchorStart, event.anchorEnd);
+    const range = this.#range(event.anchorStart - 1, event.anchorEnd);
+    this.#cursor = event.anchorEnd;
+    const target = this.#anchors.get(name);
+    if (target && target !== 'open') {
+      this.#repeated += target.size;
+      // Limit the expansion of aliases to the document's length.
+      if (this.#repeated > this.#text.length)
+        throw new TooComplex('its aliases repeat too much', event.anchorStart - 1);
+      return this.#arrive({ value: target, alias: range }, false);
+    }
+    this.#report(target ? 'alias-in-itself' : 'unknown-alias', range);
+    const nothing = { kind: 'scalar', height: 1, size: 1, value: null, text: '', style: 'plain' } as const;
+    this.#arrive({ value: { ...nothing, range, parent: this.#parent() } }, false);
+  }
+
+  #open(event: OpenEvent): void {
+    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.kind === 'seq') this.#toValue();
+    const anchor = event.anchorStart < 0 ? undefined : this.#text.slice(event.anchorStart, event.anchorEnd);
+    if (anchor !== undefined) this.#anchors.set(anchor, 'open');
+    const flow = event.style === flowStyle;
+    const range = this.#range(event.start, event.start);
+    const common = { range, parent: this.#parent(), height: 1, size: 1, flow };
+    this.#cursor = Math.max(
+      this.#cursor,
+      event.start + (flow && /[[{]/.test(this.#text.charAt(event.start)) ? 1 : 0),
+    );
+    const node: OpenMap | OpenSeq =
+      event.type === EVENT_ID.SEQUENCE
+        ? { ...common, kind: 'seq', items: [] }
+        : { ...common, kind: 'map', entries: [], byKey: new Map<string, MapEntry>(), duplicates: [] };
+    this.#frames.push({ node, anchor, bare: false, keys: new Set(), key: undefined });
+  }
+
+  #close(): void {
+    const frame = this.#frames.pop();
+    if (!frame) return; // the end of the document
+    const { node, anchor } = frame;
+    if (node.flow && !frame.bare) {
+      let end = skipTrivia(this.#text, this.#cursor);
+      if (this.#text.charAt(end) === ',') end = skipTrivia(this.#text, end + 1);
+      this.#cursor = end + 1;
+    }
+    node.range = { start: node.range.start, end: this.#base + this.#cursor };
+    if (anchor !== undefined) this.#anchors.set(anchor, node);
+    this.#arrive({ value: node }, false);
+  }
+
+  /** Adds a complete node to its parent. `plain` is true for an unquoted scalar, which can be the merge key `<<`. */
+  #arrive(arrival: Arrival, plain: boolean): void {
+    const frame = this.#frames.at(-1);
+    if (!frame) {
+      this.root = arrival.value;
+      return;
+    }
+    if (frame.node.kind === 'map' && !frame.key) {
+      frame.key = this.#key(arrival, plain);
+      if (frame.key.range.start === frame.node.range.start) frame.bare = true;
+      return;
+    }
+    const { node, key } = frame;
+    const { height, size, range } = arrival.value;
+    if (height >= maxHeight)
+      throw new TooComplex('it is nested too deeply', (arrival.alias ?? range).start - this.#base);
+    node.height = Math.max(node.height, height + 1);
+    node.size += size;
+    if (node.kind === 'seq') node.items.push(arrival);
+    else if (key) {
+      frame.key = undefined;
+      if (key.merge) this.#merge(node, arrival, key.range);
+      else if (key.text !== undefined)
+        put(node, frame.keys, { key: key.text, keyRange: key.range, ...arrival });
+    }
+  }
+
+  #key({ value, alias }: Arrival, plain: boolean): NonNullable<Frame['key']> {
+    const range = alias ?? value.range;
+    if (value.kind !== 'scalar') {
+      this.#report('bad-key', { start: range.start, end: Math.min(range.end, range.start + 1) });
+      return { text: undefined, range, merge: false };
+    }
+    const merge = plain && !alias && value.text === '<<';
+    const text = keyText(value.value);
+    if (text === undefined) this.#report('bad-key', range);
+    return { text, range, merge };
+  }
+
+  /**
+   * Applies a merge key (`<<`). If it lists several maps, earlier maps take precedence. Keys written after `<<` override all merged keys
+   * (goyaml.v2 `merge`).
+   */
+  #merge(into: OpenMap, { value, alias }: Arrival, keyRange: TextRange): void {
+    const sources = value.kind === 'seq' ? value.items.map((item) => item.value).reverse() : [value];
+    for (const source of sources) {
+      if (source.kind !== 'map') {
+        this.#report('bad-merge', alias ?? (value.range.end > value.range.start ? value.range : keyRange));
+        return;
+      }
+      for (const [key, entry] of source.byKey) into.byKey.set(key, { ...entry, alias: alias ?? keyRange });
+    }
+  }
+}
+
+function put(map: OpenMap, keys: Set<string>, entry: MapEntry): void {
+  if (keys.has(entry.key)) map.duplicates.push(entry);
+  keys.add(entry.key);
+  map.entries.push(entry);
+  map.byKey.set(entry.key, entry);
+}

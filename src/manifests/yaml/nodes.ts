@@ -1,0 +1,176 @@
+import type { TextRange } from '../../base/text.ts';
+import type { Scalar } from './scalars.ts';
+
+/** One step in a path: a map key or a sequence index. */
+export type Step = string | number;
+export type Path = readonly Step[];
+
+export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
+
+interface NodeBase {
+  /** The range in the file, in UTF-16 units. Includes quotes and the `|` of block scalars, but not anchors or tags. */
+  readonly range: TextRange;
+  /** The containing node, or undefined for a document's root. For an aliased node, this is the node that contains the anchor. */
+  readonly parent: Parent | undefined;
+  /** The nesting depth of this node's content, with aliases expanded. */
+  readonly height: number;
+  /** The size of this node's content, with aliases expanded. Each node counts as 1, plus 1 for every 16 characters of text. */
+  readonly size: number;
+}
+
+export interface Parent {
+  readonly node: MapNode | SeqNode;
+  readonly step: Step;
+}
+
+export interface ScalarNode extends NodeBase {
+  readonly kind: 'scalar';
+  /** The value that Kubernetes reads. */
+  readonly value: Scalar;
+  /** The decoded text, such as `0400` or `yes`, before it becomes a number or boolean. */
+  readonly text: string;
+  readonly style: ScalarStyle;
+}
+
+export interface MapEntry {
+  /** The key as it appears after conversion to JSON. */
+  readonly key: string;
+  readonly keyRange: TextRange;
+  /** The entry's value. For an alias, this is the node that the alias refers to. */
+  readonly value: YamlNode;
+  /** The range of `*name` if the value is an alias. */
+  readonly alias?: TextRange;
+}
+
+export interface MapNode extends NodeBase {
+  readonly kind: 'map';
+  readonly flow: boolean;
+  /** All entries in source order. Includes duplicates, but not `<<`. */
+  readonly entries: readonly MapEntry[];
+  /** The effective entries, including merged ones. The last duplicate takes precedence. */
+  readonly byKey: ReadonlyMap<string, MapEntry>;
+  /** The entries whose key already appeared earlier in this map. */
+  readonly duplicates: readonly MapEntry[];
+}
+
+export interface SeqItem {
+  readonly value: YamlNode;
+  readonly alias?: TextRange;
+}
+
+export interface SeqNode extends NodeBase {
+  readonly kind: 'seq';
+  readonly flow: boolean;
+  readonly items: readonly SeqItem[];
+}
+
+export type YamlNode = ScalarNode | MapNode | SeqNode;
+
+export type Json = Scalar | readonly Json[] | { readonly [key: string]: Json };
+
+function child(node: YamlNode | undefined, step: Step): YamlNode | undefined {
+  if (node?.kind === 'map') return node.byKey.get(String(step))?.value;
+  if (node?.kind === 'seq' && typeof step === 'number') return node.items[step]?.value;
+  return undefined;
+}
+
+export function at(node: YamlNode | undefined, ...path: Path): YamlNode | undefined {
+  return path.reduce<YamlNode | undefined>(child, node);
+}
+
+export function mapAt(node: YamlNode | undefined, ...path: Path): MapNode | undefined {
+  const found = at(node, ...path);
+  return found?.kind === 'map' ? found : undefined;
+}
+
+export function seqAt(node: YamlNode | undefined, ...path: Path): SeqNode | undefined {
+  const found = at(node, ...path);
+  return found?.kind === 'seq' ? found : undefined;
+}
+
+export function scalarAt(node: YamlNode | undefined, ...path: Path): ScalarNode | undefined {
+  const found = at(node, ...path);
+  return found?.kind === 'scalar' ? found : undefined;
+}
+
+/** Returns the string at `path`. Returns undefined for values of other types. */
+export function stringAt(node: YamlNode | undefined, ...path: Path): string | undefined {
+  const value = scalarAt(node, ...path)?.value;
+  return typeof value === 'string' ? value : undefined;
+}
+
+/** Returns the maps in the sequence at `path`, skipping other items. */
+export function mapsAt(
+  node: YamlNode | undefined,
+  ...path: Path
+): readonly { map: MapNode; index: number }[] {
+  const maps: { map: MapNode; index: number }[] = [];
+  seqAt(node, ...path)?.items.forEach(({ value }, index) => {
+    if (value.kind === 'map') maps.push({ map: value, index });
+  });
+  return maps;
+}
+
+export function entryOf(node: YamlNode): MapEntry | undefined {
+  if (node.parent?.node.kind !== 'map') return undefined;
+  return node.parent.node.entries.find((entry) => entry.value === node && !entry.alias);
+}
+
+/** Returns the range to highlight for a node. For a scalar, this is the value. For other nodes, it is the key or the first character. */
+export function tokenOf(node: YamlNode): TextRange {
+  if (node.kind === 'scalar' && node.style !== 'literal' && node.style !== 'folded') {
+    if (node.range.end > node.range.start) return node.range;
+  }
+  const entry = entryOf(node);
+  if (entry) return entry.keyRange;
+  const first = node.kind === 'map' ? node.entries[0]?.keyRange : undefined;
+  return first ?? { start: node.range.start, end: Math.min(node.range.end, node.range.start + 1) };
+}
+
+/** Returns the path from the document's root to `node`. */
+export function stepsOf(node: YamlNode): Path {
+  const steps: Step[] = [];
+  for (let parent = node.parent; parent; parent = parent.node.parent) steps.unshift(parent.step);
+  return steps;
+}
+
+/** Formats a path like the API server: `spec.containers[0].env`, `data[a.b]`. */
+export function formatPath(path: Path): string {
+  let text = '';
+  for (const step of path) {
+    if (typeof step === 'number') text += `[${step}]`;
+    else if (/^[\w-]+$/.test(step)) text += text === '' ? step : `.${step}`;
+    else text += `[${step}]`;
+  }
+  return text;
+}
+
+export function pathOf(node: YamlNode): string {
+  return formatPath(stepsOf(node));
+}
+
+/** Converts a node to JSON. Aliased values are shared, not copied. */
+export function toJs(node: YamlNode, seen = new Map<YamlNode, Json>()): Json {
+  if (node.kind === 'scalar') return node.value;
+  const known = seen.get(node);
+  if (known !== undefined) return known;
+  let value: Json;
+  if (node.kind === 'seq') value = node.items.map((item) => toJs(item.value, seen));
+  else value = Object.fromEntries([...node.byKey].map(([key, entry]) => [key, toJs(entry.value, seen)]));
+  seen.set(node, value);
+  return value;
+}
+
+/** Yields the node and everything below it, without following aliases. */
+export function* walk(node: YamlNode): Generator<YamlNode> {
+  const open: YamlNode[] = [node];
+  for (let next = open.pop(); next; next = open.pop()) {
+    yield next;
+    if (next.kind === 'scalar') continue;
+    const below = next.kind === 'map' ? next.entries : next.items;
+    for (let i = below.length - 1; i >= 0; i--) {
+      const held = below[i];
+      if (held && !held.alias) open.push(held.value);
+    }
+  }
+}

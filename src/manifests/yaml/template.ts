@@ -1,0 +1,76 @@
+import type { TextRange } from '../../base/text.ts';
+import { closingQuote } from './quotes.ts';
+
+/**
+ * Evidence that a document is a template. `line` means that a line or value starts with `{{`, which only happens in templates. `fault`
+ * means that template code appears only on the line with the syntax error.
+ */
+export type TemplateSign = 'line' | 'fault';
+
+const action = /^\s*(?:- +)*\{\{/;
+const actionAsValue = /^\s*(?:- +)*[\w./-]+:[ \t]+\{\{/;
+const quoted = /"(?:[^"\\]|\\[^])*(?:"|\\?$)|'[^']*(?:'|$)/g;
+
+/**
+ * Looks for evidence that an unparsable document is a Helm or Go template. Ignores `{{ }}` inside quotes and block scalars, because alerts
+ * and configuration files often use it there. `isYaml` checks a single line.
+ */
+export function templateSign(
+  text: string,
+  { range, fault }: { readonly range: TextRange; readonly fault: TextRange },
+  isYaml: (line: string) => boolean,
+): TemplateSign | undefined {
+  let sign: TemplateSign | undefined;
+  if (!text.slice(range.start, range.end).includes('{{')) return sign;
+  for (const { line, start } of linesOutside(text, range)) {
+    if (action.test(line)) return 'line';
+    const atFault = start <= fault.start && fault.start <= start + line.length;
+    if (!atFault && actionAsValue.test(line)) return 'line';
+    if (atFault && isTemplated(line) && !isYaml(line)) sign = 'fault';
+  }
+  return sign;
+}
+
+function isTemplated(line: string): boolean {
+  return line.includes('{{') && (endsInAction(line) || line.replace(quoted, '').includes('{{'));
+}
+
+/** Detects nested quotes, as in `"{{ .x | default "y" }}"`. Helm accepts them, but YAML ends the string at the inner quote. */
+function endsInAction(line: string): boolean {
+  const double = line.indexOf('"');
+  const single = line.indexOf("'");
+  return [...line.matchAll(/\{\{([^{}]*)\}\}/g)].some(({ 1: inside = '', index }) => {
+    const ends = double >= 0 && double < index && /^[^"]*[^\\"]"/.test(inside);
+    return ends || (single >= 0 && single < index && inside.includes("'"));
+  });
+}
+
+/** Returns whether a line starts a multi-line scalar, either with a block indicator or with an unclosed quote. */
+function opensText(line: string): boolean {
+  const value = /(?:^|[:-][ \t]+)(?=["'|>])/g;
+  for (let found = value.exec(line); found; found = value.exec(line)) {
+    const start = found.index + found[0].length;
+    const quote = /["']/.test(line.charAt(start));
+    const end = quote ? closingQuote(line, start) : start + 1;
+    if (end === undefined || (!quote && /^[-+\d]*[ \t]*(?:#|$)/.test(line.slice(end)))) return true;
+    value.lastIndex = end;
+  }
+  return false;
+}
+
+/** Yields the lines outside comments, block scalars and quoted scalars. Uses the indentation to find where a scalar ends. */
+function* linesOutside(text: string, range: TextRange): Generator<{ line: string; start: number }> {
+  let start = range.start;
+  let inside: number | undefined;
+  while (start < range.end) {
+    const newline = text.indexOf('\n', start);
+    const end = newline < 0 ? range.end : Math.min(newline, range.end);
+    const line = text.slice(start, end).replace(/\r$/, '');
+    const indent = line.search(/\S/);
+    if (indent >= 0 && (inside === undefined || indent <= inside)) {
+      inside = opensText(line) ? indent : undefined;
+      if (line[indent] !== '#') yield { line, start };
+    }
+    start = end + 1;
+  }
+}

@@ -1,0 +1,202 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
+import { UserError, type ErrorCode } from '../../base/errors.ts';
+import { applyCauses, isDecodingFailure } from './applyCauses.worker.ts';
+import type { Client } from '../../kube/client.ts';
+import { applyOrder } from '../delete/deleteOrder.ts';
+import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
+import { explainChange } from '../plan/explainChange.worker.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { isDefinition, Provided } from './provided.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import type { ApplyOutcome, ManifestObject } from '../../kube/auth/types.ts';
+import { getObject } from '../../kube/api/objects.ts';
+
+export const FIELD_MANAGER = 'kube-sets';
+
+export interface ApplyOptions {
+  readonly dryRun: boolean;
+  readonly force: boolean;
+  /** The namespace for documents that don't specify one. */
+  readonly defaultNamespace: string;
+  readonly signal?: AbortSignal;
+}
+
+/** Failures that would affect the remaining objects, too. */
+const FATAL: readonly ErrorCode[] = [
+  'unreachable',
+  'bad-certificate',
+  'unauthorized',
+  'credentials',
+  'timeout',
+  'cancelled',
+];
+
+/** How long to wait (ms) for all API servers to serve a newly defined kind. */
+const KIND_TIMEOUT = 30_000;
+/** How long to wait (ms) for all API servers to pick up the new schema of a CustomResourceDefinition. */
+const SCHEMA_TIMEOUT = 3_000;
+
+/**
+ * Applies a manifest's documents with server-side apply, in the order of {@link applyOrder}. Returns the outcomes in the order of
+ * `objects`. Continues after a rejected object. If the connection is lost halfway, the remaining objects count as failed.
+ * @throws UserError if the server can't be reached for the first object (in a dry run, for any object)
+ */
+export async function applyAll(
+  client: Client,
+  objects: readonly ManifestObject[],
+  options: Omit<ApplyOptions, 'force'> & { readonly force: boolean | ((object: ManifestObject) => boolean) },
+): Promise<readonly ApplyOutcome[]> {
+  const provided = new Provided(objects);
+  const outcomes = new Map<ManifestObject, ApplyOutcome>();
+  for (const object of applyOrder(objects)) {
+    const force = typeof options.force === 'boolean' ? options.force : options.force(object);
+    let outcome: ApplyOutcome;
+    try {
+      outcome = await apply(client, object, { ...options, force }, provided);
+    } catch (error) {
+      if (
+        options.dryRun ||
+        outcomes.size === 0 ||
+        !(error instanceof UserError) ||
+        error.code === 'cancelled'
+      )
+        throw error;
+      outcomes.set(object, failure(error));
+      const skipped = new UserError({
+        code: error.code,
+        message: l10n.t('Not applied because of an earlier error.'),
+      });
+      return objects.map((one) => outcomes.get(one) ?? failure(skipped));
+    }
+    provided.settle(object, outcome);
+    if (isDefinition(object) && !options.dryRun) forgetResources(client);
+    outcomes.set(object, outcome);
+  }
+  return objects.map((object) => outcomes.get(object) as ApplyOutcome);
+}
+
+/**
+ * Applies a document with strict field validation. The same manifest may create the document's kind or namespace. In that case, a
+ * dry run returns `deferred`, and a real apply retries until the server serves the kind.
+ * @throws UserError only for failures that would affect the remaining objects, too
+ */
+export async function apply(
+  client: Client,
+  object: ManifestObject,
+  options: ApplyOptions,
+  provided = new Provided([]),
+): Promise<ApplyOutcome> {
+  const began = performance.now();
+  for (;;) {
+    const { outcome } = await attempt(client, object, options, provided);
+    if (options.dryRun || outcome.is !== 'failed' || !provided.hasKindOf(object)) return outcome;
+    const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
+    if (performance.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT)) return outcome;
+    await delay(200, undefined, options.signal ? { signal: options.signal } : {});
+  }
+}
+
+export interface Attempt {
+  readonly outcome: ApplyOutcome;
+  /** The object before the apply. Undefined if it didn't exist or wasn't read. */
+  readonly before?: RawObject;
+  readonly after?: RawObject;
+}
+
+/** Tries once to apply a document. See {@link apply}. */
+export async function attempt(
+  client: Client,
+  object: ManifestObject,
+  options: ApplyOptions,
+  provided: Provided,
+): Promise<Attempt> {
+  try {
+    return await send(client, object, options, provided);
+  } catch (error) {
+    if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
+    const outcome = failure(error);
+    // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
+    const premature = options.dryRun && outcome.is === 'failed' && outcome.error.code !== 'forbidden';
+    return { outcome: premature && provided.hasKindOf(object) ? { is: 'deferred' } : outcome };
+  }
+}
+
+async function send(
+  client: Client,
+  object: ManifestObject,
+  { dryRun, force, defaultNamespace, signal }: ApplyOptions,
+  provided: Provided,
+): Promise<Attempt> {
+  if (object.name === '') throw nameless();
+  const { path, namespace } = await objectPath(client, object, defaultNamespace, signal);
+  const before = await getObject(client, path, signal);
+  if (dryRun && !before && namespace !== undefined && provided.hasNamespace(namespace)) {
+    const live = await getObject(client, `/api/v1/namespaces/${encodeURIComponent(namespace)}`, signal);
+    if (!live) return { outcome: { is: 'deferred' } };
+  }
+  const { body: after, warnings } = await client.request<RawObject>({
+    method: 'PATCH',
+    path,
+    query: {
+      fieldManager: FIELD_MANAGER,
+      fieldValidation: 'Strict',
+      force: force || undefined,
+      dryRun: dryRun ? 'All' : undefined,
+    },
+    contentType: 'application/apply-patch+yaml',
+    body: object.text,
+    ...(signal ? { signal } : {}),
+  });
+  if (!before) return { outcome: { is: 'created', warnings }, after };
+  if (sameContent(before, after)) return { outcome: { is: 'unchanged', warnings }, before, after };
+  return { outcome: { is: 'configured', warnings, changes: explainChange(before, after) }, before, after };
+}
+
+function failure(error: UserError): ApplyOutcome {
+  const causes = applyCauses(error);
+  if (error instanceof ApiError && error.status === 409 && error.body?.reason === 'Conflict') {
+    return { is: 'conflict', error: conflict(causes.length, error), causes };
+  }
+  const data = error.toData();
+  // The server returns 500 for a document that it can't decode.
+  if (error instanceof ApiError && isDecodingFailure(error)) {
+    const message = causes.map((c) => (c.field === '' ? c.message : `${c.field}: ${c.message}`)).join('; ');
+    return { is: 'failed', error: { ...data, code: 'invalid', message }, causes };
+  }
+  return { is: 'failed', error: data, causes };
+}
+
+/**
+ * Returns whether two objects are the same except for server-managed fields. Comparing resource versions wouldn't help, because a
+ * dry run never changes them.
+ */
+function sameContent(a: RawObject, b: RawObject): boolean {
+  const strip = ({ status: _status, metadata, ...rest }: RawObject): object => {
+    const { managedFields: _fields, resourceVersion: _version, generation: _gen, ...meta } = metadata ?? {};
+    return { ...rest, metadata: meta };
+  };
+  return isDeepStrictEqual(strip(a), strip(b));
+}
+
+function conflict(count: number, error: UserError): ReturnType<UserError['toData']> {
+  return {
+    code: 'conflict',
+    message:
+      count === 1
+        ? l10n.t('Another tool manages a field that this manifest sets.')
+        : l10n.t('Other tools manage {0} fields that this manifest sets.', count),
+    remedy: l10n.t('Remove these fields from the manifest, or take them over when you apply it.'),
+    ...(error.reason === undefined ? {} : { reason: error.reason }),
+  };
+}
+
+function nameless(): UserError {
+  return new UserError({
+    code: 'invalid',
+    message: l10n.t('Missing metadata.name.'),
+    remedy: l10n.t("Set a name. Objects with generateName can't be applied."),
+    reason: 'NoName',
+  });
+}

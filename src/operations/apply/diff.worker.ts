@@ -1,0 +1,79 @@
+import { createHmac, randomBytes } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
+import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
+import { attempt, type ApplyOptions, type Attempt } from './apply.worker.ts';
+import type { Client } from '../../kube/client.ts';
+import { applyOrder } from '../delete/deleteOrder.ts';
+import { diffText, type Mask } from './diffText.worker.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { Provided } from './provided.ts';
+import type { ApplyOutcome, Comparison, ManifestObject } from '../../kube/auth/types.ts';
+
+/**
+ * Compares each live object with the result of a server-side dry run.
+ * If the manifest changes a field that another manager owns, the outcome is `conflict`.
+ * The comparison then shows the result of taking over that field.
+ * @throws like `applyAll`
+ */
+export async function diffAll(
+  client: Client,
+  objects: readonly ManifestObject[],
+  options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
+): Promise<readonly Comparison[]> {
+  const provided = new Provided(objects);
+  const mask = secretMask();
+  const comparisons = new Map<ManifestObject, Comparison>();
+  const dryRun = (object: ManifestObject, force: boolean): Promise<Attempt> =>
+    attempt(client, object, { ...options, dryRun: true, force }, provided);
+  for (const object of applyOrder(objects)) {
+    const tried = await dryRun(object, false);
+    const { outcome } = tried;
+    provided.settle(object, outcome);
+    if (outcome.is === 'deferred') comparisons.set(object, unvalidated(object, mask));
+    else if (outcome.is !== 'conflict') comparisons.set(object, compared(tried, mask));
+    else {
+      const forced = await dryRun(object, true);
+      const comparison = compared(forced, mask);
+      comparisons.set(object, forced.after ? { ...comparison, outcome } : comparison);
+    }
+  }
+  return objects.map((object) => comparisons.get(object) as Comparison);
+}
+
+function compared({ outcome, before, after }: Attempt, mask: Mask): Comparison {
+  return {
+    outcome,
+    ...(before ? { live: diffText(before, mask) } : {}),
+    ...(after ? { after: diffText(after, mask) } : {}),
+  };
+}
+
+/** Shows the object as written in the manifest. The server can't validate an object until its namespace and kind exist. */
+function unvalidated(object: ManifestObject, mask: Mask): Comparison {
+  try {
+    const written = load(object.text, { schema: YAML11_SCHEMA, json: true });
+    const after = diffText(JSON.parse(JSON.stringify(written)) as RawObject, mask);
+    return { outcome: { is: 'deferred' }, after };
+  } catch (error) {
+    if (!(error instanceof YAMLException)) throw error;
+    const outcome: ApplyOutcome = {
+      is: 'failed',
+      error: { code: 'invalid', message: error.reason },
+      causes: [],
+    };
+    return { outcome };
+  }
+}
+
+/**
+ * Replaces a value with its length and a hash, e.g. `12 bytes, 9f3c01de`. Each comparison uses a new random key for the hash, so
+ * that nobody can check a guessed value against it.
+ */
+function secretMask(): Mask {
+  const key = randomBytes(32);
+  return (value, encoding) => {
+    const bytes = Buffer.from(value, encoding);
+    const mark = createHmac('sha256', key).update(bytes).digest('hex').slice(0, 8);
+    return l10n.t('{0} bytes, hash {1}', bytes.length, mark);
+  };
+}

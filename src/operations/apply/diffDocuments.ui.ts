@@ -1,0 +1,60 @@
+import * as vscode from 'vscode';
+import type { Disposable } from '../../base/disposable.ts';
+import { diffScheme } from '../../host/contributions.ts';
+import type { Comparison, ManifestObject } from '../../rpc/protocol.ts';
+
+/** The number of comparisons that are kept for open editors. */
+const KEEP = 10;
+
+export interface Difference {
+  readonly object: ManifestObject;
+  readonly comparison: Pick<Comparison, 'live' | 'after'>;
+}
+
+export class DiffDocuments implements Disposable {
+  readonly #runs: ReadonlyMap<string, string>[] = [];
+  readonly #registration: vscode.Disposable;
+  #count = 0;
+
+  constructor() {
+    this.#registration = vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
+      provideTextDocumentContent: (uri) =>
+        this.#runs.map((run) => run.get(uri.toString())).find((text) => text !== undefined),
+    });
+  }
+
+  async show(title: string, differences: readonly Difference[]): Promise<void> {
+    const run = new Map<string, string>();
+    const id = ++this.#count;
+    const pairs = differences.map(({ object, comparison: { live, after } }, i) => {
+      const sides = [live ?? '', after ?? ''].map((text, side) => {
+        const uri = uriOf(object, [id, i, side]);
+        run.set(uri.toString(), text);
+        return uri;
+      });
+      return { object, sides };
+    });
+    this.#runs.push(run);
+    if (this.#runs.length > KEEP) this.#runs.shift();
+    const [first] = pairs;
+    if (first && pairs.length === 1) {
+      await vscode.commands.executeCommand('vscode.diff', ...first.sides, title);
+      return;
+    }
+    const resources = pairs.map(({ sides }) => [sides[1], ...sides]);
+    await vscode.commands.executeCommand('vscode.changes', title, resources);
+  }
+
+  dispose(): void {
+    this.#registration.dispose();
+  }
+}
+
+/** Both sides of a diff have the same path, because editors display the path. Only the URI's query differs. */
+function uriOf({ kind, namespace, name }: ManifestObject, id: readonly number[]): vscode.Uri {
+  return vscode.Uri.from({
+    scheme: diffScheme,
+    path: `/${namespace === undefined ? '' : `${namespace}/`}${kind} ${name}.yaml`,
+    query: id.join('-'),
+  });
+}

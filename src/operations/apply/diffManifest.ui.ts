@@ -1,0 +1,62 @@
+import * as vscode from 'vscode';
+import { notify, withStatus } from '../../host/notify.ts';
+import { requests, type ApplyOutcome, type ManifestObject, type Where } from '../../rpc/protocol.ts';
+import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ui.ts';
+import { openManifests } from './manifestDocument.ui.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+
+/** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
+export const diffManifest: MakeVerb = (deps) => {
+  return {
+    id: 'kubesets.diffManifest',
+    async run(...args) {
+      const { worker } = deps;
+      const manifests = await openManifests(args, worker);
+      const objects = manifests.flatMap((manifest) => manifest.objects);
+      const where = await worker.request(requests.where);
+      const { outcomes, differs } = await showDiff(deps, where, objects);
+      showFindings(deps, manifests, outcomes);
+      // Report failures after the other objects are shown.
+      throwIfFailed(objects, outcomes);
+      const conflicts = conflictLines(objects, outcomes);
+      if (conflicts.length > 0) {
+        void notify(
+          'warning',
+          vscode.l10n.t(
+            'The comparison includes fields that other tools manage: {0}',
+            conflicts.map((line) => line.trim()).join('; '),
+          ),
+        );
+      } else if (!differs) {
+        void notify(
+          'information',
+          vscode.l10n.t('No differences: {0} already matches the manifest.', where.context),
+        );
+      }
+    },
+  };
+};
+
+export async function showDiff(
+  { worker, differences }: VerbDeps,
+  where: Where,
+  objects: readonly ManifestObject[],
+): Promise<{ readonly outcomes: readonly ApplyOutcome[]; readonly differs: boolean }> {
+  const comparisons = await withStatus(vscode.l10n.t('Comparing with {0}…', where.context), () =>
+    worker.request(requests.diff, { objects, where }),
+  );
+  const changed = objects.flatMap((object, i) => {
+    const comparison = comparisons[i];
+    const differs = comparison?.after !== undefined && comparison.after !== comparison.live;
+    return differs ? [{ object, comparison }] : [];
+  });
+  const [only, ...others] = changed;
+  if (only) {
+    const title =
+      others.length === 0
+        ? vscode.l10n.t('{0} (live) ↔ {0} (after apply)', only.object.name)
+        : vscode.l10n.t('{0} (live) ↔ {1} objects (after apply)', where.context, changed.length);
+    await differences.show(title, changed);
+  }
+  return { outcomes: comparisons.map(({ outcome }) => outcome), differs: changed.length > 0 };
+}

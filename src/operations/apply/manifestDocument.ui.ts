@@ -1,0 +1,169 @@
+import * as vscode from 'vscode';
+import { UserError } from '../../base/errors.ts';
+import { LineMap } from '../../base/text.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import { isKustomization } from '../../manifests/yaml/kustomization.ts';
+import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
+import { requests, type ManifestObject } from '../../rpc/protocol.ts';
+
+/** A manifest, along with its objects in the form that is sent to the API server. */
+export interface OpenManifest {
+  /** The manifest's document. Absent if the objects were built from a kustomization. */
+  readonly document?: vscode.TextDocument;
+  /** The folder of the kustomization. */
+  readonly folder?: vscode.Uri;
+  readonly manifest: Manifest;
+  readonly objects: readonly ManifestObject[];
+}
+
+/**
+ * Returns the manifests on which a command runs: the files and folders selected in the Explorer, or else the active editor.
+ * Builds kustomizations.
+ * @throws UserError if there is none, or if one isn't valid
+ */
+export async function openManifests(
+  [clicked, selected]: readonly unknown[],
+  worker: Pick<WorkerClient, 'request'>,
+): Promise<readonly OpenManifest[]> {
+  const uris = (Array.isArray(selected) ? selected : []).filter((uri) => uri instanceof vscode.Uri);
+  if (uris.length <= 1) {
+    const uri =
+      uris[0] ?? (clicked instanceof vscode.Uri ? clicked : vscode.window.activeTextEditor?.document.uri);
+    if (uri) return openUri(uri, worker);
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('No manifest is open.'),
+      remedy: vscode.l10n.t('Open a YAML file with Kubernetes objects and try again.'),
+    });
+  }
+  const wanted: vscode.Uri[] = [];
+  for (const uri of uris) {
+    if (/\.ya?ml$/i.test(uri.path) || uri.toString() === String(clicked) || (await isFolder(uri)))
+      wanted.push(uri);
+  }
+  return (await Promise.all(wanted.map((uri) => named(uri, () => openUri(uri, worker))))).flat();
+}
+
+async function isFolder(uri: vscode.Uri): Promise<boolean> {
+  const { type } = await vscode.workspace.fs.stat(uri);
+  return (type & vscode.FileType.Directory) !== 0;
+}
+
+async function openUri(
+  uri: vscode.Uri,
+  worker: Pick<WorkerClient, 'request'>,
+): Promise<readonly OpenManifest[]> {
+  if (/\.ya?ml$/i.test(uri.path) || uri.scheme === 'untitled' || !(await isFolder(uri))) {
+    const document = await vscode.workspace.openTextDocument(uri);
+    const manifest = parse(document.getText());
+    assertNoComponent(manifest);
+    if (
+      isKustomization(uri.path) ||
+      manifest.documents.some(({ objects }) => objects.some(isKustomizeObject))
+    )
+      return [await buildKustomization(vscode.Uri.joinPath(uri, '..'), worker)];
+    assertValid(document, manifest);
+    return [{ document, manifest, objects: objectsOf(manifest) }];
+  }
+  const files = (await vscode.workspace.fs.readDirectory(uri)).map(([name]) =>
+    vscode.Uri.joinPath(uri, name),
+  );
+  if (files.some(({ path }) => isKustomization(path))) return [await buildKustomization(uri, worker)];
+  const manifests = files.filter(({ path }) => /\.ya?ml$/i.test(path));
+  if (manifests.length === 0) {
+    throw new UserError({ code: 'invalid', message: vscode.l10n.t('The folder has no YAML files.') });
+  }
+  return (await Promise.all(manifests.map((file) => named(file, () => openUri(file, worker))))).flat();
+}
+
+async function buildKustomization(
+  folder: vscode.Uri,
+  worker: Pick<WorkerClient, 'request'>,
+): Promise<OpenManifest> {
+  const manifest = parse(await worker.request(requests.kustomize, { folder: folder.fsPath }));
+  return { folder, manifest, objects: objectsOf(manifest) };
+}
+
+/** Calls `run`, and prefixes its error message with the file name. */
+async function named<T>(uri: vscode.Uri, run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    const message = `${vscode.workspace.asRelativePath(uri)}: ${error.message}`;
+    throw new UserError({ ...error.toData(), message });
+  }
+}
+
+function objectsOf(manifest: Manifest): readonly ManifestObject[] {
+  const objects = manifest.documents.flatMap((doc) =>
+    doc.objects.map((object) => ({
+      // Send documents unchanged. Items of a List have no text of their own.
+      text:
+        object.node === doc.root
+          ? manifest.text.slice(doc.range.start, doc.range.end)
+          : JSON.stringify(object.toJs()),
+      apiVersion: object.apiVersion,
+      kind: object.kind,
+      name: object.name ?? '',
+      namespace: object.namespace,
+    })),
+  );
+  if (objects.length === 0) {
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('No Kubernetes objects in this file.'),
+      remedy: vscode.l10n.t('Each document needs apiVersion, kind and metadata.name.'),
+    });
+  }
+  const unnamed = objects.find((object) => object.name === '');
+  if (unnamed) {
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('A {0} has no metadata.name.', unnamed.kind),
+      remedy: vscode.l10n.t('Add a name and try again.'),
+    });
+  }
+  return objects;
+}
+
+function assertValid(document: vscode.TextDocument, manifest: Manifest): void {
+  if (manifest.templated) {
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('This file is a template.'),
+      remedy: vscode.l10n.t('Render it first, for example with "helm template".'),
+    });
+  }
+  const broken = manifest.documents.find((doc) => doc.error);
+  if (!broken?.error) return;
+  if (broken.error.tooComplex) {
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('This file is too complex: {0}.', broken.error.reason),
+      remedy: vscode.l10n.t('Use kubectl instead.'),
+    });
+  }
+  const { line } = new LineMap(document.getText()).positionAt(broken.error.range.start);
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t('Invalid YAML on line {0}: {1}', line + 1, broken.error.reason),
+    remedy: vscode.l10n.t('Correct it and try again.'),
+  });
+}
+
+function isKustomizeObject({ apiVersion }: { readonly apiVersion: string }): boolean {
+  return apiVersion.startsWith('kustomize.config.k8s.io/');
+}
+
+function assertNoComponent({ documents }: Manifest): void {
+  const component = documents.some(({ objects }) =>
+    objects.some((object) => isKustomizeObject(object) && object.kind === 'Component'),
+  );
+  if (!component) return;
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t('This file is a Kustomize component.'),
+    remedy: vscode.l10n.t('Add it to "components" in a kustomization.yaml, and select that file.'),
+  });
+}

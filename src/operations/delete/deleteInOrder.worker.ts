@@ -1,0 +1,201 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { delay, systemClock, type Clock } from '../../base/timers.ts';
+import { dryRun, type Api } from '../../kube/api/api.ts';
+import { claimPath, claimsIn } from '../plan/claims.worker.ts';
+import { claimUsers } from './claimUsers.worker.ts';
+import type { Client } from '../../kube/client.ts';
+import { isWorkload } from './deleteOrder.ts';
+import { objectPath } from '../../kube/api/discovery.ts';
+import { Owners, type Doomed } from './findClaims.worker.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import type { Step } from './podsLeft.worker.ts';
+import { podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
+import { retainClaims } from './retainClaims.worker.ts';
+import type { DeletePlan } from '../../kube/auth/types.ts';
+import { deleteObject, getObject, METADATA } from '../../kube/api/objects.ts';
+
+/** The shortest and the longest delay (ms) between checks of an object that is being deleted. */
+const FIRST_WAIT = 200;
+const LONGEST_WAIT = 3000;
+
+export interface DeleteInOrderOptions {
+  /** Whether to keep or delete volume claims. Selects one of the plan's two lists. */
+  readonly claims: 'keep' | 'delete';
+  readonly onProgress: (progress: { done: number; total: number; message: string }) => void;
+  readonly signal?: AbortSignal;
+  readonly clock?: Clock;
+  /** How long (ms) to wait until an object is gone. Default: 5 minutes. */
+  readonly timeout?: number;
+}
+
+/**
+ * Deletes the planned objects by UID. The `claims` option selects which of the plan's two lists to use.
+ * Waits until each object and its pods are gone before deleting the next object.
+ * With `keep`, first makes sure that deleting a StatefulSet won't delete its claims.
+ * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced or a remaining
+ * pod uses a claim, `forbidden` if pods can't be listed to check that, or `cancelled`
+ */
+export async function deleteInOrder(
+  client: Client,
+  plan: DeletePlan,
+  options: DeleteInOrderOptions,
+): Promise<void> {
+  const steps = await stepsOf(client, plan, options);
+  const { signal, clock = systemClock, claims } = options;
+  // Check before the first step, because deleting a claim's owner also deletes the claim.
+  const assertUnused = claimCheck(client, plan, options);
+  await assertUnused(steps);
+  const sets = steps.filter((step) => step.kind === 'StatefulSet');
+  if (claims === 'keep') for (const set of sets) await retainClaims(client, set, { clock, signal });
+  for (const [done, step] of steps.entries()) {
+    const report = (message: string): void => options.onProgress({ done, total: steps.length, message });
+    report(step.what);
+    if (step.kind === 'Namespace') await assertNoNewClaims(client, step.name, plan, signal);
+    if (done > 0) await assertUnused([step]);
+    const live = await remove(client, step, signal);
+    await untilGone(client, step, live, options, report);
+  }
+  options.onProgress({ done: steps.length, total: steps.length, message: '' });
+}
+
+/** Validates all deletions with a dry run. */
+export async function tryDeletion(
+  client: Client,
+  plan: DeletePlan,
+  options: Pick<DeleteInOrderOptions, 'claims' | 'signal'>,
+): Promise<void> {
+  const steps = await stepsOf(client, plan, options);
+  await claimCheck(client, plan, options)(steps);
+  for (const step of steps) await remove(dryRun(client), step, options.signal);
+}
+
+/** Returns a function that throws if one of the steps deletes a claim that a pod uses, unless the plan also deletes that pod. */
+function claimCheck(
+  client: Client,
+  plan: DeletePlan,
+  { claims: choice, signal }: Pick<DeleteInOrderOptions, 'claims' | 'signal'>,
+): (steps: readonly Step[]) => Promise<void> {
+  const doomed = new Map<string, Doomed>();
+  for (const { object, uid } of plan.objects) {
+    if (uid !== undefined && plan.deletes[choice].includes(uid)) doomed.set(uid, { ...object, uid });
+  }
+  // Remember the pods that will be deleted. Their owners may be gone by the next check.
+  const leaving = new Set(doomed.keys());
+  return async (steps) => {
+    const claims = steps.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+    for (const [namespace, own] of Map.groupBy(claims, (claim) => claim.namespace ?? '')) {
+      const names = new Set(own.map(({ name }) => name));
+      const owners = new Owners({ client, doomed, signal }, namespace);
+      for (const pod of await claimUsers(client, namespace, signal ? { signal } : {})) {
+        const claim = pod.claims.find((name) => names.has(name));
+        if (claim === undefined || leaving.has(pod.uid)) continue;
+        if ((await owners.doomed(pod.owners)).length === 0) throw inUse(namespace, claim, pod.name);
+        leaving.add(pod.uid);
+      }
+    }
+  };
+}
+
+function inUse(namespace: string, claim: string, pod: string): UserError {
+  return new UserError({
+    code: 'conflict',
+    message: l10n.t("Volume claim {0}/{1} wasn't deleted: pod {2} uses it.", namespace, claim, pod),
+    remedy: l10n.t('Keep the claim, or delete the pod or its workload first.'),
+  });
+}
+
+async function stepsOf(
+  client: Client,
+  plan: DeletePlan,
+  { claims, signal }: Pick<DeleteInOrderOptions, 'claims' | 'signal'>,
+): Promise<readonly Step[]> {
+  const steps = new Map<string, Step>();
+  for (const { uid, ...claim } of plan.claims) {
+    const kind = 'PersistentVolumeClaim';
+    steps.set(uid, { what: `${kind} ${claim.name}`, path: claimPath(claim), uid, kind, ...claim });
+  }
+  for (const { object, uid } of plan.objects) {
+    if (uid === undefined) continue;
+    const { kind, name } = object;
+    const { path, namespace } = await objectPath(client, object, client.target.context.namespace, signal);
+    steps.set(uid, { what: `${kind} ${name}`, path, uid, kind, namespace, name });
+  }
+  return plan.deletes[claims].flatMap((uid) => steps.get(uid) ?? []);
+}
+
+/** Deletes an object. Returns the terminating object, or undefined if it is already gone. */
+async function remove(
+  client: Api,
+  step: Step,
+  signal: AbortSignal | undefined,
+): Promise<RawObject | undefined> {
+  try {
+    return await deleteObject(client, step.path, {
+      uid: step.uid,
+      // The object stays visible until its pods are gone.
+      propagationPolicy: isWorkload(step.kind) ? 'Foreground' : 'Background',
+      ...(signal ? { signal } : {}),
+    });
+  } catch (error) {
+    if (!(error instanceof UserError) || !['not-found', 'conflict'].includes(error.code)) throw error;
+    if (error.code === 'not-found') return undefined;
+    throw new UserError(
+      {
+        code: 'conflict',
+        message: l10n.t("{0} was replaced in the meantime. The new object wasn't deleted.", step.what),
+        remedy: l10n.t('Run the command again to see what will be deleted.'),
+      },
+      { cause: error },
+    );
+  }
+}
+
+/** Throws if the namespace contains claims that the user hasn't agreed to delete. */
+async function assertNoNewClaims(
+  client: Client,
+  namespace: string,
+  plan: DeletePlan,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const listed = new Set(plan.claims.map(({ uid }) => uid));
+  const added = (await claimsIn(client, namespace, signal)).filter(
+    // Ignore the ephemeral volumes of pods that were re-created in the meantime.
+    ({ uid, owners }) => !listed.has(uid) && !owners.some((owner) => owner.kind === 'Pod'),
+  );
+  if (added.length === 0) return;
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t(
+      'Namespace {0} has new volume claims: {1}.',
+      namespace,
+      added.map(({ name }) => name).join(', '),
+    ),
+    remedy: l10n.t("The namespace wasn't deleted. Run the command again to review the claims."),
+  });
+}
+
+async function untilGone(
+  client: Client,
+  step: Step,
+  deleted: RawObject | undefined,
+  options: DeleteInOrderOptions,
+  report: (message: string) => void,
+): Promise<void> {
+  const { signal, clock = systemClock, timeout = 300_000 } = options;
+  const until = clock.now() + timeout;
+  const selector = isWorkload(step.kind) ? selectorOf(deleted) : undefined;
+  for (let wait = FIRST_WAIT; ; wait = Math.min(wait * 1.5, LONGEST_WAIT)) {
+    const live = await getObject(client, step.path, signal, undefined, METADATA);
+    const pods = await podsLeft(client, step, selector, signal);
+    if (live?.metadata?.uid !== step.uid && pods === 0) return;
+    report(left(step.what, pods));
+    if (clock.now() >= until) throw await deletionTimeout(client, step, selector, timeout);
+    await delay(clock, wait, signal);
+  }
+}
+
+function left(what: string, pods: number): string {
+  if (pods === 0) return what;
+  return pods === 1 ? l10n.t('{0}: 1 pod left', what) : l10n.t('{0}: {1} pods left', what, pods);
+}

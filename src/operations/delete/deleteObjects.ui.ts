@@ -1,0 +1,80 @@
+import * as vscode from 'vscode';
+import { UserError } from '../../base/errors.ts';
+import { withProgress } from '../../host/notify.ts';
+import type { TargetRef } from '../../state/rows/rows.ts';
+import { requests, type DeletePlan, type ManifestObject } from '../../rpc/protocol.ts';
+import { checkClaims } from '../plan/claimCheck.ui.ts';
+import { confirmChange, type ChangeAction } from '../plan/confirm.ui.ts';
+import { deleteDialog } from './deleteDialog.ts';
+import { deletionCommands, deletionNeeds } from './deletionSteps.ui.ts';
+import type { VerbDeps } from '../../host/command.ts';
+
+let count = 0;
+
+/** An alternative kind of deletion to offer in the dialog. */
+interface Alternative extends ChangeAction {
+  readonly detail: string;
+}
+
+/** Asks the user to confirm everything that will be deleted, then deletes the objects in order and waits until they are gone. */
+export async function deleteObjects(
+  deps: VerbDeps,
+  objects: readonly ManifestObject[],
+  options: { readonly target?: TargetRef; readonly alternative?: Alternative } = {},
+): Promise<void> {
+  const { worker } = deps;
+  const { target, alternative } = options;
+  const plan = await worker.request(requests.planDelete, { objects, ...(target ? { target } : {}) });
+  const dialog = deleteDialog(plan);
+  const [first, ...others] = (dialog?.buttons ?? []).map(({ label, claims }) => ({
+    action: label,
+    kubectl: deletionCommands(plan, claims),
+    needs: deletionNeeds(plan, claims),
+    run: (dryRun: boolean) =>
+      dryRun ? worker.request(requests.delete, { plan, claims, id: '', dryRun }) : run(deps, plan, claims),
+  }));
+  if (!dialog || !first) {
+    throw new UserError({
+      code: 'not-found',
+      message: vscode.l10n.t('Nothing to delete: none of these objects exists in {0}.', plan.context),
+    });
+  }
+  const sets = plan.objects.flatMap(({ exists, object: { kind, namespace = '', name } }) =>
+    exists && (kind === 'StatefulSet' || kind === 'DaemonSet') ? [{ kind, namespace, name } as const] : [],
+  );
+  const claims = await checkClaims(deps, plan, sets);
+  const keepsSome = !claims.areKept && dialog.buttons.length > 1;
+  await confirmChange(deps, {
+    ...first,
+    message: dialog.message,
+    claims,
+    detail: [
+      ...(keepsSome
+        ? [vscode.l10n.t('"{0}" can\'t keep a claim that is already being deleted.', first.action)]
+        : []),
+      ...dialog.detail,
+      ...(alternative ? [alternative.detail] : []),
+    ],
+    where: dialog.where,
+    others: [...others, ...(alternative ? [alternative] : [])],
+    name: plan.context,
+    target: plan,
+  });
+}
+
+async function run({ worker }: VerbDeps, plan: DeletePlan, claims: 'keep' | 'delete'): Promise<void> {
+  const id = `delete-${++count}`;
+  await withProgress(vscode.l10n.t('Deleting from {0}', plan.context), async (report, token) => {
+    let done = 0;
+    const subscription = worker.onDeleteProgress((step) => {
+      if (step.id !== id) return;
+      report(step.message, ((step.done - done) / Math.max(1, step.total)) * 100);
+      done = step.done;
+    });
+    try {
+      await worker.request(requests.delete, { plan, claims, id }, token);
+    } finally {
+      subscription.dispose();
+    }
+  });
+}

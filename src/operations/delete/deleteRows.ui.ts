@@ -1,0 +1,55 @@
+import * as vscode from 'vscode';
+import type { Row, SetRef } from '../../state/rows/rows.ts';
+import { requests, type ManifestObject } from '../../rpc/protocol.ts';
+import { deleteObjects } from './deleteObjects.ui.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { setOf, setPath, setTarget } from '../../host/pickers.ts';
+import type { MakeVerb } from '../../host/command.ts';
+
+/** *Delete* deletes the selected sets and retained volume claims. The user chooses whether to keep the claims or pods of a set. */
+export const deleteRows: MakeVerb = (deps) => ({
+  id: 'kubesets.delete',
+  async run(...args) {
+    const { worker } = deps;
+    const rows = rowsOf(args[0], args[1]);
+    const claims = rows.flatMap(claimObject);
+    const selected = rows.flatMap(setOf);
+    const sets =
+      selected.length + claims.length > 0
+        ? selected
+        : [await setTarget(worker, args[0], vscode.l10n.t('Delete'))];
+    const objects = [...sets.map(setObject), ...claims];
+    const target = sets[0] ?? rows.find((row) => row.kind === 'claim');
+    await deleteObjects(deps, objects, {
+      ...(target ? { target } : {}),
+      ...(claims.length > 0
+        ? {}
+        : {
+            alternative: {
+              action: vscode.l10n.t('Delete, Keep Pods'),
+              detail: vscode.l10n.t(
+                '"Delete, Keep Pods" deletes only the numbered objects above. Their pods keep running, but will no longer be re-created if they are deleted. If you later create a workload with the same selector, it adopts the pods.',
+              ),
+              kubectl: sets.map((set) => ['-n', set.namespace, 'delete', setPath(set), '--cascade=orphan']),
+              run: (dryRun) =>
+                forEachTarget(
+                  sets,
+                  ({ name }) => name,
+                  (set) => worker.request(requests.orphanPods, { set, dryRun }),
+                ),
+            },
+          }),
+    });
+  },
+});
+
+function setObject({ kind, namespace, name, uid }: SetRef): ManifestObject {
+  return { apiVersion: 'apps/v1', kind, namespace, name, uid, text: '' };
+}
+
+/** Returns the claim that a row represents, unless a pod uses that claim. */
+function claimObject(row: Row): readonly ManifestObject[] {
+  if (row.kind !== 'claim' || row.retained === undefined) return [];
+  const { namespace, name, retained: uid } = row;
+  return [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, text: '' }];
+}

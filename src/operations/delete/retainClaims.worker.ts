@@ -1,0 +1,100 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { delay, type Clock } from '../../base/timers.ts';
+import {
+  claimPath,
+  claimsIn,
+  isTemplateClaim,
+  takesClaims,
+  templatesOf,
+  type OwnedClaim,
+} from '../plan/claims.worker.ts';
+import type { Client } from '../../kube/client.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import type { Step } from './podsLeft.worker.ts';
+import { getObject } from '../../kube/api/objects.ts';
+
+const POLL = 200;
+/** How long (ms) to wait until the StatefulSet controller has seen the new policy. */
+const TIMEOUT = 30_000;
+
+interface Options {
+  readonly clock: Clock;
+  readonly signal: AbortSignal | undefined;
+}
+
+/**
+ * Ensures that deleting a StatefulSet keeps its claims. With `whenDeleted: Delete`, the set owns its claims. With `whenScaled:
+ * Delete`, a pod that is being removed owns its claims.
+ *
+ * This function changes the policy to `Retain`, waits until the controller has seen it, and then removes the owner references. The
+ * controller removes them, too, but only from the claims of ready pods.
+ * @throws UserError if this fails. In that case, nothing has been deleted.
+ */
+export async function retainClaims(client: Client, step: Step, options: Options): Promise<void> {
+  const { signal } = options;
+  const set = await getObject(client, step.path, signal);
+  // If the set is gone or was replaced, the deletion step reports that.
+  if (set?.metadata?.uid !== step.uid) return;
+  const owned = await ownedClaims(client, set, signal);
+  if (owned.length === 0 && !takesClaims(set)) return;
+  await client.json({
+    method: 'PATCH',
+    path: step.path,
+    contentType: 'application/merge-patch+json',
+    body: {
+      metadata: { uid: step.uid },
+      spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' } },
+    },
+    ...(signal ? { signal } : {}),
+  });
+  await untilObserved(client, step, options);
+  for (const claim of await ownedClaims(client, set, signal)) {
+    await client.json({
+      method: 'PATCH',
+      path: claimPath(claim),
+      contentType: 'application/strategic-merge-patch+json',
+      body: {
+        metadata: {
+          uid: claim.uid,
+          ownerReferences: claim.owners.map(({ uid }) => ({ $patch: 'delete', uid })),
+        },
+      },
+      ...(signal ? { signal } : {}),
+    });
+  }
+}
+
+/** Returns the claims that would be deleted with the set. In the result, `owners` lists only the set and its pods. */
+async function ownedClaims(
+  client: Client,
+  set: RawObject,
+  signal: AbortSignal | undefined,
+): Promise<readonly OwnedClaim[]> {
+  const { name = '', namespace = '', uid } = set.metadata ?? {};
+  const templates = templatesOf(set);
+  return (await claimsIn(client, namespace, signal)).flatMap((claim) => {
+    const templated = isTemplateClaim(claim.name, { name, templates });
+    const owners = claim.owners.filter((owner) => owner.uid === uid || (templated && owner.kind === 'Pod'));
+    return owners.length > 0 ? [{ ...claim, owners }] : [];
+  });
+}
+
+async function untilObserved(client: Client, step: Step, { clock, signal }: Options): Promise<void> {
+  const until = clock.now() + TIMEOUT;
+  for (;;) {
+    const set = await getObject(client, step.path, signal);
+    const status = set?.status as { readonly observedGeneration?: number } | undefined;
+    if (!set || (status?.observedGeneration ?? 0) >= Number(set.metadata?.['generation'])) return;
+    if (clock.now() >= until) {
+      throw new UserError({
+        code: 'timeout',
+        message: l10n.t('Nothing was deleted: deleting {0} could also delete its volume claims.', step.what),
+        remedy: l10n.t(
+          "The StatefulSet controller hasn't processed the new retention policy. Check that kube-controller-manager is running, then try again.",
+        ),
+      });
+    }
+    await delay(clock, POLL, signal);
+  }
+}

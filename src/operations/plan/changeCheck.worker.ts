@@ -1,0 +1,52 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { readOnlyError } from '../../kube/api/api.ts';
+import type { Permission } from '../../kube/auth/types.ts';
+import { accessReview } from '../../kube/api/objects.ts';
+import { matchesContext } from '../../state/objects/contexts.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { Answers } from '../../rpc/requestRouter.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { Sessions } from '../../state/session/sessions.ts';
+
+/** How long (ms) the result of a permission check is cached. */
+const REMEMBERED = 60_000;
+
+/** Checks whether an operation can be offered, before a command shows its dialog. */
+export function serveChangeCheck(answers: Answers, sessions: Sessions): void {
+  const known = new WeakMap<Session, Map<string, { readonly at: number; readonly allowed: boolean }>>();
+  const isAllowed = async (session: Session, need: Permission, signal: AbortSignal): Promise<boolean> => {
+    const { clock } = session.client;
+    const reviews = known.get(session) ?? new Map<string, { at: number; allowed: boolean }>();
+    known.set(session, reviews);
+    const key = JSON.stringify(need);
+    const review = reviews.get(key);
+    if (review && clock.now() - review.at < REMEMBERED) return review.allowed;
+    const { allowed } = await accessReview(session.client, need, signal);
+    reviews.set(key, { at: clock.now(), allowed });
+    return allowed;
+  };
+  answers.on(requests.checkChange, async ({ target, needs }, signal) => {
+    const session = await sessions.of(target);
+    const { context } = session.target;
+    if (sessions.isReadOnly(context)) throw readOnlyError(context.name);
+    const allowed = await Promise.all(needs.map((need) => isAllowed(session, need, signal)));
+    const denied = new Set(needs.filter((_, i) => !allowed[i]).map(permissionText));
+    if (denied.size > 0) {
+      throw new UserError({
+        code: 'forbidden',
+        reason: 'Forbidden',
+        message: l10n.t("You don't have permission to {0}.", [...denied].join(', ')),
+        remedy: l10n.t('Ask your cluster administrator for a role that allows this.'),
+      });
+    }
+    return matchesContext(sessions.settings.protectedContexts ?? [], context);
+  });
+}
+
+function permissionText({ verb, resource, subresource, namespace }: Permission): string {
+  const what = subresource === undefined ? resource : `${resource}/${subresource}`;
+  return namespace === undefined
+    ? `${verb} ${what}`
+    : l10n.t('{0} {1} in namespace {2}', verb, what, namespace);
+}

@@ -1,0 +1,226 @@
+import * as l10n from '@vscode/l10n';
+import type { Disposable } from '../../base/disposable.ts';
+import { UserError } from '../../base/errors.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { deletePod } from '../../kube/api/objects.ts';
+import { watchResource } from '../../kube/api/watch.ts';
+import { placeLabel } from '../../features/forward/member.worker.ts';
+import type { Forwards } from '../../features/forward/registry.worker.ts';
+import type { Pod } from '../../state/objects/objects.ts';
+import { podState } from '../../state/members/podState.ts';
+import type { ForwardRow, PodRef } from '../../state/rows/rows.ts';
+import type { Recovery } from '../../rpc/protocol.ts';
+import { successor } from '../../features/logs/followMember.worker.ts';
+import type { Session } from '../../state/session/session.ts';
+
+interface Slice extends RawObject {
+  readonly endpoints?: readonly {
+    readonly conditions?: { readonly ready?: boolean };
+    readonly targetRef?: { readonly uid?: string };
+  }[];
+}
+
+/** Deletes a pod, waits until its successor is ready, and reports how clients were affected. */
+export async function replacePod(
+  session: Session,
+  forwards: Forwards,
+  ref: PodRef,
+  signal: AbortSignal,
+): Promise<Recovery> {
+  const { store, client } = session;
+  const pod = store.pod(ref.uid);
+  if (!pod) {
+    throw new UserError({
+      code: 'conflict',
+      message: l10n.t('Pod {0} was replaced in the meantime.', ref.name),
+    });
+  }
+  const set = store.set(pod.meta.owner?.uid ?? '');
+  if (!set || set.meta.deleting !== undefined) {
+    throw new UserError({
+      code: 'conflict',
+      message: l10n.t(
+        'Nothing would re-create pod {0}, because its StatefulSet or DaemonSet is being deleted.',
+        ref.name,
+      ),
+    });
+  }
+  const endpoints = await watchEndpoints(session, pod, signal);
+  const waits = new Waits(forwards, session, pod);
+  try {
+    const began = client.clock.now();
+    const volumes = volumesOf(session, pod);
+    await deletePod(client, ref, { signal });
+    const next = await successor(session, ref, pod, signal);
+    const ready = await untilReady(session, next, 0, signal);
+    const now = client.clock.now();
+    const recovery = {
+      pod: ready.meta.name,
+      readyAfter: now - began,
+      withoutEndpoints: endpoints.total(now),
+      ...waits.result(now),
+      nodes: [pod.nodeName ?? '', ready.nodeName ?? ''],
+      volumes: volumes.map(({ claim, volume }) => ({
+        claim,
+        isKept: volumesOf(session, ready).some((one) => one.claim === claim && one.volume === volume),
+      })),
+    } as const;
+    await untilReady(session, ready, set.minReadySeconds, signal);
+    return recovery;
+  } finally {
+    endpoints.dispose();
+    waits.dispose();
+  }
+}
+
+function volumesOf({ store }: Session, { meta, claims }: Pod): readonly { claim: string; volume: string }[] {
+  return claims.map((claim) => {
+    const found = store.claim(meta.namespace, claim);
+    return { claim, volume: `${found?.meta.uid} ${found?.volume}` };
+  });
+}
+
+/** Resolves when the pod has been ready for `seconds`. */
+function untilReady(
+  { store, client }: Session,
+  { meta }: Pod,
+  seconds: number,
+  signal: AbortSignal,
+): Promise<Pod> {
+  return new Promise((resolve, reject) => {
+    let timer: Disposable | undefined;
+    const look = (): void => {
+      const pod = store.pod(meta.uid);
+      const now = client.clock.date();
+      const facts = pod && podState(pod, now, seconds);
+      timer?.dispose();
+      for (const reason of facts?.reasons ?? [])
+        if (reason.code === 'settling') timer = client.clock.after(reason.until - now, look);
+      if (facts && facts.state !== 'ready') return;
+      stop();
+      if (pod) resolve(pod);
+      else
+        reject(
+          new UserError({
+            code: 'gone',
+            message: l10n.t('Pod {0} was deleted before it was ready.', meta.name),
+          }),
+        );
+    };
+    const onAbort = (): void => {
+      stop();
+      reject(signal.reason as Error);
+    };
+    const subscription = store.onDidChange(look);
+    const stop = (): void => {
+      timer?.dispose();
+      subscription.dispose();
+      signal.removeEventListener('abort', onAbort);
+    };
+    signal.addEventListener('abort', onAbort, { once: true });
+    if (signal.aborted) onAbort();
+    else look();
+  });
+}
+
+/** Adds up the time during which something is interrupted. */
+class Interruption {
+  #total = 0;
+  #since: number | undefined;
+
+  set(isInterrupted: boolean, now: number): void {
+    if (!isInterrupted && this.#since !== undefined) this.#total += now - this.#since;
+    this.#since = isInterrupted ? (this.#since ?? now) : undefined;
+  }
+
+  total(now: number): number {
+    return this.#total + (this.#since === undefined ? 0 : now - this.#since);
+  }
+}
+
+/** Watches the Services that have the pod as an endpoint, and measures how long each has no ready endpoint. */
+async function watchEndpoints(
+  { client }: Session,
+  { meta }: Pod,
+  signal: AbortSignal,
+): Promise<{ total(now: number): Recovery['withoutEndpoints']; dispose(): void }> {
+  const slices = new Map<string, Slice>();
+  const services = new Map<string, Interruption>();
+  const serviceOf = (slice: Slice): string =>
+    (slice.metadata?.['labels'] as Record<string, string> | undefined)?.['kubernetes.io/service-name'] ?? '';
+  const look = (): void => {
+    for (const [service, interruption] of services) {
+      const isReady = [...slices.values()].some(
+        (slice) =>
+          serviceOf(slice) === service &&
+          slice.endpoints?.some(({ conditions }) => conditions?.ready !== false),
+      );
+      interruption.set(!isReady, client.clock.now());
+    }
+  };
+  const watched = watchResource<Slice>({
+    client,
+    path: `/apis/discovery.k8s.io/v1/namespaces/${encodeURIComponent(meta.namespace)}/endpointslices`,
+    trim: (raw) => raw as Slice,
+    clock: client.clock,
+    log: () => undefined,
+    random: Math.random,
+  });
+  const listed = new Promise<void>((resolve) => {
+    watched.onDelta((delta) => {
+      if (delta.type === 'replace') slices.clear();
+      const changed = delta.type === 'replace' ? delta.objects : delta.type === 'put' ? [delta.object] : [];
+      for (const slice of changed) {
+        slices.set(slice.metadata?.uid ?? '', slice);
+        const leadsHere = slice.endpoints?.some(({ targetRef }) => targetRef?.uid === meta.uid);
+        if (leadsHere && !services.has(serviceOf(slice))) services.set(serviceOf(slice), new Interruption());
+      }
+      if (delta.type === 'remove') slices.delete(delta.uid);
+      look();
+      resolve();
+    });
+    watched.onState(({ is }) => is === 'denied' && resolve());
+    signal.addEventListener('abort', () => resolve(), { once: true });
+  });
+  watched.start();
+  await listed;
+  return {
+    total: (now) =>
+      watched.state.is === 'denied'
+        ? null
+        : Object.fromEntries([...services].map(([name, one]) => [name, one.total(now)])),
+    dispose: () => watched.stop(),
+  };
+}
+
+/** Measures how long port forwards to a pod had to wait, and counts the connections that ended. */
+class Waits {
+  readonly #interruption = new Interruption();
+  readonly #subscription: Disposable;
+  readonly #rows: () => readonly ForwardRow[];
+  readonly #connections: number | undefined;
+
+  constructor(forwards: Forwards, { client }: Session, { meta, nodeName: node = '' }: Pod) {
+    const { owner, name, namespace } = meta;
+    const place = owner?.kind === 'DaemonSet' ? placeLabel({ kind: 'node', set: owner.name, node }) : name;
+    this.#rows = () =>
+      forwards
+        .list()
+        .filter((row) => row.place === place && row.namespace === namespace && row.server === client.server);
+    const rows = this.#rows();
+    this.#connections = rows.length === 0 ? undefined : rows.reduce((sum, row) => sum + row.connections, 0);
+    this.#subscription = forwards.onDidChange(() => {
+      const isWaiting = this.#rows().some(({ state }) => state.is === 'waiting');
+      this.#interruption.set(isWaiting, client.clock.now());
+    });
+  }
+
+  result(now: number): Pick<Recovery, 'forward'> {
+    if (this.#connections === undefined) return {};
+    return { forward: { waited: this.#interruption.total(now), cut: this.#connections } };
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+  }
+}

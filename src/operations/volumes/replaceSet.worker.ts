@@ -1,0 +1,252 @@
+import { isDeepStrictEqual } from 'node:util';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { Backoff, delay, systemClock } from '../../base/timers.ts';
+import type { SetRef } from '../../state/rows/rows.ts';
+import { dryRun, type Api } from '../../kube/api/api.ts';
+import { FIELD_MANAGER } from '../apply/apply.worker.ts';
+import type { Client } from '../../kube/client.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { claimResources } from './planReplace.worker.ts';
+import { retainClaims } from '../delete/retainClaims.worker.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { orphanPods, readSet, setPath } from '../plan/sets.worker.ts';
+import { deleteObject, getObject } from '../../kube/api/objects.ts';
+
+/** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
+const PATIENCE = 120_000;
+
+/**
+ * Re-creates a StatefulSet from the manifest, to change fields that are immutable. Its pods and claims are kept, and the new set
+ * adopts them. Safe to repeat after any interruption.
+ * @throws UserError with the reason `SetChanged` if the set was changed or replaced since the manifest was read, `SetMissing` if it
+ * was deleted but couldn't be created again, or `SetUnfinished` if its state is unknown.
+ */
+export async function replaceSet(
+  client: Client,
+  set: SetRef,
+  manifest: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  const wanted = JSON.parse(manifest) as RawObject;
+  const next = toCreate(wanted);
+  const path = setPath(set);
+  const before = await getObject(client, path, signal);
+  if (before?.metadata?.uid !== set.uid) return deleteAndCreate(client, set, wanted);
+  await checkReplacement(client, set, before, next, signal);
+  try {
+    const step = { what: `${set.kind} ${set.name}`, path, ...set };
+    await retainClaims(client, step, { clock: systemClock, signal });
+    await deleteAndCreate(client, set, wanted);
+  } catch (error) {
+    if (error instanceof UserError && error.reason === 'SetMissing') throw error;
+    const exists = await restorePolicy(client, set, before).catch(() => false);
+    if (exists || !(error instanceof UserError)) throw error;
+    throw new UserError({ ...error.toData(), reason: 'SetUnfinished' }, { cause: error });
+  }
+}
+
+/** Reverts the retention policy that `retainClaims` has set. Returns whether a set with this name still exists. */
+async function restorePolicy(client: Client, set: SetRef, before: RawObject): Promise<boolean> {
+  const live = await getObject(client, setPath(set));
+  if (!live?.metadata || live.metadata['deletionTimestamp'] !== undefined) return false;
+  if (live.metadata.uid !== set.uid || !retainsAll(live) || retainsAll(before)) return true;
+  await client.json({
+    method: 'PATCH',
+    path: setPath(set),
+    contentType: 'application/merge-patch+json',
+    body: { metadata: { uid: set.uid }, spec: { persistentVolumeClaimRetentionPolicy: policyOf(before) } },
+  });
+  return true;
+}
+
+function policyOf({ spec }: RawObject): object {
+  return (spec as Record<string, object>)['persistentVolumeClaimRetentionPolicy'] ?? {};
+}
+
+function retainsAll(set: RawObject): boolean {
+  return !Object.values(policyOf(set)).includes('Delete');
+}
+
+/** Deletes and re-creates the set. The set must not stay deleted, so this can't be aborted and retries if the server is unreachable. */
+async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): Promise<void> {
+  const next = toCreate(wanted);
+  const path = setPath(set);
+  const began = client.clock.now();
+  const backoff = new Backoff(100, 2_000);
+  for (let isMissing = false; ;) {
+    try {
+      const live = await getObject(client, path);
+      const { uid, resourceVersion, deletionTimestamp } = live?.metadata ?? {};
+      isMissing = !live || deletionTimestamp !== undefined;
+      if (!live) await create(client, set, next);
+      else if (uid !== set.uid) {
+        assertCreated(live, next, set);
+        await restoreManagers(client, set, live, wanted);
+        return;
+      } else if (!isMissing) {
+        assertUnchanged(live, next, set);
+        const version = { uid: set.uid, resourceVersion: String(resourceVersion) };
+        await deleteObject(client, path, { ...version, propagationPolicy: 'Orphan' });
+        isMissing = true;
+      }
+    } catch (error) {
+      if (!isTransient(error)) throw isMissing ? missingError(set, error) : error;
+    }
+    if (client.clock.now() - began > PATIENCE) {
+      const code = 'timeout';
+      const error = new UserError({ code, message: l10n.t('The API server took too long.') });
+      throw isMissing ? missingError(set, error) : error;
+    }
+    await delay(client.clock, backoff.next());
+  }
+}
+
+/** Validates both the deletion and the creation with dry runs. */
+export async function tryReplacement(
+  client: Client,
+  set: SetRef,
+  manifest: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  const live = await readSet(client, set, signal);
+  const next = toCreate(JSON.parse(manifest) as RawObject);
+  // A dry run never resumes an earlier attempt, so a different policy is someone else's change.
+  if (!isDeepStrictEqual(policyOf(live), policyOf(next))) throw changedError(live, next, set);
+  await checkReplacement(client, set, live, next, signal);
+  await orphanPods(dryRun(client), set, signal);
+}
+
+async function checkReplacement(
+  client: Client,
+  set: SetRef,
+  live: RawObject,
+  next: RawObject,
+  signal?: AbortSignal,
+): Promise<void> {
+  assertUnchanged(live, next, set);
+  // Use another name, because the old set still exists.
+  const name = `${set.name.slice(0, 40)}-check`;
+  await create(dryRun(client), set, { ...next, metadata: { ...next.metadata, name } }, signal);
+}
+
+function isTransient(error: unknown): boolean {
+  if (error instanceof ApiError && error.status === 409) return true;
+  return error instanceof UserError && ['unreachable', 'timeout', 'server'].includes(error.code);
+}
+
+function missingError({ name }: SetRef, cause: unknown): unknown {
+  if (!(cause instanceof UserError) || cause.code === 'cancelled') return cause;
+  return new UserError(
+    {
+      code: cause.code,
+      reason: 'SetMissing',
+      message: l10n.t("StatefulSet {0} was deleted, but couldn't be created again: {1}", name, cause.message),
+      remedy: l10n.t('Its pods keep running. Fix the cause, then choose Resume.'),
+    },
+    { cause },
+  );
+}
+
+/** Returns the manifest without the fields that the server sets. */
+function toCreate({ metadata, status: _status, ...rest }: RawObject): RawObject {
+  const {
+    uid: _uid,
+    resourceVersion: _version,
+    creationTimestamp: _created,
+    generation: _generation,
+    managedFields: _fields,
+    ...kept
+  } = metadata ?? {};
+  return { ...rest, apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: kept };
+}
+
+async function create(
+  client: Api,
+  { namespace }: SetRef,
+  body: RawObject,
+  signal?: AbortSignal,
+): Promise<void> {
+  await client.json({
+    method: 'POST',
+    path: `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets`,
+    query: { fieldManager: FIELD_MANAGER },
+    body,
+    ...(signal ? { signal } : {}),
+  });
+}
+
+/**
+ * Restores the field managers. Without them, another tool's next apply could fail with conflicts.
+ * That apply could also reset fields that the tool's manifest omits, such as the number of replicas.
+ */
+async function restoreManagers(
+  client: Client,
+  set: SetRef,
+  { metadata }: RawObject,
+  { metadata: before }: RawObject,
+): Promise<void> {
+  const managers = (metadata?.['managedFields'] ?? []) as readonly Manager[];
+  const isOurs = managers.some((one) => one.manager === FIELD_MANAGER && one.operation === 'Update');
+  const managedFields = before?.['managedFields'];
+  if (!isOurs || managedFields === undefined) return;
+  await client.json({
+    method: 'PATCH',
+    path: setPath(set),
+    query: { fieldManager: FIELD_MANAGER },
+    contentType: 'application/merge-patch+json',
+    body: { metadata: { uid: metadata?.uid, managedFields } },
+  });
+}
+
+interface Manager {
+  readonly manager: string;
+  readonly operation: 'Apply' | 'Update';
+}
+
+/** Makes sure that re-creating a set doesn't revert what others have changed. */
+function assertUnchanged(live: RawObject, next: RawObject, set: SetRef): void {
+  // Immutable fields are meant to differ, and `retainClaims` may have changed the claim retention policy. Ignore both.
+  const mutable = ({ spec }: RawObject): unknown => {
+    const { replicas, template, ordinals, updateStrategy, minReadySeconds, revisionHistoryLimit } =
+      spec as Record<string, unknown>;
+    return [replicas, template, ordinals, updateStrategy, minReadySeconds, revisionHistoryLimit];
+  };
+  if (!isDeepStrictEqual(mutable(live), mutable(next))) throw changedError(live, next, set);
+}
+
+function changedError(live: RawObject, next: RawObject, { name }: SetRef): UserError {
+  return new UserError({
+    code: 'conflict',
+    message: l10n.t("StatefulSet {0} was changed in the meantime. It wasn't re-created.", name),
+    reason: 'SetChanged',
+    remedy:
+      retainsAll(live) && !retainsAll(next)
+        ? l10n.t('Check its persistentVolumeClaimRetentionPolicy, then run the command again.')
+        : l10n.t('Run the command again.'),
+  });
+}
+
+/** Throws unless the live set matches the manifest. They match if an interrupted attempt has already created the set. */
+function assertCreated(live: RawObject, next: RawObject, { name }: SetRef): void {
+  const immutable = ({ spec }: RawObject): unknown => {
+    const {
+      selector,
+      serviceName,
+      podManagementPolicy,
+      volumeClaimTemplates = [],
+    } = spec as Record<string, unknown>;
+    const claims = (volumeClaimTemplates as readonly RawObject[]).map((one) => [
+      one.metadata?.name,
+      claimResources(one),
+    ]);
+    return [selector, serviceName ?? '', podManagementPolicy ?? 'OrderedReady', claims];
+  };
+  if (isDeepStrictEqual(immutable(live), immutable(next))) return;
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t('StatefulSet {0} was re-created by someone else in the meantime.', name),
+    reason: 'SetChanged',
+    remedy: l10n.t('Compare it with your manifest.'),
+  });
+}

@@ -1,0 +1,106 @@
+import * as l10n from '@vscode/l10n';
+import { assertNever } from '../../base/errors.ts';
+import type { PlaceState, Reason } from '../rows/rows.ts';
+
+export function stateText(state: PlaceState): string {
+  switch (state) {
+    case 'ready':
+      return l10n.t('Ready');
+    case 'notReady':
+      return l10n.t('Not ready');
+    case 'starting':
+      return l10n.t('Starting');
+    case 'pending':
+      return l10n.t('Pending');
+    case 'failing':
+      return l10n.t('Failing');
+    case 'terminating':
+      return l10n.t('Terminating');
+    case 'missing':
+      return l10n.t('Missing');
+    case 'waiting':
+      return l10n.t('Waiting');
+    case 'misscheduled':
+      return l10n.t('Misscheduled');
+    case 'excluded':
+      return l10n.t('Excluded');
+    case 'loading':
+      return l10n.t('Loading');
+    case 'unknown':
+      return l10n.t('Unknown');
+    default:
+      return assertNever(state);
+  }
+}
+
+/** Returns the complete explanation, for tooltips. {@link causeText} returns a shorter one. */
+export function reasonText(reason: Reason): string {
+  switch (reason.code) {
+    case 'waitsForOrdinal':
+      return l10n.t('Waiting for {0} ({1})', reason.pod, stateText(reason.state).toLowerCase());
+    case 'nodeName':
+      return l10n.t('nodeName {0} excludes this node', reason.want);
+    case 'nodeSelector':
+      return reason.have === undefined
+        ? l10n.t("nodeSelector {0}={1} doesn't match", reason.key, reason.want)
+        : l10n.t("nodeSelector {0}={1} doesn't match {0}={2}", reason.key, reason.want, reason.have);
+    case 'nodeAffinity':
+      if (reason.expression === '') return l10n.t('Empty nodeAffinity matches no node');
+      return reason.invalid
+        ? l10n.t('Invalid nodeAffinity: {0}', reason.expression)
+        : l10n.t("nodeAffinity doesn't match: {0}", reason.expression);
+    case 'taint':
+      return l10n.t('Taint {0} not tolerated', taintText(reason));
+    case 'event':
+      return `${reason.reason}: ${reason.message}`;
+    case 'unschedulable':
+      return reason.message;
+    case 'schedulingGated':
+      return l10n.t('Blocked by a scheduling gate');
+    case 'claim':
+      return reason.message
+        ? l10n.t('Claim {0} is {1}: {2}', reason.name, reason.phase, reason.message)
+        : l10n.t('Claim {0} is {1}', reason.name, reason.deleting ? l10n.t('being deleted') : reason.phase);
+    case 'noDefaultStorageClass':
+      return l10n.t('No default storage class for claim {0}', reason.claim);
+    case 'noMatchingVolume':
+      return l10n.t('No PersistentVolume matches claim {0}', reason.claim);
+    case 'container':
+      return containerDetails(reason);
+    case 'failed':
+      return reason.message ? `${reason.reason}: ${reason.message}` : reason.reason;
+    case 'setDeleting':
+      return l10n.t('Workload is being deleted');
+    case 'notObserved':
+      return l10n.t('Waiting for the controller to process the latest change');
+    case 'nodeNotReady':
+      return reason.node === undefined
+        ? l10n.t('Node is not ready')
+        : l10n.t('Node {0} is not ready', reason.node);
+    case 'nodeGone':
+      return l10n.t('Node no longer exists');
+    case 'startingUp':
+      return l10n.t('Running, but not ready yet');
+    case 'settling':
+      return l10n.t('Ready, waiting for minReadySeconds');
+    default:
+      return assertNever(reason);
+  }
+}
+
+/** For example `main: OOMKilled, exit code 137, memory limit 64Mi · CrashLoopBackOff: back-off 5m0s`. */
+function containerDetails(reason: Extract<Reason, { code: 'container' }>): string {
+  const { name, message, ended, memoryLimit } = reason;
+  const status = [reason.reason, message].filter(Boolean).join(': ');
+  if (!ended) return `${name}: ${status}`;
+  const code = l10n.t('exit code {0}', ended.exitCode);
+  const limit = memoryLimit ? l10n.t('memory limit {0}', memoryLimit) : '';
+  const exit = [ended.reason === 'Error' ? '' : ended.reason, code, limit].filter(Boolean).join(', ');
+  const lastRun = [name, exit, ended.message].filter(Boolean).join(': ');
+  return reason.reason === ended.reason ? lastRun : `${lastRun} · ${status}`;
+}
+
+/** Uses the format of `kubectl taint`: `key=value:effect` or `key:effect`. */
+function taintText(taint: { key: string; value: string; effect: string }): string {
+  return taint.value ? `${taint.key}=${taint.value}:${taint.effect}` : `${taint.key}:${taint.effect}`;
+}

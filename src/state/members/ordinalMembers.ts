@@ -1,0 +1,132 @@
+import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
+import type { Claim, Pod, StatefulSet } from '../objects/objects.ts';
+import { explainPod, type PodSources } from '../causes/podReasons.ts';
+import { isAvailable, type StateFacts } from './podState.ts';
+import type { Reason } from '../rows/rows.ts';
+import { creationFailure } from '../causes/warnings.ts';
+
+/** Beyond this many ordinals, only those with a pod are listed. The API server accepts two billion replicas. */
+const MAX_ORDINALS = 10_000;
+
+/** An ordinal of a StatefulSet, with or without a pod. */
+export interface Slot extends StateFacts {
+  readonly ordinal: number;
+  readonly name: string;
+  readonly pod?: Pod;
+}
+
+export interface Slots {
+  /** The ordinals of the set, ascending. See {@link MAX_ORDINALS}. */
+  readonly slots: readonly Slot[];
+  /** The pods whose ordinals are outside the set's range, in ascending order. */
+  readonly leftovers: readonly Slot[];
+  /** The claims whose ordinals are out of range, and that no pod of this set uses. Other pods may use them. */
+  readonly retained: readonly Claim[];
+}
+
+export interface SlotSources extends PodSources {
+  readonly pods: readonly Pod[];
+  /** Claims created from the set's templates, including those whose ordinals are out of range. */
+  readonly claims: readonly Claim[];
+  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
+  readonly unlisted?: 'loading' | 'unknown' | undefined;
+}
+
+/**
+ * Returns the state of each ordinal. Like the controller (pkg/controller/statefulset/stateful_set_control.go), it expects pods to
+ * be created in ascending order. With OrderedReady, a pod is created only after all lower ones are available.
+ */
+export function slots(set: StatefulSet, sources: SlotSources, now: number): Slots {
+  const byOrdinal = podsByOrdinal(set, sources.pods);
+  const inRange: Slot[] = [];
+  let blocker: Slot | undefined;
+  for (const ordinal of listedOrdinals(set, byOrdinal.keys())) {
+    const name = podName(set.meta.name, ordinal);
+    const pod = byOrdinal.get(ordinal);
+    const facts = pod
+      ? explainPod(pod, set.minReadySeconds, sources, now)
+      : vacant(set, ordinal, blocker, sources);
+    const slot: Slot = { ordinal, name, ...facts, ...(pod ? { pod } : {}) };
+    if (!isAvailable(slot)) blocker ??= slot;
+    inRange.push(slot);
+  }
+  const leftovers = [...byOrdinal]
+    .filter(([ordinal]) => !isInRange(set, ordinal))
+    .sort(([a], [b]) => a - b)
+    .map(([ordinal, pod]) => ({
+      ordinal,
+      name: pod.meta.name,
+      pod,
+      ...explainPod(pod, set.minReadySeconds, sources, now),
+    }));
+  return { slots: inRange, leftovers, retained: retained(set, sources) };
+}
+
+function listedOrdinals(set: StatefulSet, existing: Iterable<number>): readonly number[] {
+  const first = Array.from({ length: Math.min(set.replicas, MAX_ORDINALS) }, (_, i) => set.start + i);
+  const later = [...existing].filter(
+    (ordinal) => ordinal >= set.start + MAX_ORDINALS && isInRange(set, ordinal),
+  );
+  return first.concat(later.sort((a, b) => a - b));
+}
+
+export function isInRange(set: StatefulSet, ordinal: number): boolean {
+  return ordinal >= set.start && ordinal < set.start + set.replicas;
+}
+
+function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): ReadonlyMap<number, Pod> {
+  const found = new Map<number, Pod>();
+  for (const pod of pods) {
+    // Skip pods whose names don't match the set, as the controller does.
+    const ordinal = parseOrdinal(set.meta.name, pod.meta.name);
+    if (ordinal === undefined) continue;
+    const other = found.get(ordinal);
+    if (!other || other.meta.created <= pod.meta.created) found.set(ordinal, pod);
+  }
+  return found;
+}
+
+function vacant(
+  set: StatefulSet,
+  ordinal: number,
+  blocker: Slot | undefined,
+  sources: SlotSources,
+): StateFacts {
+  if (sources.unlisted) return { state: sources.unlisted, reasons: [] };
+  if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ code: 'setDeleting' }] };
+  if (blocker && set.podManagementPolicy !== 'Parallel') {
+    return {
+      state: 'waiting',
+      reasons: [{ code: 'waitsForOrdinal', pod: blocker.name, state: blocker.state }],
+    };
+  }
+  const reasons: Reason[] = [];
+  for (const template of set.claimTemplates) {
+    const claim = sources.claim(set.meta.namespace, claimName(template.name, set.meta.name, ordinal));
+    if (claim?.meta.deleting === undefined) continue;
+    reasons.push({ code: 'claim', name: claim.meta.name, phase: claim.phase, deleting: true });
+  }
+  const named = ` Pod ${podName(set.meta.name, ordinal)} in StatefulSet `;
+  reasons.push(
+    ...creationFailure(sources.warningsOf(set.meta.uid), sources.pods, ({ message }) =>
+      message.includes(named),
+    ),
+  );
+  if (set.generation > set.status.observedGeneration) reasons.push({ code: 'notObserved' });
+  return { state: 'missing', reasons };
+}
+
+function retained(set: StatefulSet, sources: SlotSources): readonly Claim[] {
+  const used = new Set(sources.pods.flatMap((pod) => pod.claims));
+  const found: { readonly claim: Claim; readonly ordinal: number }[] = [];
+  const bases = set.claimTemplates.map((template) => claimBase(template.name, set.meta.name));
+  for (const claim of sources.claims) {
+    for (const base of bases) {
+      const ordinal = parseOrdinal(base, claim.meta.name);
+      if (ordinal === undefined || isInRange(set, ordinal) || used.has(claim.meta.name)) continue;
+      found.push({ claim, ordinal });
+    }
+  }
+  found.sort((a, b) => a.ordinal - b.ordinal || (a.claim.meta.name < b.claim.meta.name ? -1 : 1));
+  return found.map(({ claim }) => claim);
+}

@@ -1,0 +1,83 @@
+import type { ExcludedNodes, Landing, Listing } from '../objects/lookups.ts';
+import type { Node, PlacementSpec } from '../objects/objects.ts';
+import { isOutage, place } from './placement.ts';
+import type { Reason } from '../rows/rows.ts';
+import { placementSpec } from '../objects/trim.ts';
+
+const MAX_NAMES = 500;
+const MAX_GROUPS = 100;
+
+/** Returns the nodes on which a DaemonSet would run, and the reasons why other nodes are excluded. */
+export function landing(spec: PlacementSpec, nodes: readonly Node[]): Landing {
+  const reached: string[] = [];
+  const groups = new Map<string, { readonly reasons: readonly Reason[]; readonly names: string[] }>();
+  let notReady = 0;
+  for (const node of nodes) {
+    const { shouldRun, reasons } = place(spec, node);
+    const { name } = node.meta;
+    if (shouldRun) {
+      reached.push(name);
+      continue;
+    }
+    if (isOutage(reasons)) notReady += 1;
+    const key = JSON.stringify(reasons);
+    const group = groups.get(key);
+    if (group) group.names.push(name);
+    else groups.set(key, { reasons, names: [name] });
+  }
+  const excluded = [...groups.values()]
+    .sort((a, b) => b.names.length - a.names.length)
+    .map(({ reasons, names }): ExcludedNodes => ({ reasons, nodes: first(names), count: names.length }));
+  return {
+    nodes: nodes.length,
+    reaches: reached.length,
+    ...(notReady > 0 ? { notReady } : {}),
+    reached: first(reached),
+    excluded: first(excluded, MAX_GROUPS),
+  };
+}
+
+function first<T>(items: readonly T[], limit = MAX_NAMES): Listing<T> {
+  return { items: items.slice(0, limit), complete: items.length <= limit };
+}
+
+/** Returns the scheduling fields of a pod spec that the user is editing, or undefined if one of them has the wrong type. */
+export function typedPlacement(podSpec: unknown): PlacementSpec | undefined {
+  return isPodSpec(podSpec) ? placementSpec(podSpec) : undefined;
+}
+
+type Check = (value: unknown) => boolean;
+
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || value === null || check(value);
+const isText: Check = (value) => typeof value === 'string';
+const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check);
+const mapOf =
+  (check: Check): Check =>
+  (value) =>
+    isMap(value) && Object.values(value).every(check);
+const object =
+  (fields: Readonly<Record<string, Check>>): Check =>
+  (value) =>
+    isMap(value) && Object.entries(fields).every(([name, check]) => optional(check)(value[name]));
+
+const requirements = listOf(object({ key: isText, operator: isText, values: listOf(isText) }));
+const terms = listOf(object({ matchExpressions: requirements, matchFields: requirements }));
+const isPodSpec = object({
+  nodeName: isText,
+  hostNetwork: (value) => typeof value === 'boolean',
+  nodeSelector: mapOf(isText),
+  affinity: object({
+    nodeAffinity: object({
+      requiredDuringSchedulingIgnoredDuringExecution: object({ nodeSelectorTerms: terms }),
+    }),
+  }),
+  tolerations: listOf(object({ key: isText, operator: isText, value: isText, effect: isText })),
+});

@@ -1,0 +1,198 @@
+import type { Phase } from '../../features/map/map.ts';
+import type { Node, Pod } from '../objects/objects.ts';
+import { nodeChangedAt, readySince, strandedSince } from './podState.ts';
+import type { PlaceState } from '../rows/rows.ts';
+
+interface PodVersion {
+  readonly uid: string;
+  readonly resourceVersion: string;
+  /** When the Ready condition last changed. */
+  readonly transition: number | undefined;
+  /** True if the pod was Ready on a failed node. */
+  readonly isStranded: boolean;
+}
+
+interface Track {
+  /** The current pod, or undefined while there is no pod. */
+  pod: PodVersion | undefined;
+  /** When the watch last reported the pod, or stopped. */
+  seen: number;
+  isPaused: boolean;
+  phases: readonly Phase[];
+}
+
+const MAX_TRACKS = 5_000;
+const MAX_PHASES = 60;
+
+/**
+ * Pods are assumed to start within this time (ms). If a pod took longer to reach its current state, its previous state is recorded as
+ * unknown.
+ */
+const LONGEST_START = 10 * 60_000;
+
+/**
+ * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp, the time of observation is
+ * more accurate.
+ */
+const ROUNDING = 2_000;
+
+/** A change that is noticed more than this many ms late happened while the watch was interrupted. */
+const LATE = 10_000;
+
+/** Identifies pods by name, so that the history continues when a pod or its StatefulSet is re-created. */
+export function podKey(namespace: string, name: string): string {
+  return `${namespace}/${name}`;
+}
+
+/**
+ * Records the phases of StatefulSet pods by {@link podKey}. Pods that haven't changed need no record, because their timestamps
+ * are enough.
+ */
+export class PodHistory {
+  readonly #tracks = new Map<string, Track>();
+
+  /** Records a change to a pod. `before` is the previous state, which is used if the pod has no record yet. */
+  changed(key: string, current: PodPhase, now: number, before?: PodPhase): readonly Phase[] {
+    const { pod } = current;
+    const track = this.#tracks.get(key) ?? this.#start(key, before);
+    if (track.pod?.uid === pod.meta.uid) appendChange(track, current, now);
+    else appendPod(track, current);
+    if (track.isPaused || track.pod?.resourceVersion !== pod.meta.resourceVersion) track.seen = now;
+    track.pod = versionOf(current);
+    track.isPaused = false;
+    return track.phases;
+  }
+
+  /** Records that an ordinal has no pod. */
+  vacant(key: string, state: PlaceState, now: number, before?: PodPhase): readonly Phase[] {
+    const track = this.#tracks.get(key) ?? this.#start(key, before);
+    if (track.isPaused) appendGap(track, now);
+    track.pod = undefined;
+    track.isPaused = false;
+    append(track, { state, since: now, ...(track.phases.length === 0 ? { isStartUnknown: true } : {}) });
+    return track.phases;
+  }
+
+  /** Records that a pod is no longer watched. */
+  pause(key: string, now: number): void {
+    const track = this.#tracks.get(key);
+    if (!track) return;
+    track.seen = now;
+    track.isPaused = true;
+  }
+
+  has(key: string): boolean {
+    return this.#tracks.has(key);
+  }
+
+  forget(key: string): void {
+    this.#tracks.delete(key);
+  }
+
+  #start(key: string, before: PodPhase | undefined): Track {
+    const track = {
+      pod: before && versionOf(before),
+      seen: -Infinity,
+      isPaused: false,
+      phases: before ? pastOf(before) : [],
+    };
+    this.#tracks.set(key, track);
+    if (this.#tracks.size > MAX_TRACKS) {
+      const [oldest] = this.#tracks.keys();
+      if (oldest !== undefined) this.#tracks.delete(oldest);
+    }
+    return track;
+  }
+}
+
+export interface PodPhase {
+  readonly pod: Pod;
+  readonly state: PlaceState;
+  readonly node?: Node | undefined;
+}
+
+function versionOf({ pod, node }: PodPhase): PodVersion {
+  const { uid, resourceVersion } = pod.meta;
+  return {
+    uid,
+    resourceVersion,
+    transition: pod.conditions.find(({ type }) => type === 'Ready')?.since,
+    isStranded: strandedSince(pod, node) !== undefined,
+  };
+}
+
+/** Adds the current phase of a known pod. */
+function appendChange(track: Track, current: PodPhase, now: number): void {
+  const { pod, state } = current;
+  const previous = track.phases.at(-1)?.state;
+  const { transition = now } = versionOf(current);
+  const hasFlipped = transition !== (track.pod?.transition ?? transition);
+  const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE;
+  const since = sinceNodeChange(track, current, now) ?? sinceOf(pod, state, isLate ? transition : now);
+  const isMissed = track.isPaused
+    ? hasFlipped || state !== previous
+    : hasFlipped && previous === 'ready' && state === 'ready';
+  if (isMissed) appendGap(track, since);
+  append(track, { state, since, ...placeOf(pod) });
+}
+
+/** Returns when a pod's state began, if the failure or recovery of its node caused it. */
+function sinceNodeChange(track: Track, { pod, state, node }: PodPhase, now: number): number | undefined {
+  if (state === 'notReady') return strandedSince(pod, node);
+  if (state !== 'ready' || !track.pod?.isStranded) return undefined;
+  return Math.max(nodeChangedAt(node) ?? now, readySince(pod) ?? 0);
+}
+
+/** Adds the phases of a new pod. */
+function appendPod(track: Track, current: PodPhase): void {
+  const { created } = current.pod.meta;
+  const last = track.phases.at(-1);
+  // The end of the previous pod was noticed late or not at all.
+  if (last && (track.pod || last.since - created > LATE)) appendGap(track, created);
+  for (const phase of pastOf(current)) append(track, phase);
+}
+
+/** Marks the time from the last observation to `until` as unknown. Removes later phases, which were noticed too late. */
+function appendGap(track: Track, until: number): void {
+  const earlier = track.phases.filter(({ since }) => since < until);
+  const start = earlier.at(-1)?.since ?? until;
+  // If the pod was seen after `until`, the watch was already behind.
+  const from = track.seen - until > LATE ? start : Math.max(start, track.seen);
+  track.phases = earlier.filter(({ since }) => since < from);
+  if (from < until) append(track, { state: 'unknown', since: from });
+}
+
+/** Derives the phases of a pod from its timestamps. */
+function pastOf({ pod, state, node }: PodPhase): readonly Phase[] {
+  const { created } = pod.meta;
+  const place = placeOf(pod);
+  if (state === 'pending' || state === 'starting') return [{ state, since: created, ...place }];
+  const stranded = state === 'notReady' ? strandedSince(pod, node) : undefined;
+  if (stranded !== undefined)
+    return [...pastOf({ pod, state: 'ready' }), { state, since: Math.max(created, stranded), ...place }];
+  const ready = pod.conditions.find(({ type }) => type === 'Ready');
+  const since = Math.max(created, sinceOf(pod, state, ready?.since ?? created));
+  const first = since - created > LONGEST_START ? 'unknown' : 'starting';
+  return [
+    // The pod may have waited for a node during this phase.
+    { state: first, since: created, revision: pod.revision },
+    { state, since, ...place },
+  ];
+}
+
+/** Returns when a pod's state began. `seen` is the time when the change was noticed. */
+function sinceOf(pod: Pod, state: PlaceState, seen: number): number {
+  const since = state === 'ready' ? readySince(pod) : state === 'terminating' ? pod.meta.deleting : undefined;
+  return since === undefined || seen - since < ROUNDING ? seen : since;
+}
+
+function placeOf({ revision, nodeName }: Pod): Pick<Phase, 'revision' | 'node'> {
+  return { revision, ...(nodeName === undefined ? {} : { node: nodeName }) };
+}
+
+function append(track: Track, phase: Phase): void {
+  const last = track.phases.at(-1);
+  if (last?.state === phase.state && last.node === phase.node && last.revision === phase.revision) return;
+  const since = Math.max(phase.since, last?.since ?? -Infinity);
+  track.phases = [...track.phases.slice(1 - MAX_PHASES), { ...phase, since }];
+}

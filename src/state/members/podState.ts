@@ -1,0 +1,228 @@
+import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
+import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
+import { podRef } from '../objects/refs.ts';
+import type { PlaceState, PodFacts, Reason, TargetRef } from '../rows/rows.ts';
+
+/** A state and the reasons for it. The root cause comes first. */
+export interface StateFacts {
+  readonly state: PlaceState;
+  readonly reasons: readonly Reason[];
+}
+
+/** The waiting reasons that containers report during a normal start. */
+const NORMAL_WAITS = new Set(['ContainerCreating', 'PodInitializing']);
+
+/** The kubelet may report a pod as Ready for this long (ms) after one of its containers exited. */
+const STATUS_DELAY = 10_000;
+
+/** Readiness probes are expected to fail for at least this long (ms) after a container was started. */
+const STARTUP = 30_000;
+
+const READY: StateFacts = { state: 'ready', reasons: [] };
+const STRANDED: StateFacts = { state: 'notReady', reasons: [{ code: 'nodeNotReady', isAvailable: true }] };
+
+/**
+ * Returns the state of a pod according to its own status. Like the StatefulSet controller, treats a pod as `ready` once it has
+ * been Ready for `minReadySeconds`. `now` is in ms since 1970.
+ */
+export function podState(pod: Pod, now: number, minReadySeconds: number): StateFacts {
+  if (pod.meta.deleting !== undefined) return { state: 'terminating', reasons: [] };
+  if (pod.phase === 'Failed' || pod.phase === 'Succeeded')
+    return { state: 'failing', reasons: [podFailure(pod)] };
+  if (pod.phase === 'Running' && isTrue(pod, 'Ready')) return readyState(pod, now, minReadySeconds);
+  if (pod.nodeName === undefined) return { state: 'pending', reasons: unscheduled(pod) };
+  const failures = pod.containers.flatMap(containerFailure);
+  if (failures.length > 0) return { state: 'failing', reasons: failures };
+  const until = startupEnd(pod);
+  const startingUp: readonly Reason[] =
+    pod.phase === 'Running' && now < until ? [{ code: 'startingUp', until, probedAt: probedAt(pod) }] : [];
+  if (pod.phase === 'Pending' || pod.containers.some(isStarting)) {
+    const crashes = pod.containers.flatMap(previousCrash);
+    return { state: 'starting', reasons: crashes.length > 0 ? crashes : startingUp };
+  }
+  return startingUp.length > 0
+    ? { state: 'starting', reasons: startingUp }
+    : { state: 'notReady', reasons: unready(pod) };
+}
+
+function readyState(pod: Pod, now: number, minReadySeconds: number): StateFacts {
+  if (minReadySeconds === 0) return READY;
+  const since = readySince(pod);
+  // Like IsPodAvailable in pkg/api/v1/pod/util.go.
+  if (since === undefined) return { state: 'notReady', reasons: [] };
+  const until = since + minReadySeconds * 1000;
+  return until <= now ? READY : { state: 'notReady', reasons: [{ code: 'settling', until }] };
+}
+
+/** Returns when the pod became Ready (ms since 1970), or undefined if it isn't Ready. */
+export function readySince(pod: Pod): number | undefined {
+  return pod.conditions.find((c) => c.type === 'Ready' && c.status === 'True')?.since;
+}
+
+function podFailure(pod: Pod): Reason {
+  const reason = pod.reason ?? podStatus(pod).status;
+  return { code: 'failed', reason, ...(pod.message ? { message: pod.message } : {}) };
+}
+
+function unscheduled(pod: Pod): readonly Reason[] {
+  const scheduled = pod.conditions.find((c) => c.type === 'PodScheduled' && c.status === 'False');
+  if (scheduled?.reason === 'SchedulingGated') return [{ code: 'schedulingGated' }];
+  return scheduled?.message ? [{ code: 'unschedulable', message: scheduled.message }] : [];
+}
+
+/** Returns why a container can't start or keeps crashing. Empty if it is running or starting normally. */
+export function containerFailure(container: ContainerFacts): readonly Reason[] {
+  const { reason, exitCode } = container;
+  if (container.state === 'waiting' && reason && !NORMAL_WAITS.has(reason)) {
+    const crashed = reason === 'CrashLoopBackOff' ? lastRun(container) : {};
+    return [{ ...containerReason(container, reason), ...crashed }];
+  }
+  if (container.state === 'terminated' && exitCode !== undefined && exitCode !== 0) {
+    const ended = { reason: terminationReason(container), exitCode, ...messageOf(container.message) };
+    return [{ ...containerReason(container, ended.reason), ended }];
+  }
+  return [];
+}
+
+type ContainerReason = Extract<Reason, { code: 'container' }>;
+
+function containerReason(container: ContainerFacts, reason: string): ContainerReason {
+  const { name, message, resources, lastReason } = container;
+  const isOomKilled = [container.reason, lastReason].includes('OOMKilled');
+  const memoryLimit = isOomKilled ? resources?.limits?.memory : undefined;
+  return {
+    code: 'container',
+    name,
+    reason,
+    ...messageOf(message),
+    ...(container.init && !container.sidecar ? { init: true } : {}),
+    ...(memoryLimit ? { memoryLimit } : {}),
+  };
+}
+
+function messageOf(message: string | undefined): { readonly message?: string } {
+  return message ? { message } : {};
+}
+
+function lastRun({ lastReason, lastExitCode, lastMessage }: ContainerFacts): Pick<ContainerReason, 'ended'> {
+  if (lastExitCode === undefined) return {};
+  return { ended: { reason: lastReason ?? 'Error', exitCode: lastExitCode, ...messageOf(lastMessage) } };
+}
+
+/** Returns the time by which probes should succeed (ms since 1970), or 0 if a container has been restarted. */
+function startupEnd(pod: Pod): number {
+  if (pod.containers.some(({ restarts }) => restarts > 0)) return 0;
+  return Math.max(probedAt(pod), ...pod.containers.map(({ startedAt = -STARTUP }) => startedAt + STARTUP));
+}
+
+/** Returns the time (ms since 1970) by which the probes of all unready containers will have reached their `failureThreshold`. */
+function probedAt({ containers }: Pod): number {
+  return Math.max(0, ...containers.map((container) => container.probedAt ?? 0));
+}
+
+function previousCrash(container: ContainerFacts): readonly Reason[] {
+  const crashed = !container.started && container.lastExitCode !== undefined && container.lastExitCode !== 0;
+  return crashed
+    ? [{ ...containerReason(container, containerStatus(container)), ...lastRun(container) }]
+    : [];
+}
+
+function isStarting(container: ContainerFacts): boolean {
+  if (container.init && !container.sidecar) return false;
+  return container.state === 'running' ? !container.started : container.state !== 'terminated';
+}
+
+function unready(pod: Pod): readonly Reason[] {
+  const ready = pod.conditions.find((c) => c.type === 'Ready');
+  const containers = pod.containers.filter(isUnhealthy);
+  if (containers.length > 0) {
+    return containers.map((c) => {
+      // Ignore the last exit if the pod has been ready since then.
+      const restarted = (c.lastFinished ?? 0) + STATUS_DELAY >= (ready?.since ?? Infinity);
+      return { ...containerReason(c, containerStatus(c)), ...(restarted ? lastRun(c) : {}) };
+    });
+  }
+  // All containers are ready, so a readiness gate is the cause.
+  return ready?.message
+    ? [{ code: 'event', reason: ready.reason ?? 'NotReady', message: ready.message }]
+    : [];
+}
+
+export function isUnhealthy(container: ContainerFacts): boolean {
+  if (container.state === 'absent') return false;
+  if (container.init && !container.sidecar) return containerFailure(container).length > 0;
+  return !container.ready;
+}
+
+/** Returns the state of a container as kubectl shows it. */
+export function containerStatus(container: ContainerFacts): string {
+  switch (container.state) {
+    case 'running':
+      return container.ready ? 'Running' : 'NotReady';
+    case 'terminated':
+      return terminationReason(container);
+    case 'waiting':
+      return container.reason ?? 'Waiting';
+    case 'unknown':
+    case 'absent':
+      return 'Unknown';
+  }
+}
+
+export function isNodeReady(node: Node): boolean {
+  return node.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
+}
+
+/**
+ * Like {@link podState}, but no pod is ready on a failed node. The node lifecycle controller marks pods as not ready when their node becomes
+ * unreachable. If the kubelet reports the failure itself, they can stay Ready until they are evicted.
+ */
+export function effectiveState(
+  pod: Pod,
+  node: Node | undefined,
+  now: number,
+  minReadySeconds: number,
+): StateFacts {
+  const facts = podState(pod, now, minReadySeconds);
+  if (facts.state !== 'ready' || !node || isNodeReady(node)) return facts;
+  // The rows of a DaemonSet already name the node.
+  if (pod.meta.owner?.kind === 'DaemonSet') return STRANDED;
+  return { state: 'notReady', reasons: [{ code: 'nodeNotReady', node: node.meta.name, isAvailable: true }] };
+}
+
+/** Returns whether controllers count a pod as available. They ignore the state of its node. */
+export function isAvailable({ state, reasons }: StateFacts): boolean {
+  return state === 'ready' || reasons.some((reason) => reason.code === 'nodeNotReady' && reason.isAvailable);
+}
+
+/** Returns when a node last failed or recovered (ms since 1970). */
+export function nodeChangedAt(node: Node | undefined): number | undefined {
+  return node?.conditions.find(({ type }) => type === 'Ready')?.since;
+}
+
+/** Returns since when a Ready pod has been on a failed node (ms since 1970). Returns undefined for all other pods. */
+export function strandedSince(pod: Pod, node: Node | undefined): number | undefined {
+  const since = node && !isNodeReady(node) ? readySince(pod) : undefined;
+  return since === undefined ? undefined : Math.max(since, nodeChangedAt(node) ?? since);
+}
+
+/** `updated` means that the pod was created from the latest template of its set. */
+export function podFacts(pod: Pod, target: TargetRef, updated: boolean): PodFacts {
+  const { status, ready, total, restarts } = podStatus(pod);
+  const since = readySince(pod);
+  const { created, deleting } = pod.meta;
+  return {
+    ref: podRef(pod, target),
+    status,
+    ready,
+    total,
+    restarts,
+    ...(pod.nodeName === undefined ? {} : { node: pod.nodeName }),
+    created,
+    ...(deleting === undefined ? {} : { deleting }),
+    ...(since === undefined ? {} : { readySince: since }),
+    containers: [...pod.containers].sort((a, b) => Number(a.init) - Number(b.init)).map((c) => c.name),
+    ports: pod.ports,
+    updated,
+  };
+}

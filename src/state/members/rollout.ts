@@ -1,0 +1,82 @@
+import type { StatefulSet } from '../objects/objects.ts';
+import { isAvailable } from './podState.ts';
+import type { RolloutBlocker } from '../rows/rows.ts';
+import type { Slot } from './ordinalMembers.ts';
+
+/**
+ * A rolling update that can't continue (kubernetes/kubernetes#67250). With OrderedReady, the controller first waits for the
+ * unready pod with the lowest ordinal. It replaces outdated pods only after that.
+ */
+export interface BlockedRollout {
+  readonly by: RolloutBlocker;
+  /** Whether the first pod may still become ready. Probes fail while a program is starting. */
+  readonly starting: boolean;
+  /** The pods that the controller will wait for, in order. */
+  readonly pods: readonly Slot[];
+}
+
+/**
+ * Returns why a set's rolling update is blocked, or undefined if no update is blocked. An unready outdated pod blocks the update
+ * immediately. A new pod blocks the update only after failing its first probe.
+ */
+export function blockedRollout(
+  set: StatefulSet,
+  slots: readonly Slot[],
+  now: number,
+): BlockedRollout | undefined {
+  const { status, meta, generation, updateStrategy } = set;
+  if (updateStrategy !== 'RollingUpdate') return undefined;
+  if (meta.deleting !== undefined || status.observedGeneration < generation) return undefined;
+  const first = firstAwaited(set, slots);
+  if (!first || !isAwaited(first)) return undefined;
+  const isOutdated = ({ pod, ordinal }: Slot): boolean => pod?.revision !== targetRevision(set, ordinal);
+  const starting = isStarting(first, now);
+  if (isOutdated(first))
+    return { by: 'outdated', starting, pods: slots.filter((slot) => isAwaited(slot) && isOutdated(slot)) };
+  const isNew =
+    status.updateRevision !== status.currentRevision && first.pod?.revision === status.updateRevision;
+  if (!isNew || (starting && now < firstFailedProbe(first))) return undefined;
+  return { by: 'template', starting, pods: [first] };
+}
+
+/**
+ * Returns the pod that the controller is waiting for. With the Parallel policy, this is normally an updated pod. If maxUnavailable is set,
+ * unready outdated pods can exhaust that budget and then never get replaced (kubernetes/kubernetes#137409).
+ */
+function firstAwaited(set: StatefulSet, slots: readonly Slot[]): Slot | undefined {
+  const unready = slots.filter((slot) => !isAvailable(slot));
+  if (set.podManagementPolicy !== 'Parallel') return unready[0];
+  const { maxUnavailable: most = 1, replicas, status } = set;
+  const budget = typeof most === 'number' ? most : Math.floor((parseInt(most) * replicas) / 100);
+  if (unready.length < budget || !unready.every(isAwaited)) return undefined;
+  const updated = unready.findLast(({ pod }) => pod?.revision === status.updateRevision);
+  return updated ?? (set.maxUnavailable === undefined ? undefined : unready.at(-1));
+}
+
+/** Returns the revision that the controller gives to a new pod at this ordinal. */
+export function targetRevision({ start, partition, status }: StatefulSet, ordinal: number): string {
+  return ordinal < start + partition ? status.currentRevision : status.updateRevision;
+}
+
+/** Returns whether the controller waits for the pod to become ready. Pods in phase Failed or Succeeded are re-created instead. */
+function isAwaited({ state, reasons, pod }: Slot): boolean {
+  if (!pod || isAvailable({ state, reasons }) || state === 'terminating') return false;
+  // The pod will be ready after minReadySeconds.
+  if (reasons.some(({ code }) => code === 'settling')) return false;
+  return pod.phase !== 'Failed' && pod.phase !== 'Succeeded';
+}
+
+/** Returns whether a pod is still within the time allowed for scheduling and startup. */
+function isStarting({ state, reasons: [first] }: Slot, now: number): boolean {
+  if (state !== 'starting' && state !== 'pending') return false;
+  return first?.code === 'startingUp' ? now < first.probedAt : first === undefined;
+}
+
+/** How long (ms) the first probe may take. Includes a margin, because start times are rounded down to seconds. */
+const FIRST_PROBE = 1000;
+
+/** Returns the deadline for the pod's first probe (ms since 1970). If the pod isn't ready by then, the probe has failed. */
+export function firstFailedProbe({ pod }: Slot): number {
+  const times = pod?.containers.flatMap(({ probedFrom }) => probedFrom ?? []) ?? [];
+  return times.length > 0 ? Math.min(...times) + FIRST_PROBE : Infinity;
+}

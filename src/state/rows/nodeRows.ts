@@ -1,0 +1,80 @@
+import { problemRow } from './childRows.ts';
+import { formatKey } from './keys.ts';
+import { compareNames, parseOrdinal } from '../objects/names.ts';
+import type { Node, Pod, SetObject } from '../objects/objects.ts';
+import { place } from '../members/placement.ts';
+import { isUpdated } from './memberRows.ts';
+import { explainPod, terminatingClaim } from '../causes/podReasons.ts';
+import { isNodeReady, podFacts, type StateFacts } from '../members/podState.ts';
+import type { NodePodRow, NodeRow, ProblemRow } from './rows.ts';
+import { setRef, targetRef } from '../objects/refs.ts';
+import { expectStateChange, podSources } from './setRows.ts';
+import type { RowSources } from './storeView.ts';
+
+export function nodeRows(sources: RowSources): readonly (NodeRow | ProblemRow)[] {
+  const nodes = sources.view.nodes ?? [];
+  return [...nodes.map((node) => nodeRow(node, sources)), ...problemRow(sources, '', 'nodes')];
+}
+
+function nodeRow(node: Node, sources: RowSources): NodeRow {
+  const known = sources.nodeRows?.get(node.meta.name);
+  if (known) return known;
+  const row = newNodeRow(node, sources);
+  sources.nodeRows?.set(node.meta.name, row);
+  return row;
+}
+
+function newNodeRow(node: Node, { view, unlisted }: RowSources): NodeRow {
+  const { name } = node.meta;
+  const pods = view.podsOn(name).length;
+  return {
+    kind: 'node',
+    key: formatKey({ kind: 'node', context: view.context, name }),
+    expandable: pods > 0,
+    ...targetRef(view),
+    name,
+    uid: node.meta.uid,
+    ready: isNodeReady(node),
+    unschedulable: node.unschedulable,
+    taints: node.taints.map(({ key, value, effect }) => `${value ? `${key}=${value}` : key}:${effect}`),
+    ...(unlisted?.('pods') ? {} : { pods }),
+  };
+}
+
+/** Returns the pods on a node, sorted by name. Pods of DaemonSets come first. */
+export function nodePodRows(node: string, sources: RowSources): readonly NodePodRow[] {
+  const { view } = sources;
+  const pods = view.podsOn(node).map((pod) => ({ pod, set: view.set(pod.meta.owner?.uid ?? '') }));
+  const rank = ({ pod }: { pod: Pod }): number => (pod.meta.owner?.kind === 'DaemonSet' ? 0 : 1);
+  pods.sort(
+    (a, b) =>
+      rank(a) - rank(b) ||
+      compareNames(a.pod.meta.name, b.pod.meta.name) ||
+      compareNames(a.pod.meta.namespace, b.pod.meta.namespace),
+  );
+  return pods.map(({ pod, set }) => nodePodRow(pod, set, sources));
+}
+
+function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): NodePodRow {
+  const { view } = sources;
+  const ordinal = set?.kind === 'StatefulSet' ? parseOrdinal(set.meta.name, pod.meta.name) : undefined;
+  const facts = podStateOnNode(pod, set, sources);
+  expectStateChange(facts, sources);
+  return {
+    kind: 'nodePod',
+    key: formatKey({ kind: 'nodePod', context: view.context, uid: pod.meta.uid }),
+    expandable: false,
+    ...(set ? { set: setRef(set, view) } : {}),
+    ...(ordinal === undefined ? {} : { ordinal }),
+    ...facts,
+    ...terminatingClaim([{ pod }], view),
+    pod: podFacts(pod, view, set ? isUpdated(set, pod) : true),
+  };
+}
+
+/** Returns the state of a pod. Works even if its set hasn't been listed. */
+export function podStateOnNode(pod: Pod, set: SetObject | undefined, { view, now }: RowSources): StateFacts {
+  const node = view.node(pod.targetNode ?? '');
+  const exclusions = set?.kind === 'DaemonSet' && node ? place(set.placement, node).reasons : [];
+  return explainPod(pod, set?.minReadySeconds ?? 0, podSources(view), now, exclusions);
+}

@@ -1,0 +1,87 @@
+import * as l10n from '@vscode/l10n';
+import { formatDuration } from '../../base/duration.ts';
+import { isProblem } from '../causes/podReasons.ts';
+import type { StateFacts } from '../members/podState.ts';
+import type { NodePodRow, PlaceRow, PlaceState, Reason, SlotRow } from './rows.ts';
+import { causeText } from '../causes/causeText.ts';
+import { reasonText, stateText } from '../causes/reasonText.ts';
+import {
+  contextValue,
+  join,
+  restartsText,
+  stateIcon,
+  warningIcon,
+  withClaimWarning,
+  type RowText,
+} from './rowText.ts';
+import { nearLimitText, usageLines } from './usageText.ts';
+
+type PodRow = SlotRow | PlaceRow | NodePodRow;
+
+/** For example `Insufficient cpu on 4 of 6 nodes · Pending`. */
+export function podText(row: PodRow): RowText {
+  const { state, reasons, pod } = row;
+  const containers = pod && pod.total > 1 ? l10n.t('{0}/{1} containers', pod.ready, pod.total) : '';
+  const restarts = restartsText(pod?.restarts ?? 0);
+  const recreated = row.kind !== 'nodePod' && state === 'ready' ? recreatedText(row.recreatedIn) : '';
+  const revision = pod && !pod.updated ? l10n.t('old revision') : '';
+  const details = reasons.map(reasonText);
+  const status = pod?.status ?? stateOf(row);
+  const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
+  const text = {
+    noun: row.kind === 'place' ? l10n.t('Node') : l10n.t('Pod'),
+    label: labelOf(row),
+    description: join(placeText(row), containers, nearLimitText(row.usage), restarts, revision, recreated),
+    ...iconOf(row),
+    contextValue: contextValue(row.kind, ['pod', pod !== undefined], ['forwardable', state !== 'excluded']),
+    tooltip: [
+      titleOf(row),
+      ...(pod?.node ? [l10n.t('Node {0}', pod.node)] : []),
+      join(isRepeated ? '' : status, containers, restarts, revision, recreated),
+      ...details,
+      ...usageLines(row.usage),
+    ].filter(Boolean),
+  };
+  return withClaimWarning(text, row.terminatingClaim);
+}
+
+function labelOf(row: PodRow): string {
+  if (row.kind === 'slot') return row.name;
+  return row.kind === 'place' ? row.node : row.pod.ref.name;
+}
+
+function titleOf(row: PodRow): string {
+  if (row.pod) return l10n.t('Pod {0}', `${row.pod.ref.namespace}/${row.pod.ref.name}`);
+  if (row.kind === 'slot') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
+  return l10n.t('Node {0}', labelOf(row));
+}
+
+function iconOf(row: PodRow): Pick<RowText, 'icon' | 'color'> {
+  const icon = stateIcon(row.state);
+  if (isProblem(row)) return row.state === 'starting' ? warningIcon : icon;
+  if (row.state === 'missing') return stateIcon('waiting');
+  return row.state === 'pending' ? { icon: icon.icon } : icon;
+}
+
+/** Returns the cause and the state. Omits the state if the cause implies it. */
+export function placeText(facts: StateFacts): string {
+  const [first] = facts.reasons;
+  if (!first || first.code === 'startingUp') return stateOf(facts);
+  return join(causeText(first), impliesState(facts.state, first) ? '' : stateOf(facts));
+}
+
+function impliesState(state: PlaceState, reason: Reason): boolean {
+  if (state === 'excluded' || reason.code === 'waitsForOrdinal' || reason.code === 'settling') return true;
+  return reason.code === 'container' && reason.reason === 'NotReady' && !reason.ended;
+}
+
+function stateOf(facts: StateFacts): string {
+  return facts.state === 'missing' && !isProblem(facts) ? l10n.t('Not created yet') : stateText(facts.state);
+}
+
+function recreatedText(ms: number | undefined): string {
+  if (ms === undefined) return '';
+  // Show tenths of a second, because most re-creations take only a few seconds.
+  const duration = ms < 10_000 ? l10n.t('{0} s', (ms / 1000).toFixed(1)) : formatDuration(ms);
+  return l10n.t('re-created in {0}', duration);
+}

@@ -1,0 +1,139 @@
+import { detailRows, problemRow, retainedGroup, retainedInNamespace, retainedRows } from './childRows.ts';
+import { formatKey, parseKey, type RowKey } from './keys.ts';
+import type { SetObject } from '../objects/objects.ts';
+import { nodePodRows, nodeRows } from './nodeRows.ts';
+import { foldedRows, leftoverRows, placeParent, placeRows } from './memberRows.ts';
+import type { Row } from './rows.ts';
+import { namespaceRows, setRows, slotsOf, coverageOf } from './setRows.ts';
+import type { RowSources, StoreView } from './storeView.ts';
+
+export type TreeName = 'sets' | 'nodes';
+
+/** Returns the top-level rows of a tree. Includes all namespaces if `namespaces` is omitted. */
+export function rootRows(
+  tree: TreeName,
+  sources: RowSources,
+  namespaces: readonly string[] | undefined,
+): readonly Row[] {
+  if (tree === 'nodes') return nodeRows(sources);
+  const problems = ['statefulsets', 'daemonsets', 'pods'].flatMap((what) => problemRow(sources, '', what));
+  return [...problems, ...namespaceRows(sources, namespaces)];
+}
+
+/**
+ * Returns the rows below `key`, or none if its object no longer exists. Reads only objects below `key`, so it's fast even in large
+ * clusters.
+ */
+export function childRows(key: string, sources: RowSources): readonly Row[] {
+  const parsed = parseKey(key);
+  if (!parsed) return [];
+  switch (parsed.kind) {
+    case 'namespace':
+      return [...setRows(sources, parsed.name), ...retainedGroup(parsed.name, sources)];
+    case 'retained':
+      return retainedInNamespace(key, parsed.name, sources);
+    case 'set':
+    case 'fold':
+    case 'group':
+    case 'slot':
+    case 'place':
+      return rowsOfSet(key, parsed, sources);
+    case 'node':
+      return nodePodRows(parsed.name, sources);
+    case 'nodePod':
+    case 'claim':
+    case 'container':
+    case 'warning':
+    case 'problem':
+      return [];
+  }
+}
+
+type SetKey = Extract<RowKey, { kind: 'set' | 'fold' | 'group' | 'slot' | 'place' }>;
+
+function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly Row[] {
+  const set = sources.view.set(parsed.uid);
+  if (!set) return [];
+  switch (parsed.kind) {
+    case 'set':
+      return placeRows(set, sources);
+    case 'fold':
+      return foldedRows(set, parsed.of, sources);
+    case 'group':
+      if (set.kind !== 'StatefulSet') return [];
+      return parsed.group === 'leftoverPods' ? leftoverRows(set, sources) : retainedRows(key, set, sources);
+    case 'slot': {
+      if (set.kind !== 'StatefulSet') return [];
+      const { slots, leftovers } = slotsOf(set, sources);
+      const slot = [...slots, ...leftovers].find((s) => s.ordinal === parsed.ordinal);
+      return slot ? detailRows(key, { set, ordinal: slot.ordinal }, slot.pod, sources) : [];
+    }
+    case 'place': {
+      if (set.kind !== 'DaemonSet') return [];
+      const place = coverageOf(set, sources).places.find((p) => p.node === parsed.node);
+      return place ? detailRows(key, undefined, place.pod, sources) : [];
+    }
+  }
+}
+
+/** Returns the key of the parent row ('' is the root), or undefined if the row no longer exists. */
+export function parentKey(key: string, sources: RowSources): string | undefined {
+  const parsed = parseKey(key);
+  if (!parsed) return undefined;
+  const { view } = sources;
+  switch (parsed.kind) {
+    case 'namespace':
+    case 'node':
+      return '';
+    case 'retained':
+      return formatKey({ kind: 'namespace', context: parsed.context, name: parsed.name });
+    case 'set':
+    case 'slot':
+    case 'place': {
+      const set = view.set(parsed.uid);
+      return set && setOrPlaceParent(parsed, set, sources);
+    }
+    case 'fold':
+    case 'group':
+      return formatKey({ kind: 'set', context: parsed.context, uid: parsed.uid });
+    case 'nodePod':
+      return nodeKeyOf(view, parsed.uid);
+    case 'claim':
+    case 'container':
+    case 'warning':
+    case 'problem':
+      return parsed.parent;
+  }
+}
+
+function nodeKeyOf(view: StoreView, podUid: string): string | undefined {
+  const node = view.pod(podUid)?.targetNode;
+  return node === undefined ? undefined : formatKey({ kind: 'node', context: view.context, name: node });
+}
+
+function setOrPlaceParent(
+  key: Extract<RowKey, { kind: 'set' | 'slot' | 'place' }>,
+  set: SetObject,
+  sources: RowSources,
+): string | undefined {
+  switch (key.kind) {
+    case 'set':
+      return formatKey({ kind: 'namespace', context: key.context, name: set.meta.namespace });
+    case 'slot':
+      return placeParent(set, key.ordinal, sources);
+    case 'place':
+      return placeParent(set, key.node, sources);
+  }
+}
+
+export function rowOf(
+  tree: TreeName,
+  key: string,
+  sources: RowSources,
+  namespaces: readonly string[] | undefined,
+): Row | undefined {
+  const parent = parentKey(key, sources);
+  if (parent === undefined) return undefined;
+  const siblings = parent === '' ? rootRows(tree, sources, namespaces) : childRows(parent, sources);
+  return siblings.find((row) => row.key === key);
+}

@@ -1,0 +1,394 @@
+import type { ErrorData } from '../../base/errors.ts';
+import type { PortFacts } from '../objects/objects.ts';
+import type { Usage } from '../objects/usage.ts';
+
+/** Identifies a server and user. The context name isn't enough, because the kubeconfig may later use that name for another server. */
+export interface TargetRef {
+  readonly context: string;
+  /**
+   * A fingerprint of the server and user, from `cluster/targetId.ts`. If undefined, each command looks up the context's current server and
+   * user.
+   */
+  readonly targetId?: string;
+}
+
+/** A StatefulSet or DaemonSet, identified by its UID. The names are for display and for API paths. */
+export interface SetRef extends TargetRef {
+  readonly kind: 'StatefulSet' | 'DaemonSet';
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** The pod of a row. Commands send the UID as a precondition. */
+export interface PodRef extends TargetRef {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+export interface NodeRef extends TargetRef {
+  readonly name: string;
+}
+
+/**
+ * Why a rolling update can't continue.
+ * - `outdated`: the unready pods have an outdated revision, so deleting them helps.
+ * - `template`: the first unready pod already has the new revision, so the pod template itself is broken.
+ */
+export type RolloutBlocker = 'outdated' | 'template';
+
+/** The state of a pod, or of the ordinal or node where a pod is expected. */
+export type PlaceState =
+  | 'ready'
+  | 'notReady' // running, but not yet Ready for minReadySeconds
+  | 'starting' // scheduled, but not all containers have started
+  | 'pending' // not scheduled
+  | 'failing' // a container can't start or crashes, or the pod has failed
+  | 'terminating'
+  | 'missing' // expected, but doesn't exist
+  | 'waiting' // will be created when the pods with lower ordinals are ready
+  | 'misscheduled' // runs on an excluded node
+  | 'excluded' // the DaemonSet doesn't run on this node
+  | 'loading' // pods haven't been listed yet
+  | 'unknown'; // no permission to list pods
+
+/** The order of rows that group pods by state. Also determines which pod is mentioned in a set's row. */
+export const WORST_FIRST: readonly PlaceState[] = [
+  'failing',
+  'missing',
+  'pending',
+  'misscheduled',
+  'notReady',
+  'starting',
+  'terminating',
+  'waiting',
+  'unknown',
+  'loading',
+  'ready',
+  'excluded',
+];
+
+/** Why a pod has its state. `wording/` turns this into text. */
+export type Reason =
+  | { readonly code: 'waitsForOrdinal'; readonly pod: string; readonly state: PlaceState }
+  | { readonly code: 'nodeName'; readonly want: string }
+  | { readonly code: 'nodeSelector'; readonly key: string; readonly want: string; readonly have?: string }
+  | { readonly code: 'nodeAffinity'; readonly expression: string; readonly invalid: boolean }
+  | { readonly code: 'taint'; readonly key: string; readonly value: string; readonly effect: string }
+  | { readonly code: 'event'; readonly reason: string; readonly message: string }
+  | { readonly code: 'unschedulable'; readonly message: string }
+  | { readonly code: 'schedulingGated' }
+  | {
+      readonly code: 'claim';
+      readonly name: string;
+      readonly phase: string;
+      readonly deleting: boolean;
+      /** The controller's explanation. */
+      readonly message?: string;
+    }
+  | { readonly code: 'noDefaultStorageClass' | 'noMatchingVolume'; readonly claim: string }
+  | {
+      readonly code: 'container';
+      readonly name: string;
+      /** As shown by kubectl, for example `CrashLoopBackOff`. */
+      readonly reason: string;
+      readonly message?: string;
+      readonly init?: boolean;
+      /** How the container last exited. Present only if that exit explains why the container isn't running. */
+      readonly ended?: { readonly reason: string; readonly exitCode: number; readonly message?: string };
+      readonly memoryLimit?: string;
+    }
+  | { readonly code: 'failed'; readonly reason: string; readonly message?: string }
+  | { readonly code: 'setDeleting' }
+  | { readonly code: 'notObserved' } // the controller hasn't processed this generation yet
+  /** `isAvailable` is set if the pod would be ready according to its own status. */
+  | { readonly code: 'nodeNotReady'; readonly node?: string; readonly isAvailable?: true }
+  | { readonly code: 'nodeGone' } // its node was deleted
+  /**
+   * The container is running. Before `until`, failing probes are normal. At `probedAt`, its startup or readiness probe reaches its
+   * `failureThreshold`. Both times are in ms since 1970.
+   */
+  | { readonly code: 'startingUp'; readonly until: number; readonly probedAt: number }
+  /** The pod is Ready. At `until` (ms since 1970), it will have been Ready for minReadySeconds. */
+  | { readonly code: 'settling'; readonly until: number };
+
+/** The columns of `kubectl get pods`, and the data that commands need. */
+export interface PodFacts {
+  readonly ref: PodRef;
+  readonly status: string;
+  readonly ready: number;
+  readonly total: number;
+  readonly restarts: number;
+  readonly node?: string;
+  /** When the pod was created (ms since 1970). */
+  readonly created: number;
+  readonly deleting?: number;
+  readonly readySince?: number;
+  readonly containers: readonly string[];
+  readonly ports: readonly PortFacts[];
+  /** Whether the pod has the latest revision. */
+  readonly updated: boolean;
+}
+
+interface RowBase {
+  /** Unique within its view. Used as the ID of the tree item. */
+  readonly key: string;
+  readonly expandable: boolean;
+}
+
+interface MeasuredRow extends RowBase {
+  /** CPU and memory usage. For a node, this is the total for its DaemonSet pods. Absent if the cluster has no metrics. */
+  readonly usage?: Usage;
+}
+
+/** The row of a set or a pod. */
+interface WorkloadRow extends MeasuredRow {
+  /** A claim that is being deleted while a pod of this row still uses it. */
+  readonly terminatingClaim?: string;
+}
+
+export interface NamespaceRow extends RowBase {
+  readonly kind: 'namespace';
+  readonly context: string;
+  readonly name: string;
+  readonly sets: number;
+  /** The number of sets that have unready pods. */
+  readonly notReady: number;
+  /** The number of claims left behind by deleted StatefulSets. Absent if there are none. */
+  readonly retained?: number;
+}
+
+/** The unready pod that is mentioned in the row of its set. */
+export interface UnreadyPlace {
+  /** The name of the pod. For a DaemonSet, the name of the pod's node. */
+  readonly place: string;
+  /** False while the pod is being created, started or replaced. */
+  readonly isProblem: boolean;
+  readonly state: PlaceState;
+  readonly reason?: Reason;
+  readonly podUid?: string;
+}
+
+export interface StatefulSetRow extends WorkloadRow {
+  readonly kind: 'statefulset';
+  readonly set: SetRef;
+  readonly ready: number;
+  readonly replicas: number;
+  readonly updated: number;
+  readonly rolling: boolean;
+  /** The first pod that stops a rolling update, and the reason. `starting` is true if the pod may still become ready. */
+  readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
+  /** Whether the partition excludes some pods from the update. */
+  readonly held: boolean;
+  readonly hasClaims?: true;
+  readonly deleting: boolean;
+  readonly unready?: UnreadyPlace;
+  readonly ports: readonly PortFacts[];
+}
+
+export interface DaemonSetRow extends WorkloadRow {
+  readonly kind: 'daemonset';
+  readonly set: SetRef;
+  readonly ready: number;
+  /** The number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
+  readonly eligible?: number;
+  /** The number of nodes that should run a pod, according to the controller. Always available. */
+  readonly desired: number;
+  readonly excluded: number;
+  readonly updated: number;
+  readonly rolling: boolean;
+  readonly deleting: boolean;
+  readonly unready?: UnreadyPlace;
+  readonly ports: readonly PortFacts[];
+}
+
+/** An ordinal of a StatefulSet, with or without a pod. */
+export interface SlotRow extends WorkloadRow {
+  readonly kind: 'slot';
+  readonly set: SetRef;
+  readonly ordinal: number;
+  readonly name: string;
+  readonly state: PlaceState;
+  readonly reasons: readonly Reason[];
+  readonly pod?: PodFacts;
+  readonly ports: readonly PortFacts[];
+  /** Time (ms) from the deletion of the previous pod until this pod was ready. Absent if that wasn't observed. */
+  readonly recreatedIn?: number;
+}
+
+/** A node of a DaemonSet, with or without a pod. */
+export interface PlaceRow extends WorkloadRow {
+  readonly kind: 'place';
+  readonly set: SetRef;
+  readonly node: string;
+  readonly state: PlaceState;
+  readonly reasons: readonly Reason[];
+  readonly pod?: PodFacts;
+  readonly ports: readonly PortFacts[];
+  readonly recreatedIn?: number;
+}
+
+/** A row that groups the excluded nodes of a DaemonSet. Large sets also use these rows to group their pods by state. */
+export interface FoldRow extends RowBase {
+  readonly kind: 'fold';
+  readonly set: SetRef;
+  readonly of: PlaceState;
+  readonly count: number;
+}
+
+/**
+ * A row that groups a set's claims (*Retained volumes*) or pods (*Leftover pods*) with out-of-range ordinals. If `set` is absent, the row
+ * groups the claims of deleted sets.
+ */
+export interface GroupRow extends RowBase {
+  readonly kind: 'group';
+  readonly set?: SetRef;
+  readonly group: 'retainedVolumes' | 'leftoverPods';
+  readonly count: number;
+}
+
+export interface ClaimRow extends RowBase {
+  readonly kind: 'claim';
+  readonly context: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** The phase of the claim, `Missing` if it doesn't exist, or `Loading` until claims have been listed. */
+  readonly phase: string;
+  readonly size: string;
+  readonly storageClass?: string;
+  readonly deleting: boolean;
+  /** The claim's UID. Set only if no pod uses the claim anymore. */
+  readonly retained?: string;
+}
+
+export interface ContainerRow extends RowBase {
+  readonly kind: 'container';
+  readonly pod: PodRef;
+  readonly name: string;
+  readonly status: string;
+  readonly message?: string;
+  /** Why the container is failing. Absent if it is running but not ready. */
+  readonly cause?: Reason;
+  readonly restarts: number;
+}
+
+export interface WarningRow extends RowBase {
+  readonly kind: 'warning';
+  readonly reason: string;
+  readonly message: string;
+  readonly count: number;
+  readonly last: number;
+  /** Time since `last` in ms, rounded down to a whole minute. */
+  readonly age?: number;
+}
+
+export interface NodeRow extends MeasuredRow, NodeRef {
+  readonly kind: 'node';
+  readonly uid: string;
+  readonly ready: boolean;
+  readonly unschedulable: boolean;
+  readonly taints: readonly string[];
+  /** The number of pods on the node. Absent until pods have been listed. */
+  readonly pods?: number;
+}
+
+/** A pod below its node in the Nodes view. */
+export interface NodePodRow extends WorkloadRow {
+  readonly kind: 'nodePod';
+  readonly set?: SetRef;
+  readonly ordinal?: number;
+  readonly state: PlaceState;
+  readonly reasons: readonly Reason[];
+  readonly pod: PodFacts;
+}
+
+/** Explains why rows can't be shown. */
+export interface ProblemRow extends RowBase {
+  readonly kind: 'problem';
+  /** The plural name of the resource in the API: `nodes`, `persistentvolumeclaims`, … */
+  readonly what: string;
+  readonly error: ErrorData;
+}
+
+export type ForwardState =
+  | { readonly is: 'starting' }
+  | { readonly is: 'listening' }
+  | { readonly is: 'waiting'; readonly why: string }
+  | { readonly is: 'closed'; readonly why: string };
+
+export interface ForwardRow extends RowBase {
+  readonly kind: 'forward';
+  readonly id: string;
+  /** The ID of the parent {@link ForwardSetRow}. */
+  readonly memberOf?: string;
+  readonly context: string;
+  /** Address of the API server. */
+  readonly server: string;
+  readonly namespace: string;
+  /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
+  readonly place: string;
+  /** Number or name of the container port. */
+  readonly remotePort: number | string;
+  readonly localPort: number;
+  /** The local port that was requested. Set only if that port was unavailable. */
+  readonly wantedPort?: number;
+  readonly address: string;
+  readonly exposed: boolean;
+  readonly state: ForwardState;
+  readonly connections: number;
+  /** Why the last connection failed. Absent once a connection succeeds. */
+  readonly lastError?: string;
+}
+
+/** The forwards to all pods of a set. */
+export interface ForwardSetRow extends RowBase {
+  readonly kind: 'forwardSet';
+  readonly id: string;
+  readonly context: string;
+  readonly namespace: string;
+  /** The name of the set. */
+  readonly place: string;
+  readonly remotePort: number | string;
+  /** The requested port for the first pod. */
+  readonly localPort: number;
+  /** The actual local ports, by ordinal or node. */
+  readonly memberPorts: Readonly<Record<string, number>>;
+  readonly forwards: readonly ForwardRow[];
+}
+
+/** A proxy that reaches Services and pods by their names in the cluster. */
+export interface NamesRow extends RowBase {
+  readonly kind: 'names';
+  readonly id: string;
+  readonly context: string;
+  /** Address of the API server. */
+  readonly server: string;
+  readonly namespaces: readonly string[];
+  readonly localPort: number;
+  readonly address: string;
+  readonly state: ForwardState;
+  readonly connections: number;
+  /** Why the last connection to a pod failed. Absent once a connection succeeds. */
+  readonly lastError?: string;
+  /** Why the last client was rejected. Includes the name that the client requested. */
+  readonly rejected?: string;
+}
+
+export type Row =
+  | NamespaceRow
+  | StatefulSetRow
+  | DaemonSetRow
+  | SlotRow
+  | PlaceRow
+  | FoldRow
+  | GroupRow
+  | ClaimRow
+  | ContainerRow
+  | WarningRow
+  | NodeRow
+  | NodePodRow
+  | ProblemRow
+  | ForwardRow
+  | ForwardSetRow
+  | NamesRow;

@@ -1,0 +1,254 @@
+import { coverage, type Coverage, type CoverageSources, type Place } from '../members/nodeMembers.ts';
+import { formatKey } from './keys.ts';
+import { compareNames, parseOrdinal } from '../objects/names.ts';
+import type { Claim, DaemonSet, SetObject, StatefulSet } from '../objects/objects.ts';
+import { setRef } from '../objects/refs.ts';
+import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
+import {
+  WORST_FIRST,
+  type DaemonSetRow,
+  type NamespaceRow,
+  type PlaceState,
+  type SetRef,
+  type StatefulSetRow,
+  type UnreadyPlace,
+} from './rows.ts';
+import { isInRange, slots, type Slot, type Slots, type SlotSources } from '../members/ordinalMembers.ts';
+import { isProblem, terminatingClaim, type PodSources } from '../causes/podReasons.ts';
+import { isNodeReady, type StateFacts } from '../members/podState.ts';
+import type { RowSources, StoreView, TimedRow } from './storeView.ts';
+
+export function setKey(set: SetRef): string {
+  return formatKey({ kind: 'set', context: set.context, uid: set.uid });
+}
+
+export function podSources(view: StoreView): PodSources {
+  return {
+    warningsOf: (uid) => view.warningsOf(uid),
+    claim: (namespace, name) => view.claim(namespace, name),
+    ...(view.nodes ? { node: (name: string) => view.node(name) } : {}),
+  };
+}
+
+export function slotsOf(set: StatefulSet, sources: RowSources): Slots {
+  const { view, now, places } = sources;
+  const read = (): Slots => slots(set, { ...setSources(set, sources), claims: view.claimsOf(set) }, now);
+  const found = (places?.get(set) as Slots | undefined) ?? read();
+  places?.set(set, found);
+  for (const slot of found.slots) {
+    expectStateChange(slot, sources);
+    const probed = firstFailedProbe(slot);
+    if (sources.now < probed) sources.expectChange?.(probed);
+  }
+  for (const slot of found.leftovers) expectStateChange(slot, sources);
+  return found;
+}
+
+export function coverageOf(set: DaemonSet, sources: RowSources): Coverage {
+  const { view, now, places } = sources;
+  const read = (): Coverage => coverage(set, { ...setSources(set, sources), nodes: view.nodes }, now);
+  const found = (places?.get(set) as Coverage | undefined) ?? read();
+  places?.set(set, found);
+  for (const place of found.places) expectStateChange(place, sources);
+  return found;
+}
+
+type SetSources = Omit<SlotSources & CoverageSources, 'claims' | 'nodes'>;
+
+function setSources({ meta }: SetObject, { view, unlisted }: RowSources): SetSources {
+  return {
+    ...podSources(view),
+    pods: view.podsOf(meta.uid),
+    unlisted: unlisted?.('pods', meta.namespace),
+  };
+}
+
+/** Schedules an update for states that change with time rather than through an event. */
+export function expectStateChange({ reasons }: StateFacts, sources: RowSources): void {
+  for (const reason of reasons) {
+    if ('until' in reason) sources.expectChange?.(reason.until);
+    if (reason.code === 'startingUp' && sources.now < reason.probedAt)
+      sources.expectChange?.(reason.probedAt);
+  }
+}
+
+/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads no pods except those on failed nodes. */
+export function namespaceRows(sources: RowSources, namespaces?: readonly string[]): readonly NamespaceRow[] {
+  const { context } = sources.view;
+  const found = new Map<string, { sets: number; notReady: number; retained?: number }>();
+  const inOutage = setsInOutage(sources.view);
+  for (const set of sources.view.sets(namespaces)) {
+    const counts = found.get(set.meta.namespace) ?? { sets: 0, notReady: 0 };
+    counts.sets += 1;
+    if (!isReady(set) || inOutage.has(set.meta.uid)) counts.notReady += 1;
+    found.set(set.meta.namespace, counts);
+  }
+  for (const { meta } of retainedClaims(sources, namespaces)) {
+    const counts = found.get(meta.namespace) ?? { sets: 0, notReady: 0 };
+    found.set(meta.namespace, { ...counts, retained: (counts.retained ?? 0) + 1 });
+  }
+  return [...found]
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([name, counts]) => ({
+      kind: 'namespace',
+      key: formatKey({ kind: 'namespace', context, name }),
+      expandable: true,
+      context,
+      name,
+      ...counts,
+    }));
+}
+
+/** Returns the unused claims of deleted sets. Skips namespaces whose sets haven't been listed yet. */
+export function retainedClaims(
+  sources: RowSources,
+  namespaces: readonly string[] | undefined,
+): readonly Claim[] {
+  const claims = sources.view.retainedClaims(namespaces);
+  return unused(
+    claims.filter(({ meta }) => sources.hasSets?.(meta.namespace) ?? true),
+    sources,
+  );
+}
+
+/** Returns the claims that no pod uses, according to the server. */
+export function unused(claims: readonly Claim[], sources: RowSources): readonly Claim[] {
+  return claims.filter((claim) => sources.isUnused?.(claim));
+}
+
+function isReady(set: SetObject): boolean {
+  return set.status.ready >= (set.kind === 'StatefulSet' ? set.replicas : set.status.desired);
+}
+
+/**
+ * Returns the UIDs of sets with pods on failed nodes. Their status may not show the outage: the pods can stay Ready, and the DaemonSet
+ * controller lowers the desired number of pods.
+ */
+function setsInOutage(view: StoreView): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (const node of view.nodes ?? []) {
+    if (isNodeReady(node)) continue;
+    for (const { meta } of view.podsOn(node.meta.name)) {
+      if (!meta.owner || found.has(meta.owner.uid)) continue;
+      const set = view.set(meta.owner.uid);
+      const isLeftover =
+        set?.kind === 'StatefulSet' && !isInRange(set, parseOrdinal(set.meta.name, meta.name) ?? -1);
+      if (!isLeftover) found.add(meta.owner.uid);
+    }
+  }
+  return found;
+}
+
+export function setRows(sources: RowSources, namespace: string): readonly (StatefulSetRow | DaemonSetRow)[] {
+  const sets = [...sources.view.sets([namespace])];
+  sets.sort((a, b) => compareNames(a.meta.name, b.meta.name) || -compareNames(a.kind, b.kind));
+  return sets.map((set) => setRow(set, sources));
+}
+
+export function setRow(set: SetObject, sources: RowSources): StatefulSetRow | DaemonSetRow {
+  const known = sources.setRows?.get(set.meta.uid);
+  const current = known && known.until > sources.now ? known : timedRow(set, sources);
+  sources.setRows?.set(set.meta.uid, current);
+  sources.expectChange?.(current.until);
+  return current.row;
+}
+
+function timedRow(set: SetObject, sources: RowSources): TimedRow<StatefulSetRow | DaemonSetRow> {
+  let until = Infinity;
+  const timed = { ...sources, expectChange: (at: number) => (until = Math.min(until, at)) };
+  const row = set.kind === 'StatefulSet' ? statefulSetRow(set, timed) : daemonSetRow(set, timed);
+  return { row, until };
+}
+
+/** While pods are loading, the row of a ready set shows only its status. Checking its pods after each page would slow down loading. */
+function isStatusEnough(set: SetObject, { unlisted }: RowSources): boolean {
+  return set.status.ready > 0 && isReady(set) && unlisted?.('pods', set.meta.namespace) === 'loading';
+}
+
+function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
+  const ref = setRef(set, sources.view);
+  const found = isStatusEnough(set, sources) ? undefined : slotsOf(set, sources);
+  const ordinals = found?.slots ?? [];
+  const blocked = blockedRollout(set, ordinals, sources.now);
+  return {
+    kind: 'statefulset',
+    key: setKey(ref),
+    expandable: !found || ordinals.length + found.leftovers.length + found.retained.length > 0,
+    set: ref,
+    // Use the status until pods have been listed.
+    ready: sources.unlisted?.('pods', set.meta.namespace)
+      ? set.status.ready
+      : ordinals.filter((slot) => slot.state === 'ready').length,
+    replicas: set.replicas,
+    updated: set.status.updated,
+    rolling: isRolling(set),
+    held: set.partition > 0 && set.updateStrategy === 'RollingUpdate',
+    ...(set.claimTemplates.length > 0 ? { hasClaims: true } : {}),
+    ...(blocked
+      ? { blocked: { by: blocked.by, pod: blocked.pods[0]?.name ?? '', starting: blocked.starting } }
+      : {}),
+    deleting: set.meta.deleting !== undefined,
+    ...unready(ordinals, ({ name }) => name, set.podManagementPolicy !== 'Parallel'),
+    ...terminatingClaim(ordinals.concat(found?.leftovers ?? []), sources.view),
+    ports: set.ports,
+  };
+}
+
+/** Returns whether a rolling update is in progress. Pods that stay outdated because of a partition or OnDelete don't count. */
+function isRolling({ status, ...set }: StatefulSet): boolean {
+  const moving = status.updateRevision !== status.currentRevision && set.updateStrategy === 'RollingUpdate';
+  return moving && status.updated < set.replicas - set.partition;
+}
+
+function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
+  const ref = setRef(set, sources.view);
+  const found = isStatusEnough(set, sources) ? undefined : coverageOf(set, sources);
+  const { desired, current, updated } = set.status;
+  return {
+    kind: 'daemonset',
+    key: setKey(ref),
+    expandable: !found || found.places.length > 0,
+    set: ref,
+    ready: !found || sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : found.counts.ready,
+    ...(found?.eligible === undefined ? {} : { eligible: found.eligible }),
+    desired,
+    excluded: found?.counts.excluded ?? 0,
+    updated,
+    rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
+    deleting: set.meta.deleting !== undefined,
+    ...unready(found?.places ?? [], ({ node }) => node, false),
+    ...terminatingClaim(found?.places ?? [], sources.view),
+    ports: set.ports,
+  };
+}
+
+const SETTLED: ReadonlySet<PlaceState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
+
+/**
+ * Finds the unready pod to mention in a set's row. Pods with problems take precedence over those that are starting or terminating. In a
+ * tie, the first pod wins if `isOrdered` is true. Otherwise, the pod in the worst state wins.
+ */
+function unready<P extends Slot | Place>(
+  all: readonly P[],
+  nameOf: (place: P) => string,
+  isOrdered: boolean,
+): { readonly unready?: UnreadyPlace } {
+  const rank = (place: P): number =>
+    (isProblem(place) ? 0 : WORST_FIRST.length) + (isOrdered ? 0 : WORST_FIRST.indexOf(place.state));
+  let first: P | undefined;
+  for (const place of all) {
+    if (!SETTLED.has(place.state) && (!first || rank(place) < rank(first))) first = place;
+  }
+  if (!first) return {};
+  const { state, reasons, pod } = first;
+  const reason = reasons.find(({ code }) => code !== 'startingUp') ?? reasons[0];
+  return {
+    unready: {
+      place: nameOf(first),
+      isProblem: isProblem(first),
+      state,
+      ...(reason ? { reason } : {}),
+      ...(pod ? { podUid: pod.meta.uid } : {}),
+    },
+  };
+}

@@ -1,0 +1,105 @@
+import { readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
+import { UserError } from '../../base/errors.ts';
+import { kubeconfigPaths, loadKubeconfig, modifiedAt } from '../../kube/auth/kubeconfig.ts';
+import { targetId } from '../../kube/auth/clusterIdentity.ts';
+import type { Env, Kubeconfig, Target } from '../../kube/auth/types.ts';
+
+/** The kubeconfig in use, and the state of its files. */
+export class KubeconfigFiles {
+  readonly #paths: () => readonly string[];
+  #used: Promise<Kubeconfig> | undefined;
+  #newer: Promise<Kubeconfig | undefined> | undefined;
+  /** The modification times of the files at the last check. */
+  #modified: Promise<string> | undefined;
+
+  /** `setting` returns the kubeconfig files from the user's settings. */
+  constructor(setting: () => readonly string[], env: Env) {
+    this.#paths = () => kubeconfigPaths(setting(), env, homedir());
+  }
+
+  /**
+   * Returns the kubeconfig in use. Reads the files first if necessary. If the kubeconfig is replaced in the meantime, returns the new one.
+   * @throws UserError like `loadKubeconfig`
+   */
+  async load(): Promise<Kubeconfig> {
+    if (!this.#used) {
+      this.#modified = modifiedAt(this.#paths());
+      this.#used = this.#read();
+    }
+    const loading = this.#used;
+    try {
+      const kubeconfig = await loading;
+      if (this.#used === loading) return kubeconfig;
+    } catch (error) {
+      if (this.#used === loading || this.#used === undefined) {
+        // Read the files again next time, because the user may have corrected them.
+        this.#used = undefined;
+        throw error;
+      }
+    }
+    return this.load();
+  }
+
+  /** Reads the files, but doesn't use them yet. Returns undefined if the result is already outdated. */
+  async readNewer(): Promise<Kubeconfig | undefined> {
+    // A file may be incomplete while another program writes it.
+    const reading = this.#read().catch(() => undefined);
+    this.#newer = reading;
+    const read = await reading;
+    return this.#newer === reading ? read : undefined;
+  }
+
+  /** Switches to this kubeconfig. Pass undefined to have the files read again. */
+  use(kubeconfig: Kubeconfig | undefined): void {
+    this.#used = kubeconfig && Promise.resolve(kubeconfig);
+    this.#newer = undefined;
+  }
+
+  #read(): Promise<Kubeconfig> {
+    return loadKubeconfig(this.#paths(), { readFile: (path) => readFile(path, 'utf8') });
+  }
+
+  /** Returns whether a file was created, changed, replaced or removed since the last call to this method or to `load`. */
+  async haveChanged(): Promise<boolean> {
+    const [before, now] = await Promise.all([this.#modified, modifiedAt(this.#paths())]);
+    this.#modified = Promise.resolve(now);
+    return before !== now;
+  }
+}
+
+/**
+ * Returns whether a kubeconfig resolves to the same context, namespace, server, user and login as `known`.
+ * If `context` is undefined, uses the kubeconfig's current context.
+ */
+export function leadsTo(known: Target, kubeconfig: Kubeconfig, context: string | undefined): boolean {
+  const target = targetIn(kubeconfig, context);
+  return target !== undefined && isDeepStrictEqual(identity(known), identity(target));
+}
+
+function identity(target: Target): unknown {
+  const { name, namespace } = target.context;
+  return [
+    name,
+    namespace,
+    targetId(target),
+    target.user.password,
+    target.user.authProvider?.config['id-token'],
+  ];
+}
+
+/** Returns whether both targets have the same server and user. If not, the context needs a new session. */
+export function isSameDefinition({ cluster, user }: Target, other: Target): boolean {
+  return isDeepStrictEqual([cluster, user], [other.cluster, other.user]);
+}
+
+/** Returns undefined if the context is missing or invalid. */
+export function targetIn(kubeconfig: Kubeconfig, context: string | undefined): Target | undefined {
+  try {
+    return kubeconfig.target(context);
+  } catch (error) {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,187 @@
+import { UserError } from '../../base/errors.ts';
+import { intern } from '../objects/intern.ts';
+import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
+import type { Amount, NearLimit, Usage } from '../objects/usage.ts';
+import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
+import type { Client } from '../../kube/client.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+
+const RESOURCES = ['cpu', 'memory'] as const;
+/** CPU is measured in millicores, and memory in MiB. */
+const UNITS = { cpu: 1e-3, memory: 2 ** 20 } as const;
+/** Containers that use at least this share of their limit are reported. */
+const NEAR = 0.9;
+
+type Resource = (typeof RESOURCES)[number];
+
+interface RawMetrics extends RawObject {
+  readonly timestamp: string;
+  readonly containers: readonly {
+    readonly name: string;
+    readonly usage: Readonly<Partial<Record<Resource, string>>>;
+  }[];
+}
+
+interface PodMetrics {
+  /** The time of the measurement, in ms since 1970. */
+  readonly at: number;
+  readonly containers: readonly ({ readonly name: string } & Readonly<Record<Resource, number>>)[];
+}
+
+/** The measured usage of pods, by namespace and name. */
+export type Metrics = ReadonlyMap<string, PodMetrics>;
+
+/**
+ * Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. Skips forbidden
+ * namespaces, unless all of them are forbidden.
+ */
+export async function readMetrics(
+  client: Pick<Client, 'stream'>,
+  namespaces: readonly string[] | undefined,
+): Promise<Metrics> {
+  const metrics = new Map<string, PodMetrics>();
+  let allowed = namespaces?.length ?? 1;
+  for (const namespace of namespaces ?? [undefined]) {
+    const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+    const chunks = await client
+      .stream({
+        path: `/apis/metrics.k8s.io/v1beta1${scope}/pods`,
+        query: { labelSelector: 'controller-revision-hash' },
+      })
+      .catch((error: unknown) => {
+        allowed -= 1;
+        if (allowed > 0 && error instanceof UserError && error.code === 'forbidden') return undefined;
+        throw error;
+      });
+    if (!chunks) continue;
+    for await (const { metadata, timestamp, containers } of itemsIn(chunks)) {
+      metrics.set(`${metadata?.namespace}/${metadata?.name}`, {
+        at: Date.parse(timestamp),
+        containers: containers.map(({ name, usage }) => ({
+          name: intern(name),
+          cpu: amountOf(usage.cpu, 'cpu') ?? 0,
+          memory: amountOf(usage.memory, 'memory') ?? 0,
+        })),
+      });
+    }
+  }
+  return metrics;
+}
+
+/** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
+const BETWEEN = '},{"metadata":{';
+
+/** Parses a list as it arrives. The metrics API has no pagination, and a response for 150,000 pods is 100 MB. */
+async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
+  const parse = (text: string): readonly RawMetrics[] =>
+    (JSON.parse(text) as { readonly items?: readonly RawMetrics[] }).items ?? [];
+  const decoder = new TextDecoder();
+  let rest = '';
+  for await (const chunk of chunks) {
+    rest += decoder.decode(chunk, { stream: true });
+    const end = rest.lastIndexOf(BETWEEN);
+    if (end < 0) continue;
+    yield* parse(`${rest.slice(0, end)}}]}`);
+    rest = `{"items":[{"metadata":{${rest.slice(end + BETWEEN.length)}`;
+  }
+  yield* parse(rest);
+}
+
+export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefined {
+  const byPod = pods.map((pod) => containersOf(metrics, pod));
+  const measured = byPod.filter((containers) => containers.length > 0).length;
+  if (measured === 0) return undefined;
+  const omitted = pods.filter(({ phase }, i) => phase === 'Running' && byPod[i]?.length === 0).length;
+  const usage = total(byPod.flat());
+  return omitted === 0 ? usage : { ...usage, partial: { measured, running: measured + omitted } };
+}
+
+export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
+  return new Map(containersOf(metrics, pod).map((one) => [one.name, total([one])]));
+}
+
+/** Returns the total usage and requests of all DaemonSets on a node. The limit is the node's allocatable amount. */
+export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
+  const usage = usageOf(
+    metrics,
+    pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet'),
+  );
+  const [cpu, memory] = RESOURCES.map((resource) => amountOf(node.allocatable?.[resource], resource));
+  if (!usage || !cpu || !memory) return undefined;
+  return {
+    cpu: { ...usage.cpu, limit: Math.round(cpu) },
+    memory: { ...usage.memory, limit: Math.round(memory) },
+    ...(usage.partial ? { partial: usage.partial } : {}),
+  };
+}
+
+interface Measured extends Readonly<Record<Resource, Amount>> {
+  readonly name: string;
+  readonly place: string;
+}
+
+function containersOf(metrics: Metrics, { meta, containers, targetNode }: Pod): readonly Measured[] {
+  const found = metrics.get(`${meta.namespace}/${meta.name}`);
+  // These metrics belong to an earlier pod with the same name.
+  if (!found || found.at < meta.created) return [];
+  const place = (meta.owner?.kind === 'DaemonSet' && targetNode) || meta.name;
+  return found.containers.map(({ name, ...used }) => {
+    const facts = containers.find((container) => container.name === name);
+    const measure = (resource: Resource): Amount => {
+      const { request, limit } = boundsOf(facts, resource);
+      return {
+        used: used[resource],
+        ...(request === undefined ? {} : { request }),
+        ...(limit === undefined ? {} : { limit }),
+      };
+    };
+    return { name, place, cpu: measure('cpu'), memory: measure('memory') };
+  });
+}
+
+function boundsOf(facts: ContainerFacts | undefined, resource: Resource): Omit<Amount, 'used'> {
+  const request = amountOf(facts?.resources?.requests?.[resource], resource);
+  const limit = amountOf(facts?.resources?.limits?.[resource], resource);
+  return { ...(request ? { request } : {}), ...(limit ? { limit } : {}) };
+}
+
+function amountOf(text: string | undefined, resource: Resource): number | undefined {
+  const nanos = text === undefined ? undefined : parseQuantity(text);
+  return nanos === undefined ? undefined : Number(nanos) / 1e9 / UNITS[resource];
+}
+
+function total(measured: readonly Measured[]): Usage {
+  const near = nearest(measured);
+  return {
+    cpu: sum(measured.map(({ cpu }) => cpu)),
+    memory: sum(measured.map(({ memory }) => memory)),
+    ...(near ? { near } : {}),
+  };
+}
+
+function sum(amounts: readonly Amount[]): Amount {
+  const add = (values: readonly (number | undefined)[]): number =>
+    Math.round(values.reduce<number>((all, value = 0) => all + value, 0));
+  const request = add(amounts.map((amount) => amount.request));
+  const isLimited = amounts.every(({ limit }) => limit !== undefined);
+  return {
+    used: add(amounts.map(({ used }) => used)),
+    ...(request > 0 ? { request } : {}),
+    ...(isLimited ? { limit: add(amounts.map(({ limit }) => limit)) } : {}),
+  };
+}
+
+/** Returns the container with the highest usage relative to its limit. */
+function nearest(measured: readonly Measured[]): NearLimit | undefined {
+  let near: NearLimit | undefined;
+  let highest = NEAR;
+  for (const { place, ...container } of measured) {
+    for (const resource of RESOURCES) {
+      const { used, limit } = container[resource];
+      if (limit === undefined || used / limit < highest) continue;
+      highest = used / limit;
+      near = { resource, used: Math.round(used), limit: Math.round(limit), place };
+    }
+  }
+  return near;
+}

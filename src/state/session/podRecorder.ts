@@ -1,0 +1,82 @@
+import type { Disposable } from '../../base/disposable.ts';
+import type { Clock } from '../../base/timers.ts';
+import { parseOrdinal } from '../objects/names.ts';
+import type { Node, Pod, StatefulSet } from '../objects/objects.ts';
+import { PodHistory, podKey, type PodPhase } from '../members/podHistory.ts';
+import { effectiveState, isNodeReady } from '../members/podState.ts';
+import { isInRange } from '../members/ordinalMembers.ts';
+import type { Store } from '../store/store.ts';
+import type { Touched } from '../store/storeChange.ts';
+
+/** Records the phase changes of a store's StatefulSet pods, so that a newly opened map can show their history. */
+export class PodRecorder implements Disposable {
+  readonly history = new PodHistory();
+  readonly #store: Store;
+  readonly #clock: Clock;
+  /** The nodes that aren't ready, as they were when they failed. */
+  readonly #failed = new Map<string, Node>();
+  readonly #subscription: Disposable;
+
+  constructor(store: Store, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+    this.#subscription = store.onDidChange((touched) => this.#record(touched));
+  }
+
+  #record({ nodes, pods, before, gone, unwatched }: Touched): void {
+    const now = this.#clock.date();
+    for (const { meta } of unwatched) this.history.pause(podKey(meta.namespace, meta.name), now);
+    for (const name of nodes) this.#recordNode(name, now);
+    for (const pod of gone) {
+      const key = podKey(pod.meta.namespace, pod.meta.name);
+      const slot = this.#slotOf(pod);
+      if (slot && !isInRange(slot.set, slot.ordinal)) this.history.forget(key);
+      else if (slot) this.history.vacant(key, 'missing', now, this.#phaseOf(pod, slot.set, now));
+      // The set was deleted before this pod, and may be re-created.
+      else if (this.history.has(key)) this.history.vacant(key, 'missing', now);
+    }
+    for (const pod of pods) {
+      const key = podKey(pod.meta.namespace, pod.meta.name);
+      const old = before.get(pod.meta.uid);
+      const slot = this.#slotOf(pod);
+      // Until a pod changes, its history can be derived from its timestamps.
+      if (!slot || !(old || this.history.has(key))) continue;
+      const known = old && this.#phaseOf(old, slot.set, now);
+      this.history.changed(key, this.#phaseOf(pod, slot.set, now), now, known);
+    }
+  }
+
+  /** Records the failure or recovery of a node, which may not change its pods. */
+  #recordNode(name: string, now: number): void {
+    const node = this.#store.node(name);
+    const failed = this.#failed.get(name);
+    const isFailed = node !== undefined && !isNodeReady(node);
+    if (isFailed === (failed !== undefined)) return;
+    if (isFailed) this.#failed.set(name, node);
+    else this.#failed.delete(name);
+    if (!node) return;
+    for (const pod of this.#store.podsOn(name)) {
+      const slot = this.#slotOf(pod);
+      const key = podKey(pod.meta.namespace, pod.meta.name);
+      // Until the node recovers, the outage can be derived from its timestamp.
+      if (!slot || (isFailed && !this.history.has(key))) continue;
+      const known = failed && this.#phaseOf(pod, slot.set, now, failed);
+      this.history.changed(key, this.#phaseOf(pod, slot.set, now), now, known);
+    }
+  }
+
+  #phaseOf(pod: Pod, set: StatefulSet, now: number, node = this.#store.node(pod.nodeName ?? '')): PodPhase {
+    return { pod, node, state: effectiveState(pod, node, now, set.minReadySeconds).state };
+  }
+
+  #slotOf(pod: Pod): { readonly set: StatefulSet; readonly ordinal: number } | undefined {
+    const { owner, name } = pod.meta;
+    const set = owner?.kind === 'StatefulSet' ? this.#store.set(owner.uid) : undefined;
+    const ordinal = set && parseOrdinal(set.meta.name, name);
+    return set?.kind === 'StatefulSet' && ordinal !== undefined ? { set, ordinal } : undefined;
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+  }
+}

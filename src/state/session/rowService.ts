@@ -1,0 +1,369 @@
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { Emitter } from '../../base/emitter.ts';
+import { Coalescer, type Clock } from '../../base/timers.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import { formatKey, parseKey } from '../rows/keys.ts';
+import { parseOrdinal } from '../objects/names.ts';
+import type { Claim, Pod } from '../objects/objects.ts';
+import { needsEvents } from '../causes/podReasons.ts';
+import { podState } from '../members/podState.ts';
+import { Recreations } from '../members/recreations.ts';
+import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../rows/rowTree.ts';
+import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from '../rows/rows.ts';
+import type { RowSources, StoreView, TimedRow } from '../rows/storeView.ts';
+import type { RowChange } from '../../rpc/protocol.ts';
+import { Alarm } from '../../base/deadlineTimer.ts';
+import { PodRecorder } from './podRecorder.ts';
+import { PodUsage } from './podUsage.ts';
+import { PodWarnings } from './podWarnings.ts';
+import type { ResourceName } from '../store/resources.ts';
+import type { Session } from './session.ts';
+import type { Touched } from '../store/storeChange.ts';
+import { UnusedClaims } from './unusedClaims.ts';
+
+/** The interval (ms) between pushes. */
+const INTERVAL = 50;
+
+/** Identifies a pod that isn't ready. */
+interface Unready {
+  /** The key of the row that shows the pod. */
+  readonly key: string;
+  readonly uid: string;
+  /** Whether the pod's events are needed to find the cause. */
+  readonly unexplained: boolean;
+  /** Whether the pod blocks a rolling update for an unknown reason. */
+  readonly urgent?: boolean;
+}
+
+/** The children that were last sent for a row. */
+interface Shown {
+  /** The JSON of each child, by key and in display order. */
+  readonly rows: ReadonlyMap<string, string>;
+  /** When the first of these rows becomes outdated (ms since 1970), for example because it shows an age. */
+  readonly until: number;
+  readonly unready: readonly Unready[];
+  /** The claims that these rows show or count if no pod uses them. */
+  readonly claims: readonly Claim[];
+}
+
+/**
+ * Tracks a session's visible rows.
+ * Remembers which rows were sent, and emits those that have changed since then. Events are throttled.
+ */
+export class RowService implements Disposable {
+  readonly #session: Session;
+  readonly #clock: Clock;
+  readonly #shown: Readonly<Record<TreeName, Map<string, Shown>>> = { sets: new Map(), nodes: new Map() };
+  readonly #recreations = new Recreations();
+  readonly #setRows = new Map<string, TimedRow<StatefulSetRow | DaemonSetRow>>();
+  readonly #nodeRows = new Map<string, NodeRow>();
+  /** Rows as JSON, cached. */
+  readonly #texts = new WeakMap<Row, string>();
+  readonly #store = new DisposableStore();
+  readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
+  readonly #push: Coalescer;
+  readonly #alarm: Alarm;
+  readonly #warnings: PodWarnings;
+  readonly #unused: UnusedClaims;
+  readonly usage: PodUsage;
+  readonly #hidden = new Set<TreeName>();
+  /** Views whose rows must all be computed again. */
+  readonly #stale = new Set<TreeName>();
+  /** A cache of each set's places. It exists only while rows are being computed. */
+  #places: RowSources['places'] | undefined;
+  #sets = new Set<string>();
+  #namespaces = new Set<string>();
+  #nodes = new Set<string>();
+
+  readonly onDidChange = this.#changed.event;
+  readonly recorder: PodRecorder;
+
+  constructor(session: Session, clock: Clock, log: Log) {
+    this.#session = session;
+    this.#clock = clock;
+    this.#push = this.#store.add(new Coalescer(clock, INTERVAL, () => this.#flush()));
+    this.recorder = this.#store.add(new PodRecorder(session.store, clock));
+    this.#warnings = this.#store.add(new PodWarnings(session, clock, log));
+    this.usage = this.#store.add(
+      new PodUsage(session, clock, log, () => {
+        for (const view of TREES) this.#stale.add(view);
+        this.#push.request();
+      }),
+    );
+    this.#unused = this.#store.add(
+      new UnusedClaims(session, clock, log, () => {
+        this.#stale.add('sets');
+        this.#push.request();
+      }),
+    );
+    this.#alarm = this.#store.add(new Alarm(clock, () => this.#push.request()));
+    this.#store.add(session.store.onDidChange((touched) => this.#touch(touched)));
+    let known = '';
+    this.#store.add(
+      session.onDidChange(() => {
+        const { namespaces } = session;
+        const unlisted = RESOURCES.map((what) =>
+          (namespaces ?? [undefined]).map((n) => session.unlisted(what, n)),
+        );
+        const now = JSON.stringify([namespaces, unlisted, RESOURCES.map((what) => this.#problem(what))]);
+        if (now === known) return;
+        known = now;
+        this.#setRows.clear();
+        this.#nodeRows.clear();
+        for (const view of TREES) this.#stale.add(view);
+        const isEmpty = this.#shown.sets.get('')?.rows.size === 0;
+        // Don't delay the first sets.
+        if (isEmpty && session.hasAnswered && !session.isLoading(['statefulsets', 'daemonsets']))
+          this.#flush();
+        else this.#push.request();
+      }),
+    );
+  }
+
+  /** Returns the children of a row, and pushes their changes from now on. The key of the root is ''. */
+  children(view: TreeName, key: string): readonly Row[] {
+    const { rows } = this.#compute(view, key);
+    this.#requestDetails();
+    return rows;
+  }
+
+  /** Stops pushing changes below a collapsed row. */
+  forget(view: TreeName, key: string): void {
+    const shown = this.#shown[view].get(key);
+    this.#shown[view].delete(key);
+    for (const child of shown?.rows.keys() ?? []) this.forget(view, child);
+    if (shown && shown.claims.length > 0) this.#push.request();
+  }
+
+  /** Sets whether a view is visible. For hidden views, only the rows that the badge needs are computed. */
+  show(view: TreeName, visible: boolean): void {
+    if (!visible) this.#hidden.add(view);
+    else if (this.#hidden.delete(view)) this.#push.request();
+    this.#requestDetails();
+  }
+
+  parent(view: TreeName, key: string): Row | undefined {
+    const parent = parentKey(key, this.sources);
+    return parent ? rowOf(view, parent, this.sources, this.#session.namespaces) : undefined;
+  }
+
+  /** Returns the keys that lead from the root to a row. Empty if the row no longer exists. */
+  path(key: string): readonly string[] {
+    const path: string[] = [];
+    for (let at: string | undefined = key; at !== ''; at = parentKey(at, this.sources)) {
+      if (at === undefined) return [];
+      path.unshift(at);
+    }
+    return path;
+  }
+
+  get sources(): RowSources {
+    return {
+      view: this.#session.store,
+      now: this.#clock.date(),
+      recreatedIn: (key) => this.#recreations.duration(key),
+      problem: (what) => this.#problem(what),
+      unlisted: (what, namespace) => this.#session.unlisted(what as ResourceName, namespace),
+      hasSets: (namespace) => this.#session.listed(['statefulsets'], namespace),
+      isUnused: (claim) => this.#unused.has(claim),
+      setRows: this.#setRows,
+      nodeRows: this.#nodeRows,
+      ...(this.#places ? { places: this.#places } : {}),
+    };
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+
+  #problem(what: string): ReturnType<NonNullable<RowSources['problem']>> {
+    return this.#session.denied(what as ResourceName, undefined);
+  }
+
+  #compute(view: TreeName, key: string): { readonly rows: readonly Row[]; readonly shown: Shown } {
+    let until = Infinity;
+    const claims: Claim[] = [];
+    const sources: RowSources = {
+      ...this.sources,
+      expectChange: (at) => (until = Math.min(until, at)),
+      isUnused: (claim) => {
+        // The answer also depends on the watched pods.
+        if (!this.#session.listed(['pods'], claim.meta.namespace)) return false;
+        claims.push(claim);
+        return this.#unused.has(claim);
+      },
+    };
+    const found = key === '' ? rootRows(view, sources, this.#session.namespaces) : childRows(key, sources);
+    const rows = found.map((row) => this.usage.addTo(row));
+    const shown = {
+      rows: new Map(rows.map((row) => [row.key, this.#text(row)])),
+      until,
+      unready: rows.flatMap(unready),
+      claims,
+    };
+    this.#shown[view].set(key, shown);
+    this.#alarm.request(until);
+    return { rows, shown };
+  }
+
+  #touch({ sets, namespaces, nodes, pods, gone }: Touched): void {
+    const now = this.#clock.now();
+    for (const pod of gone) this.#note(pod, (key) => this.#recreations.removed(key, pod.meta.uid, now));
+    for (const pod of pods) {
+      if (pod.meta.deleting === undefined && !this.#recreations.isWaiting) continue;
+      this.#note(pod, (key) =>
+        this.#recreations.changed(key, pod.meta.uid, podState(pod, now, 0).state, now),
+      );
+    }
+    for (const uid of sets) {
+      this.#sets.add(uid);
+      this.#setRows.delete(uid);
+    }
+    for (const name of namespaces) this.#namespaces.add(name);
+    for (const name of nodes) {
+      this.#nodes.add(name);
+      this.#nodeRows.delete(name);
+    }
+    this.#push.request();
+  }
+
+  #note(pod: Pod, run: (placeKey: string) => void): void {
+    const uid = pod.meta.owner?.uid;
+    const set = uid === undefined ? undefined : this.#session.store.set(uid);
+    if (!set || uid === undefined) return;
+    const { context } = this.#session.store;
+    if (set.kind === 'StatefulSet') {
+      const ordinal = parseOrdinal(set.meta.name, pod.meta.name);
+      if (ordinal !== undefined) run(formatKey({ kind: 'slot', context, uid, ordinal }));
+    } else if (pod.targetNode !== undefined) {
+      run(formatKey({ kind: 'place', context, uid, node: pod.targetNode }));
+    }
+  }
+
+  #flush(): void {
+    const affects = affectedBy(this.#session.store, {
+      sets: this.#sets,
+      namespaces: this.#namespaces,
+      nodes: this.#nodes,
+    });
+    this.#sets = new Set();
+    this.#namespaces = new Set();
+    this.#nodes = new Set();
+    const now = this.#clock.date();
+    this.#places = new Map();
+    for (const view of TREES) {
+      const due = [...this.#shown[view]].filter(
+        ([key, { until }]) => this.#stale.has(view) || until <= now || affects(view, key),
+      );
+      // The badge needs the top rows of the Sets view, even while the view is hidden.
+      const isNeeded = ([key]: [string, Shown]): boolean =>
+        !this.#hidden.has(view) || (view === 'sets' && key === '');
+      if (due.every(isNeeded)) this.#stale.delete(view);
+      else this.#stale.add(view);
+      const changes = due.filter(isNeeded).flatMap(([key, before]) => this.#update(view, key, before));
+      if (changes.length > 0) this.#changed.fire({ view, changes });
+      for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#alarm.request(until);
+    }
+    this.#places = undefined;
+    this.#requestDetails();
+  }
+
+  #text(row: Row): string {
+    const text = this.#texts.get(row) ?? JSON.stringify(row);
+    this.#texts.set(row, text);
+    return text;
+  }
+
+  /**
+   * Requests resource usage for pods, the users of claims, and events for pods that aren't ready.
+   * Events are needed only if the pod's row is expanded or nothing else explains the problem.
+   */
+  #requestDetails(): void {
+    const wanted = TREES.filter((view) => !this.#hidden.has(view)).flatMap((view) => {
+      const shown = this.#shown[view];
+      const pods = [...shown.values()].flatMap(({ unready }) => unready);
+      return pods.filter(({ key, unexplained }) => unexplained || shown.has(key));
+    });
+    const uids = (pods: readonly Unready[]): ReadonlySet<string> => new Set(pods.map(({ uid }) => uid));
+    this.#warnings.want(uids(wanted), uids(wanted.filter(({ urgent }) => urgent)));
+    const claims = [...this.#shown.sets.values()].flatMap((shown) => shown.claims);
+    this.#unused.want(claims, !this.#hidden.has('sets'));
+    const measured = [...this.#shown.sets.keys()].some((key) => key !== '') && !this.#hidden.has('sets');
+    this.usage.want(measured || (this.#shown.nodes.size > 0 && !this.#hidden.has('nodes')));
+  }
+
+  #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
+    const { rows, shown } = this.#compute(view, key);
+    if (rows.length === 0 && key !== '' && this.parent(view, key) === undefined)
+      this.#shown[view].delete(key);
+    return difference(key, before.rows, rows, shown.rows);
+  }
+}
+
+const TREES: readonly TreeName[] = ['sets', 'nodes'];
+
+function unready(row: Row): readonly Unready[] {
+  const { key } = row;
+  if (row.kind === 'slot' || row.kind === 'place' || row.kind === 'nodePod') {
+    if (!row.pod || row.state === 'ready') return [];
+    return [{ key, uid: row.pod.ref.uid, unexplained: needsEvents(row.state, row.reasons) }];
+  }
+  if (row.kind !== 'statefulset' && row.kind !== 'daemonset') return [];
+  if (!row.unready?.podUid) return [];
+  const { state, reason, podUid } = row.unready;
+  if (!needsEvents(state, reason ? [reason] : [])) return [];
+  const isAwaited = row.kind === 'statefulset' && row.blocked?.pod === row.unready.place;
+  return [{ key, uid: podUid, unexplained: true, urgent: isAwaited && reason?.code === 'startingUp' }];
+}
+
+/** The resources that must be listed before rows are complete. */
+const RESOURCES: readonly ResourceName[] = [
+  'statefulsets',
+  'daemonsets',
+  'pods',
+  'persistentvolumeclaims',
+  'nodes',
+];
+
+/** Returns a function that checks whether a change can affect the rows below a key. */
+function affectedBy(
+  store: StoreView,
+  { sets, namespaces, nodes }: Pick<Touched, 'sets' | 'namespaces' | 'nodes'>,
+): (view: TreeName, key: string) => boolean {
+  return (view, key) => {
+    const parsed = parseKey(key);
+    switch (parsed?.kind) {
+      case undefined:
+        return view === 'nodes' ? nodes.size > 0 : namespaces.size > 0;
+      case 'namespace':
+      case 'retained':
+        return namespaces.has(parsed.name);
+      case 'set':
+      case 'slot':
+      case 'place':
+      case 'fold':
+      case 'group':
+        return sets.has(parsed.uid);
+      case 'node':
+        return (
+          nodes.has(parsed.name) ||
+          store.podsOn(parsed.name).some((pod) => sets.has(pod.meta.owner?.uid ?? ''))
+        );
+      default:
+        return false;
+    }
+  };
+}
+
+function difference(
+  key: string,
+  before: Shown['rows'],
+  rows: readonly Row[],
+  after: Shown['rows'],
+): readonly RowChange[] {
+  const sameChildren = before.size === after.size && [...before.keys()].every((k, i) => rows[i]?.key === k);
+  const changed = rows
+    .filter((row) => before.has(row.key) && before.get(row.key) !== after.get(row.key))
+    .map((row) => ({ key: row.key, row, children: false }));
+  return sameChildren ? changed : [...changed, { key, children: true }];
+}

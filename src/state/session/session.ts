@@ -1,0 +1,338 @@
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { Emitter } from '../../base/emitter.ts';
+import { cancelled, UserError, type ErrorData } from '../../base/errors.ts';
+import { Backoff, delay, type Clock } from '../../base/timers.ts';
+import type { Client } from '../../kube/client.ts';
+import { targetId } from '../../kube/auth/clusterIdentity.ts';
+import type { Log, Target, Watched, WatchState } from '../../kube/auth/types.ts';
+import { accessReview } from '../../kube/api/objects.ts';
+import { watchResource } from '../../kube/api/watch.ts';
+import type { ConnectionState } from '../../rpc/protocol.ts';
+import {
+  pathOf,
+  resourceNames,
+  resources,
+  type ResourceName,
+  type WatchedObject,
+} from '../store/resources.ts';
+import { Store } from '../store/store.ts';
+
+interface Deps {
+  readonly target: Target;
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+interface Source {
+  readonly resource: ResourceName;
+  readonly namespace: string | undefined;
+  readonly watched: Watched<WatchedObject>;
+  readonly subscriptions: DisposableStore;
+  /** Whether all objects have been listed. Until then, a missing object may still exist. */
+  listed: boolean;
+}
+
+/**
+ * Watches the resources of a context and fills its store. Watches all namespaces if the user is allowed to, and otherwise only the
+ * context's namespace.
+ */
+export class Session implements Disposable {
+  readonly store: Store;
+  readonly client: Client;
+  /** The session's target. Its namespace can change, but its server and user can't. */
+  target: Target;
+  readonly #deps: Deps;
+  readonly #sources = new Map<string, Source>();
+  readonly #changed = new Emitter<void>();
+  #chosen: readonly string[] | undefined;
+  #extra: readonly string[] = [];
+  /** A resource that the user can't list cluster-wide. If set, only the context's namespace is shown. */
+  #confinedBy: ResourceName | undefined;
+  #confinement = new AbortController();
+  #running = false;
+  #wasLive = false;
+  #liveAt: number | undefined;
+  /** Whether the server has ever accepted the credentials. */
+  hasAnswered = false;
+
+  /** Fires when the connection's state has changed. */
+  readonly onDidChange = this.#changed.event;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.target = deps.target;
+    this.client = deps.client;
+    this.client.onDidChangePlugin(() => this.#changed.fire());
+    this.store = new Store(deps.target.context.name, targetId(deps.target));
+  }
+
+  /** The visible namespaces, or undefined if all are visible. */
+  get namespaces(): readonly string[] | undefined {
+    if (this.#chosen) return this.#chosen;
+    return this.#confinedBy ? [this.target.context.namespace] : undefined;
+  }
+
+  /**
+   * Sets which namespaces are shown. If `chosen` is undefined, shows all namespaces that the user is allowed to list. The `extra`
+   * namespaces are watched for port forwards, but not shown.
+   */
+  setNamespaces(chosen: readonly string[] | undefined, extra: readonly string[]): void {
+    this.#chosen = chosen;
+    this.#extra = extra;
+    if (this.#running) this.#align();
+  }
+
+  start(): void {
+    if (this.#running) return;
+    this.#running = true;
+    this.#align();
+  }
+
+  stop(): void {
+    if (!this.#running) return;
+    this.#running = false;
+    this.#wasLive = false;
+    for (const key of [...this.#sources.keys()]) this.#drop(key);
+    this.#widen();
+    this.#changed.fire();
+  }
+
+  /**
+   * Allows a credential plugin to open a login page. Call this only when the user has requested something. Immediately retries watches
+   * that are waiting for a login.
+   */
+  allowSignIn(): void {
+    this.client.allowSignIn();
+    for (const { watched } of this.#sources.values()) watched.hurry();
+  }
+
+  /** Lists everything again, including resources that the user wasn't allowed to list. */
+  refresh(): void {
+    this.client.allowSignIn();
+    this.stop();
+    this.start();
+  }
+
+  /** Returns whether any of these resources is still being listed for the first time in a visible namespace. */
+  isLoading(names: readonly ResourceName[]): boolean {
+    return names.some((name) =>
+      (this.namespaces ?? [undefined]).some(
+        (namespace) => this.unlisted(name, namespace) === 'loading' && !this.failure(name, namespace),
+      ),
+    );
+  }
+
+  /** Returns whether the store has all objects of these resources in a namespace. False before the first list, and after a refresh. */
+  listed(names: readonly ResourceName[], namespace: string): boolean {
+    const sources = [...this.#sources.values()];
+    return names.every((name) =>
+      sources.some(
+        (s) => s.resource === name && s.listed && (s.namespace === undefined || s.namespace === namespace),
+      ),
+    );
+  }
+
+  /**
+   * Returns why the store's list of a resource is incomplete, or undefined if it is complete.
+   * If `namespace` is undefined, checks all namespaces.
+   */
+  unlisted(resource: ResourceName, namespace?: string): 'loading' | 'unknown' | undefined {
+    const sources = this.#sourcesOf(resource, namespace);
+    if (sources.length > 0 && sources.every((s) => s.listed)) return undefined;
+    return sources.some((s) => !s.listed && s.watched.state.is === 'denied') ? 'unknown' : 'loading';
+  }
+
+  /** Returns the error if the user has no permission to list a resource. */
+  denied(resource: ResourceName, namespace: string | undefined): ErrorData | undefined {
+    for (const { watched } of this.#sourcesOf(resource, namespace)) {
+      if (watched.state.is === 'denied') return watched.state.what;
+    }
+    return undefined;
+  }
+
+  /** Returns why a resource can't be read: no permission, or no connection. */
+  failure(resource: ResourceName, namespace?: string): ErrorData | undefined {
+    for (const { watched } of this.#sourcesOf(resource, namespace)) {
+      if (watched.state.is === 'retrying') return watched.state.why;
+    }
+    return this.denied(resource, namespace);
+  }
+
+  #sourcesOf(resource: ResourceName, namespace: string | undefined): readonly Source[] {
+    return [...this.#sources.values()].filter(
+      (s) =>
+        s.resource === resource &&
+        (s.namespace === undefined || namespace === undefined || s.namespace === namespace),
+    );
+  }
+
+  get state(): Omit<ConnectionState, 'error' | 'namespace'> {
+    const watch = this.#worst();
+    return {
+      context: this.target.context.name,
+      server: this.target.cluster.server,
+      namespaces: this.namespaces,
+      watch,
+      ...(watch.is === 'retrying' ? { retryIn: Math.max(0, watch.at - this.#deps.clock.now()) } : {}),
+      empty: watch.is === 'live' && this.store.isEmpty(this.namespaces),
+      liveAt: this.#liveAt,
+    };
+  }
+
+  #align(): void {
+    const scope = this.namespaces && [...new Set([...this.namespaces, ...this.#extra])];
+    const wanted = new Map<string, { resource: ResourceName; namespace: string | undefined }>();
+    for (const resource of resourceNames) {
+      const where = resources[resource].namespaced && scope ? scope : [undefined];
+      for (const namespace of where) wanted.set(`${resource}/${namespace ?? '*'}`, { resource, namespace });
+    }
+    for (const key of [...this.#sources.keys()]) if (!wanted.has(key)) this.#drop(key);
+    for (const [key, { resource, namespace }] of wanted) {
+      if (!this.#sources.has(key)) this.#watch(key, resource, namespace);
+    }
+    this.#stateChanged();
+  }
+
+  #watch(key: string, resource: ResourceName, namespace: string | undefined): void {
+    const { clock, log } = this.#deps;
+    const { query, protobuf } = resources[resource];
+    const watched = watchResource<WatchedObject>({
+      client: this.client,
+      path: pathOf(resource, namespace),
+      query,
+      protobuf,
+      trim: (raw) => resources[resource].trim(raw),
+      clock,
+      log,
+      random: Math.random,
+    });
+    const subscriptions = new DisposableStore();
+    const source: Source = { resource, namespace, watched, subscriptions, listed: false };
+    subscriptions.add(
+      watched.onPage((objects) => {
+        // Apply only the first list page by page. With later lists, a re-created pod would appear next to its predecessor.
+        if (!source.listed) this.store.apply(key, resource, { type: 'page', objects });
+      }),
+    );
+    subscriptions.add(
+      watched.onDelta((delta) => {
+        const first = delta.type === 'replace' && !source.listed;
+        if (first) this.hasAnswered = source.listed = true;
+        this.store.apply(key, resource, delta);
+        // Even an empty list is a change, because objects that were loading are now known to be missing.
+        if (first) this.#changed.fire();
+      }),
+    );
+    subscriptions.add(
+      watched.onState(({ is }) => {
+        // Objects must disappear if the user is no longer allowed to read them.
+        if (is === 'denied') {
+          source.listed = false;
+          this.hasAnswered = true;
+          this.store.forget(key, resource);
+        }
+        // The server is responding again, so the other watches can retry immediately.
+        if (is === 'live') for (const other of this.#sources.values()) other.watched.hurry();
+        this.#stateChanged();
+      }),
+    );
+    this.#sources.set(key, source);
+    watched.start();
+  }
+
+  #drop(key: string): void {
+    const source = this.#sources.get(key);
+    if (!source) return;
+    this.#sources.delete(key);
+    source.subscriptions.dispose();
+    source.watched.stop();
+    this.store.forget(key, source.resource);
+  }
+
+  #stateChanged(): void {
+    if (!this.#running) return;
+    const denied = this.#deniedEverywhere();
+    if (denied) {
+      this.#confinedBy = denied;
+      void this.#awaitPermission(denied);
+      this.#align();
+      return;
+    }
+    const live = this.#worst().is === 'live';
+    // Also update `liveAt` at the moment the connection is lost.
+    if (live || this.#wasLive) this.#liveAt = this.#deps.clock.date();
+    this.#wasLive = live;
+    this.#changed.fire();
+  }
+
+  /** Returns an essential resource that the user can't list cluster-wide. */
+  #deniedEverywhere(): ResourceName | undefined {
+    if (this.#confinedBy || this.#chosen) return undefined;
+    return [...this.#sources.values()].find(
+      ({ resource, watched }) => resources[resource].essential && watched.state.is === 'denied',
+    )?.resource;
+  }
+
+  /**
+   * Shows all namespaces as soon as the user is allowed to list them.
+   * A denial can be temporary, for example while the API server starts.
+   */
+  async #awaitPermission(resource: ResourceName): Promise<void> {
+    const { signal } = this.#confinement;
+    const { clock, log } = this.#deps;
+    const backoff = new Backoff(2_000, 60_000);
+    try {
+      do await delay(clock, backoff.next(), signal);
+      while (!(await mayList(this.client, resource, signal)));
+    } catch (error) {
+      if (signal.aborted) return;
+      log('error', `Permissions: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+      return;
+    }
+    this.#widen();
+    this.#align();
+  }
+
+  #widen(): void {
+    this.#confinement.abort(cancelled());
+    this.#confinement = new AbortController();
+    this.#confinedBy = undefined;
+  }
+
+  #worst(): WatchState {
+    if (!this.#running) return { is: 'idle' };
+    const sources = [...this.#sources.values()];
+    // Report any resource that can't be updated. Rows can be wrong even if only the nodes are outdated.
+    const retrying = sources.map((s) => s.watched.state).filter((s) => s.is === 'retrying');
+    const [next] = retrying.sort((a, b) => a.at - b.at);
+    if (next) return next;
+    const essential = sources.filter((s) => resources[s.resource].essential);
+    const states = essential.map((s) => s.watched.state);
+    const denied = states.find((s) => s.is === 'denied');
+    if (denied && states.every((s) => s.is === 'denied')) return denied;
+    const waiting = states.find((s) => s.is === 'connecting' || s.is === 'idle');
+    const { plugin } = this.client;
+    if (waiting && plugin !== undefined) return { is: 'connecting', plugin };
+    return waiting ?? { is: 'live' };
+  }
+
+  dispose(): void {
+    this.stop();
+    this.#changed.dispose();
+    this.store.dispose();
+    this.client.dispose();
+  }
+}
+
+/** Returns whether the user is allowed to list a resource cluster-wide. Returns false if this can't be determined. */
+async function mayList(client: Client, resource: ResourceName, signal: AbortSignal): Promise<boolean> {
+  const { prefix, plural } = resources[resource];
+  const group = prefix.startsWith('/apis/') ? (prefix.split('/')[2] ?? '') : '';
+  try {
+    return (await accessReview(client, { verb: 'list', group, resource: plural }, signal)).allowed;
+  } catch (error) {
+    if (signal.aborted || !(error instanceof UserError)) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,385 @@
+import { toDisposable, type Disposable } from '../../base/disposable.ts';
+import { Emitter, next } from '../../base/emitter.ts';
+import { toErrorData, type ErrorData } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import { Client } from '../../kube/client.ts';
+import type { ContextInfo, Env, Kubeconfig, Log } from '../../kube/auth/types.ts';
+import { matchesContext } from '../objects/contexts.ts';
+import type { TargetRef } from '../rows/rows.ts';
+import type { ConnectionState, WorkerSettings } from '../../rpc/protocol.ts';
+import { isSameDefinition, KubeconfigFiles, leadsTo, targetIn } from './kubeconfigFiles.ts';
+import type { ResourceName } from '../store/resources.ts';
+import { sameTarget, type Wanted } from './sameCluster.ts';
+import { Session } from './session.ts';
+
+interface Deps {
+  readonly env: Env;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** How long (ms) watches continue after a view is hidden, because the user may show it again soon. */
+const LINGER = 60_000;
+/** The interval (ms) between checks for a changed kubeconfig. */
+const RECHECK = 2_000;
+/** Pin this instead of a namespace to keep watching nodes. */
+export const CLUSTER_SCOPE = '';
+
+/**
+ * The sessions of all contexts in use: the window's session, and those of port forwards. A session runs while a view is visible or a
+ * forward needs it. `own`, `of`, `live` and `refresh` can open a login page, so call them only when the user has requested something.
+ */
+export class Sessions implements Disposable {
+  readonly #deps: Deps;
+  readonly #sessions = new Map<string, Session>();
+  /** The number of pins by context and namespace. Pins without a namespace have the key `undefined`. */
+  readonly #pins = new Map<string, Map<string | undefined, number>>();
+  readonly #changed = new Emitter<void>();
+  readonly #replaced = new Emitter<void>();
+  #settings: WorkerSettings | undefined;
+  readonly #files: KubeconfigFiles;
+  /** A changed kubeconfig that isn't used yet, because sessions still use the previous one. */
+  #newer: Kubeconfig | undefined;
+  #current: Session | undefined;
+  #choosing: Promise<Session> | undefined;
+  #error: ErrorData | undefined;
+  #visible = false;
+  #linger: Disposable | undefined;
+  #recheck: Disposable | undefined;
+
+  /** Fires when the connection's state or the window's session has changed. */
+  readonly onDidChange = this.#changed.event;
+  /** Fires after a session was replaced. All rows are then outdated. */
+  readonly onDidReplace = this.#replaced.event;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#files = new KubeconfigFiles(() => this.settings.kubeconfig, deps.env);
+  }
+
+  get current(): Session | undefined {
+    return this.#current;
+  }
+
+  get all(): readonly Session[] {
+    return [...this.#sessions.values()];
+  }
+
+  get settings(): WorkerSettings {
+    if (!this.#settings) throw new Error('The worker was not configured');
+    return this.#settings;
+  }
+
+  get state(): ConnectionState {
+    const current = this.#current;
+    if (current) {
+      return {
+        ...current.state,
+        namespace: this.defaultNamespace(current),
+        readOnly: this.isReadOnly(current.target.context),
+        isOutdated: this.#newer !== undefined && !leadsTo(current.target, this.#newer, this.settings.context),
+        error: undefined,
+      };
+    }
+    return {
+      context: this.settings.context,
+      server: undefined,
+      namespaces: this.settings.namespaces,
+      namespace: undefined,
+      watch: { is: 'idle' },
+      error: this.#error,
+      empty: false,
+      liveAt: undefined,
+    };
+  }
+
+  /** Applies new settings. Replaces the window's session if the kubeconfig files or the context have changed. */
+  async configure(settings: WorkerSettings): Promise<void> {
+    const before = this.#settings;
+    this.#settings = settings;
+    const sameFiles = before && before.kubeconfig.join('\0') === settings.kubeconfig.join('\0');
+    if (!sameFiles) this.#readAgain();
+    if (!sameFiles || before.context !== settings.context) {
+      this.#choosing = undefined;
+      if (before && this.#visible) await this.#choose().finally(() => void this.#followFiles());
+      else if (this.#current) {
+        this.#leave();
+        this.#changed.fire();
+      }
+      return;
+    }
+    if (this.#current) this.#confine(this.#current);
+    this.#changed.fire();
+  }
+
+  async setVisible(visible: boolean): Promise<void> {
+    this.#visible = visible;
+    this.#linger?.dispose();
+    this.#linger = undefined;
+    if (visible) {
+      await this.#own().then(
+        (session) => session.start(),
+        () => undefined, // `state.error` reports the error.
+      );
+    } else {
+      this.#linger = this.#deps.clock.after(LINGER, () => this.#stopUnused());
+    }
+    await this.#followFiles();
+  }
+
+  /** Returns the window's session, and creates it if necessary. @throws UserError like `loadKubeconfig` and `target` */
+  async own(): Promise<Session> {
+    const session = await this.#own();
+    session.allowSignIn();
+    return session;
+  }
+
+  /** Waits until these resources have loaded or failed to load, then returns the window's session. Starts the session if necessary. */
+  async live(names: readonly ResourceName[], signal: AbortSignal): Promise<Session> {
+    for (;;) {
+      const session = await this.own();
+      session.start();
+      if (!this.#visible) await this.setVisible(false);
+      // If the session was replaced, continue with the new one.
+      if (session !== this.#current) continue;
+      if (!session.isLoading(names)) return session;
+      await next(this.onDidChange, signal);
+    }
+  }
+
+  /** Resolves when a session has listed the sets and pods of a namespace. */
+  async listed(session: Session, namespace: string, signal: AbortSignal): Promise<void> {
+    while (!session.listed(['statefulsets', 'daemonsets', 'pods'], namespace))
+      await next(session.onDidChange, signal);
+  }
+
+  /**
+   * Returns the session for a context, using the server and user that the kubeconfig currently specifies.
+   * @throws UserError (`conflict`) if `wanted` refers to a different server or user
+   */
+  async of(wanted: Wanted): Promise<Session> {
+    const session = sameTarget(this.#session(await this.#files.load(), wanted.context), wanted);
+    session.allowSignIn();
+    return session;
+  }
+
+  /** Returns the session of exactly this target, or undefined. */
+  get({ context, targetId }: TargetRef): Session | undefined {
+    const session = this.#sessions.get(context);
+    return session?.store.targetId === targetId ? session : undefined;
+  }
+
+  /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
+  pin({ store: { context } }: Session, namespace?: string): Disposable {
+    const pins = this.#pins.get(context) ?? new Map<string | undefined, number>();
+    this.#pins.set(context, pins);
+    pins.set(namespace, (pins.get(namespace) ?? 0) + 1);
+    this.#pinned(context);
+    return toDisposable(() => {
+      const left = (pins.get(namespace) ?? 1) - 1;
+      if (left > 0) pins.set(namespace, left);
+      else pins.delete(namespace);
+      // The context now refers to a different server or user, so this pin no longer counts.
+      if (this.#pins.get(context) !== pins) return;
+      if (pins.size === 0) this.#pins.delete(context);
+      const session = this.#sessions.get(context);
+      if (session) this.#confine(session);
+      if (!this.#visible || session !== this.#current) this.#stopUnused();
+    });
+  }
+
+  isReadOnly(context: ContextInfo): boolean {
+    return matchesContext(this.settings.readOnlyContexts ?? [], context);
+  }
+
+  /**
+   * Returns the namespace for objects that don't specify one: the selected namespace if there is exactly one, and otherwise the context's
+   * namespace.
+   */
+  defaultNamespace({ target }: Session): string {
+    const [only, ...more] = this.settings.namespaces ?? [];
+    return only !== undefined && more.length === 0 ? only : target.context.namespace;
+  }
+
+  async contexts(): Promise<readonly ContextInfo[]> {
+    return (await this.#files.load()).contexts;
+  }
+
+  /** Reads the kubeconfig and lists all resources again. If the kubeconfig can't be read, `state.error` contains the reason. */
+  async refresh(): Promise<void> {
+    this.#readAgain();
+    const before = this.#current;
+    const session = await this.#choose().catch(() => undefined);
+    if (session && session === before) session.refresh();
+    else session?.start();
+    if (session) await this.#reviewOthers();
+    void this.#followFiles();
+  }
+
+  #readAgain(): void {
+    this.#files.use(undefined);
+    this.#newer = undefined;
+  }
+
+  /**
+   * Applies kubeconfig changes automatically until a cluster has responded.
+   * After that, the user must run *Refresh* to apply changes that affect a session, so the view never switches clusters unexpectedly.
+   */
+  async #followFiles(): Promise<void> {
+    this.#recheck?.dispose();
+    const haveChanged = await this.#files.haveChanged();
+    this.#recheck?.dispose();
+    if (!this.#visible && this.state.watch.is === 'idle') return;
+    this.#recheck = this.#deps.clock.after(RECHECK, () => void this.#followFiles());
+    if (!haveChanged) return;
+    if (this.#current?.hasAnswered) return this.#compareFiles();
+    this.#readAgain();
+    await this.#choose().catch(() => undefined); // `state.error` reports the error.
+  }
+
+  async #compareFiles(): Promise<void> {
+    const read = await this.#files.readNewer();
+    if (!read || !this.#current) return;
+    const isSame = this.all.every(({ target }) => {
+      const now = targetIn(read, target.context.name);
+      return now !== undefined && isSameDefinition(target, now);
+    });
+    if (isSame && leadsTo(this.#current.target, read, this.settings.context)) this.#files.use(read);
+    this.#newer = read;
+    this.#changed.fire();
+  }
+
+  /** Replaces each session whose context now refers to a different server or user. */
+  async #reviewOthers(): Promise<void> {
+    const kubeconfig = await this.#files.load();
+    for (const { store } of this.all) {
+      if (kubeconfig.contexts.some(({ name }) => name === store.context))
+        this.#session(kubeconfig, store.context);
+    }
+  }
+
+  async #own(): Promise<Session> {
+    return this.#choosing ?? this.#current ?? this.#choose();
+  }
+
+  #choose(): Promise<Session> {
+    const choosing: Promise<Session> = this.#createSession(() => this.#choosing === choosing).finally(() => {
+      if (this.#choosing === choosing) this.#choosing = undefined;
+    });
+    this.#choosing = choosing;
+    return choosing;
+  }
+
+  /** `newest` returns false once a later call to this method has superseded this one. */
+  async #createSession(newest: () => boolean): Promise<Session> {
+    let session: Session | undefined;
+    let failure: unknown;
+    try {
+      const kubeconfig = await this.#files.load();
+      if (!newest()) return this.#own();
+      session = this.#session(kubeconfig, kubeconfig.target(this.settings.context).context.name);
+    } catch (error) {
+      if (!newest()) return this.#own();
+      failure = error;
+    }
+    const other = session !== this.#current;
+    if (other) this.#leave();
+    this.#current = session;
+    if (!session) {
+      this.#files.use(undefined);
+      this.#error = toErrorData(failure);
+      this.#deps.log('error', [this.#error.message, this.#error.remedy].filter(Boolean).join(' '));
+      if (other) this.#replaced.fire();
+      this.#changed.fire();
+      throw failure;
+    }
+    this.#error = undefined;
+    this.#confine(session);
+    if (this.#visible) session.start();
+    if (other) this.#replaced.fire();
+    this.#changed.fire();
+    return session;
+  }
+
+  /** Returns the session for a context. If the context's definition has changed, ends the old session first. */
+  #session(kubeconfig: Kubeconfig, context: string): Session {
+    const target = kubeconfig.target(context);
+    const known = this.#sessions.get(context);
+    if (known && isSameDefinition(known.target, target)) {
+      known.target = target;
+      return known;
+    }
+    const { env, clock, log } = this.#deps;
+    const client = new Client(target, { env, clock, log, isReadOnly: () => this.isReadOnly(target.context) });
+    const session = new Session({ target, client, clock, log });
+    session.onDidChange(() => session === this.#current && this.#changed.fire());
+    this.#sessions.set(context, session);
+    if (known?.store.targetId !== session.store.targetId) this.#pins.delete(context);
+    log('info', `Context ${context}: ${target.cluster.server}`);
+    this.#pinned(context);
+    if (!known) return session;
+    if (known === this.#current) {
+      this.#current = session;
+      this.#confine(session);
+      if (this.#visible) session.start();
+    }
+    known.dispose();
+    this.#replaced.fire();
+    return session;
+  }
+
+  /** Detaches the window's session. */
+  #leave(): void {
+    const left = this.#current;
+    this.#current = undefined;
+    if (!left) return;
+    if (this.#pins.has(left.store.context)) this.#confine(left);
+    else this.#close(left);
+  }
+
+  #close(session: Session): void {
+    this.#sessions.delete(session.store.context);
+    session.dispose();
+  }
+
+  #pinned(context: string): void {
+    const session = this.#sessions.get(context);
+    if (!session || !this.#pins.has(context)) return;
+    this.#confine(session);
+    if (this.#isWatched(context)) session.start();
+  }
+
+  /** Returns whether a port forward, stream or document needs the watches of the context. */
+  #isWatched(context: string): boolean {
+    return [...(this.#pins.get(context)?.keys() ?? [])].some((namespace) => namespace !== undefined);
+  }
+
+  #confine(session: Session): void {
+    const pins = this.#pins.get(session.store.context);
+    const pinned = [...(pins?.keys() ?? [])]
+      .filter((key) => key !== undefined)
+      .filter((key) => key !== CLUSTER_SCOPE);
+    const chosen = session === this.#current ? this.settings.namespaces : pinned;
+    session.setNamespaces(chosen, pinned);
+  }
+
+  /** Stops sessions that no view, port forward or stream needs. */
+  #stopUnused(): void {
+    for (const session of this.all) {
+      const { context } = session.store;
+      if (this.#isWatched(context) || (session === this.#current && this.#visible)) continue;
+      if (session === this.#current || this.#pins.has(context)) session.stop();
+      else this.#close(session);
+    }
+  }
+
+  dispose(): void {
+    this.#visible = false;
+    this.#linger?.dispose();
+    this.#recheck?.dispose();
+    for (const session of this.all) session.dispose();
+    this.#sessions.clear();
+    this.#changed.dispose();
+    this.#replaced.dispose();
+  }
+}

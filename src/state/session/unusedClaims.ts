@@ -1,0 +1,113 @@
+import type { Disposable } from '../../base/disposable.ts';
+import { cancelled, toErrorData } from '../../base/errors.ts';
+import type { Clock } from '../../base/timers.ts';
+import { claimUsers } from '../../operations/delete/claimUsers.worker.ts';
+import type { Log } from '../../kube/auth/types.ts';
+import type { Claim } from '../objects/objects.ts';
+import { SET_POD_LABEL } from '../store/resources.ts';
+import type { Session } from './session.ts';
+
+/** How long to wait (ms) before asking about a new claim. Its pod is often created right after it. */
+const PATIENCE = 500;
+/** The interval (ms) between rounds of requests. */
+const INTERVAL = 10_000;
+/** The minimum pause between rounds, as a multiple of the last round's duration. Matters only in large clusters. */
+const PAUSES = 10;
+
+/**
+ * Asks the server whether pods use the claims that visible rows would show as retained. The store can't tell, because it has only the
+ * pods of sets. Lists the other pods, one namespace at a time.
+ */
+export class UnusedClaims implements Disposable {
+  readonly #session: Session;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #changed: () => void;
+  readonly #abort = new AbortController();
+  /** The claims to ask about, by UID. */
+  #wanted: ReadonlyMap<string, Claim> = new Map();
+  /** Whether a claim is unused, by UID. */
+  readonly #answers = new Map<string, boolean>();
+  #isVisible = false;
+  /** When to ask about all claims again. */
+  #due = 0;
+  /** When to ask about the claims that have no answer. */
+  #newDue = Infinity;
+  #timer: Disposable | undefined;
+  #reading = false;
+
+  constructor(session: Session, clock: Clock, log: Log, changed: () => void) {
+    this.#session = session;
+    this.#clock = clock;
+    this.#log = log;
+    this.#changed = changed;
+  }
+
+  /** Returns false until the server has answered, and if pods can't be listed. */
+  has({ meta }: Claim): boolean {
+    return this.#answers.get(meta.uid) ?? false;
+  }
+
+  /** Selects the claims to ask about, and forgets all others. Sends requests only while `isVisible` is true. */
+  want(claims: readonly Claim[], isVisible: boolean): void {
+    this.#wanted = new Map(claims.map((claim) => [claim.meta.uid, claim]));
+    this.#isVisible = isVisible;
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    this.#timer?.dispose();
+    for (const uid of this.#answers.keys()) if (!this.#wanted.has(uid)) this.#answers.delete(uid);
+    if (this.#reading || !this.#isVisible || this.#wanted.size === 0) return;
+    const now = this.#clock.now();
+    const hasNew = this.#answers.size < this.#wanted.size;
+    this.#newDue = hasNew ? Math.min(this.#newDue, now + PATIENCE) : Infinity;
+    const at = this.#answers.size === 0 ? this.#newDue : Math.min(this.#due, this.#newDue);
+    this.#timer = this.#clock.after(Math.max(0, at - now), () => void this.#round());
+  }
+
+  async #round(): Promise<void> {
+    this.#reading = true;
+    const began = this.#clock.now();
+    const isFull = began >= this.#due;
+    const claims = [...this.#wanted.values()].filter(({ meta }) => isFull || !this.#answers.has(meta.uid));
+    for (const [namespace, own] of Map.groupBy(claims, ({ meta }) => meta.namespace)) {
+      if (this.#isVisible) await this.#ask(namespace, own);
+    }
+    const now = this.#clock.now();
+    if (isFull && this.#isVisible) this.#due = now + Math.max(INTERVAL, PAUSES * (now - began));
+    this.#newDue = Infinity;
+    this.#reading = false;
+    this.#schedule();
+  }
+
+  async #ask(namespace: string, claims: readonly Claim[]): Promise<void> {
+    const used = await this.#usedIn(namespace);
+    if (this.#abort.signal.aborted) return;
+    let isChanged = false;
+    for (const claim of claims) {
+      const isUnused = used?.has(claim.meta.name) === false && !this.#session.store.isMounted(claim);
+      isChanged ||= isUnused !== this.has(claim);
+      this.#answers.set(claim.meta.uid, isUnused);
+    }
+    if (isChanged) this.#changed();
+  }
+
+  /** Returns the names of the claims that unwatched pods use, or undefined if pods can't be listed. */
+  async #usedIn(namespace: string): Promise<ReadonlySet<string> | undefined> {
+    const query = { labelSelector: `!${SET_POD_LABEL}` };
+    try {
+      const pods = await claimUsers(this.#session.client, namespace, { query, signal: this.#abort.signal });
+      return new Set(pods.flatMap(({ claims }) => claims));
+    } catch (error) {
+      const { code, message } = toErrorData(error);
+      this.#log(code === 'bug' ? 'error' : 'info', `Pods that use claims in ${namespace}: ${message}`);
+      return undefined;
+    }
+  }
+
+  dispose(): void {
+    this.want([], false);
+    this.#abort.abort(cancelled());
+  }
+}

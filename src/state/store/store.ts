@@ -1,0 +1,392 @@
+import type { Disposable } from '../../base/disposable.ts';
+import { Emitter } from '../../base/emitter.ts';
+import type { Delta } from '../../kube/auth/types.ts';
+import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
+import { claimBase, compareNames } from '../objects/names.ts';
+import { isNodeReady } from '../members/podState.ts';
+import type { StoreView } from '../rows/storeView.ts';
+import { MultiMap } from '../../base/multiMap.ts';
+import type { ResourceName, WatchedObject } from './resources.ts';
+import { baseKey, claimKey, nameKey, ownClaims } from './storeKeys.ts';
+import { isPlacementChanged, sameFacts, Touching, type Touched } from './storeChange.ts';
+
+/** `page` contains the first objects of a long list. */
+type StoreDelta =
+  Delta<WatchedObject> | { readonly type: 'page'; readonly objects: readonly WatchedObject[] };
+
+/** Stores a context's objects, with the indexes needed to compute rows. Reports which sets and nodes each change affects. */
+export class Store implements StoreView, Disposable {
+  readonly context: string;
+  readonly targetId: string | undefined;
+  readonly #objects = new Map<string, WatchedObject>();
+  readonly #bySource = new Map<string, Set<string>>();
+  readonly #sets = new Map<string, SetObject>();
+  readonly #setsByName = new Map<string, SetObject>();
+  readonly #nodes = new Map<string, Node>();
+  readonly #podsByOwner = new MultiMap<Pod>();
+  readonly #podsByNode = new MultiMap<Pod>();
+  /** Pods by namespace and name. The maps are nested to save memory: a combined key would need 80 bytes for each pod. */
+  readonly #podsByName = new Map<string, Map<string, Pod>>();
+  /** Pods by claim. Omits claims that are named after their pod: see {@link #podsMounting}. */
+  readonly #podsByClaim = new MultiMap<Pod>();
+  readonly #claims = new Map<string, Claim>();
+  readonly #claimsByBase = new MultiMap<Claim>();
+  readonly #setsByClaimBase = new MultiMap<string>();
+  readonly #kept = new Set<string>();
+  readonly #warnings = new MultiMap<Warning>();
+  readonly #changed = new Emitter<Touched>();
+  #sortedNodes: readonly Node[] | undefined;
+  #nodesKnown = false;
+
+  readonly onDidChange = this.#changed.event;
+
+  constructor(context: string, targetId?: string) {
+    this.context = context;
+    this.targetId = targetId;
+  }
+
+  /** `source` identifies the watch. A `replace` only replaces the objects of the same watch. */
+  apply(source: string, resource: ResourceName, delta: StoreDelta): void {
+    this.#apply(source, resource, delta, false);
+  }
+
+  #apply(source: string, resource: ResourceName, delta: StoreDelta, forgotten: boolean): void {
+    const touched = new Touching();
+    const owned = this.#bySource.get(source) ?? new Set<string>();
+    this.#bySource.set(source, owned);
+    switch (delta.type) {
+      case 'put':
+        this.#put(delta.object, owned, touched);
+        break;
+      case 'page':
+        for (const object of delta.objects) this.#put(object, owned, touched);
+        break;
+      case 'remove':
+        this.#remove(delta.uid, owned, touched);
+        break;
+      case 'replace': {
+        for (const object of delta.objects) this.#put(object, owned, touched);
+        this.#removeOthers(delta.objects, owned, touched);
+        // Claims can be shown as retained only after the sets were listed.
+        if (resource === 'statefulsets') {
+          for (const { meta } of this.retainedClaims()) touched.namespaces.add(meta.namespace);
+        }
+        break;
+      }
+    }
+    if (resource === 'nodes' && delta.type === 'replace' && !this.#nodesKnown) {
+      this.#nodesKnown = true;
+      for (const set of this.#sets.values()) this.#touch(set, touched);
+    }
+    // Objects of a stopped watch may still exist, so don't report them as deleted.
+    if (forgotten) touched.unwatched = touched.gone.splice(0);
+    if (touched.namespaces.size > 0 || touched.nodes.size > 0) this.#changed.fire(touched);
+  }
+
+  /** Removes the objects of a stopped watch. They may still exist in the cluster. */
+  forget(source: string, resource: ResourceName): void {
+    this.#apply(source, resource, { type: 'replace', objects: [] }, true);
+    this.#bySource.delete(source);
+    if (resource === 'nodes') this.#nodesKnown = false;
+  }
+
+  /** Replaces a pod's warnings. They are fetched on demand rather than watched. */
+  setWarnings(involved: string, warnings: readonly Warning[]): void {
+    this.#replaceWarnings(involved, warnings);
+    const pod = this.pod(involved);
+    if (!pod) return;
+    const touched = new Touching();
+    this.#touch(pod, touched);
+    this.#changed.fire(touched);
+  }
+
+  #replaceWarnings(involved: string, warnings: readonly Warning[]): void {
+    for (const old of [...this.#warnings.get(involved)]) this.#warnings.remove(involved, old);
+    for (const warning of warnings) this.#warnings.add(involved, warning);
+  }
+
+  /** Returns whether the namespaces have no sets. */
+  isEmpty(namespaces: readonly string[] | undefined): boolean {
+    for (const set of this.#sets.values()) {
+      if (!namespaces || namespaces.includes(set.meta.namespace)) return false;
+    }
+    return true;
+  }
+
+  sets(namespaces?: readonly string[]): readonly SetObject[] {
+    const all = [...this.#sets.values()];
+    return namespaces ? all.filter((set) => namespaces.includes(set.meta.namespace)) : all;
+  }
+
+  set(uid: string): SetObject | undefined {
+    return this.#sets.get(uid);
+  }
+
+  setNamed(kind: SetObject['kind'], namespace: string, name: string): SetObject | undefined {
+    return this.#setsByName.get(`${kind}/${namespace}/${name}`);
+  }
+
+  pod(uid: string): Pod | undefined {
+    const object = this.#objects.get(uid);
+    return object?.kind === 'Pod' ? object : undefined;
+  }
+
+  podNamed(namespace: string, name: string): Pod | undefined {
+    return this.#podsByName.get(namespace)?.get(name);
+  }
+
+  podsOf(setUid: string): readonly Pod[] {
+    return [...this.#podsByOwner.get(setUid)];
+  }
+
+  podsOn(node: string): readonly Pod[] {
+    return [...this.#podsByNode.get(node)];
+  }
+
+  node(name: string): Node | undefined {
+    return this.#nodes.get(name);
+  }
+
+  get nodes(): readonly Node[] | undefined {
+    if (!this.#nodesKnown) return undefined;
+    this.#sortedNodes ??= [...this.#nodes.values()].sort((a, b) => compareNames(a.meta.name, b.meta.name));
+    return this.#sortedNodes;
+  }
+
+  claimsOf(set: StatefulSet): readonly Claim[] {
+    return set.claimTemplates.flatMap((template) => [
+      ...this.#claimsByBase.get(baseKey(set.meta.namespace, claimBase(template.name, set.meta.name))),
+    ]);
+  }
+
+  claim(namespace: string, name: string): Claim | undefined {
+    return this.#claims.get(`${namespace}/${name}`);
+  }
+
+  /** Lists these claims as retained, regardless of their names. The user kept them when deleting their owner. */
+  keepClaims(uids: readonly string[]): void {
+    for (const uid of uids) this.#kept.add(uid);
+  }
+
+  /**
+   * Returns the claims of deleted StatefulSets, and those from {@link keepClaims}. Claims of deleted StatefulSets are recognized by names
+   * like `data-web-0`. Pods that aren't watched may still use them.
+   */
+  retainedClaims(namespaces?: readonly string[]): readonly Claim[] {
+    const found = new Set<Claim>();
+    for (const [base, claims] of this.#claimsByBase.entries()) {
+      if (!/^[^/]*\/.+-./.test(base) || this.#setsByClaimBase.get(base).size > 0) continue;
+      for (const claim of claims) if (!claim.meta.owner) found.add(claim);
+    }
+    for (const uid of this.#kept) {
+      const claim = this.#objects.get(uid);
+      if (claim?.kind !== 'PersistentVolumeClaim') continue;
+      const base = claimKey(claim);
+      if (base === undefined || this.#setsByClaimBase.get(base).size === 0) found.add(claim);
+    }
+    return [...found].filter(
+      (claim) => (!namespaces || namespaces.includes(claim.meta.namespace)) && !this.isMounted(claim),
+    );
+  }
+
+  /** Returns whether a watched pod uses the claim. */
+  isMounted(claim: Claim): boolean {
+    return this.#podsMounting(claim).length > 0;
+  }
+
+  warningsOf(uid: string): readonly Warning[] {
+    return [...this.#warnings.get(uid)];
+  }
+
+  dispose(): void {
+    this.#changed.dispose();
+  }
+
+  #put(object: WatchedObject, owned: Set<string>, touched: Touching): void {
+    const { uid } = object.meta;
+    const old = this.#objects.get(uid);
+    if (old === object) return;
+    owned.add(uid);
+    // Ignore heartbeats, which no row shows.
+    if (old && sameFacts(old, object)) return;
+    if (old) {
+      this.#touch(old, touched);
+      this.#unlink(old);
+    }
+    this.#objects.set(uid, object);
+    this.#link(object);
+    this.#touch(object, touched);
+    this.#touchNodes(old, object, touched);
+    if (object.kind === 'Pod') touched.pods.push(object);
+    if (old?.kind === 'Pod') touched.before.set(uid, old);
+  }
+
+  #removeOthers(objects: readonly WatchedObject[], owned: Set<string>, touched: Touching): void {
+    if (owned.size === objects.length) return;
+    const kept = new Set(objects.map(({ meta }) => meta.uid));
+    for (const uid of owned) if (!kept.has(uid)) this.#remove(uid, owned, touched);
+  }
+
+  #remove(uid: string, owned: Set<string>, touched: Touching): void {
+    owned.delete(uid);
+    const old = this.#objects.get(uid);
+    if (!old) return;
+    this.#touch(old, touched);
+    this.#touchNodes(old, undefined, touched);
+    this.#objects.delete(uid);
+    this.#unlink(old);
+    if (old.kind !== 'Pod') return;
+    touched.gone.push(old);
+    this.#replaceWarnings(uid, []);
+  }
+
+  #link(object: WatchedObject): void {
+    const { uid, name, namespace } = object.meta;
+    switch (object.kind) {
+      case 'StatefulSet':
+        this.#eachClaimBase(object, (key) => this.#setsByClaimBase.add(key, uid));
+        this.#linkSet(object);
+        break;
+      case 'DaemonSet':
+        this.#linkSet(object);
+        break;
+      case 'Pod':
+        this.#podsByOwner.add(object.meta.owner?.uid, object);
+        this.#podsByNode.add(object.targetNode, object);
+        this.#podsIn(namespace).set(name, object);
+        for (const claim of ownClaims(object)) this.#podsByClaim.add(`${namespace}/${claim}`, object);
+        break;
+      case 'Node':
+        this.#nodes.set(name, object);
+        this.#sortedNodes = undefined;
+        break;
+      case 'PersistentVolumeClaim':
+        this.#claims.set(`${namespace}/${name}`, object);
+        this.#claimsByBase.add(claimKey(object), object);
+        break;
+      case 'Event':
+        this.#warnings.add(object.involved.uid, object);
+        break;
+    }
+  }
+
+  #unlink(object: WatchedObject): void {
+    const { uid, name, namespace } = object.meta;
+    switch (object.kind) {
+      case 'StatefulSet':
+        this.#eachClaimBase(object, (key) => this.#setsByClaimBase.remove(key, uid));
+        this.#unlinkSet(object);
+        break;
+      case 'DaemonSet':
+        this.#unlinkSet(object);
+        break;
+      case 'Pod':
+        this.#podsByOwner.remove(object.meta.owner?.uid, object);
+        this.#podsByNode.remove(object.targetNode, object);
+        if (this.podNamed(namespace, name) === object) this.#podsIn(namespace).delete(name);
+        for (const claim of ownClaims(object)) this.#podsByClaim.remove(`${namespace}/${claim}`, object);
+        break;
+      case 'Node':
+        if (this.#nodes.get(name) === object) this.#nodes.delete(name);
+        this.#sortedNodes = undefined;
+        break;
+      case 'PersistentVolumeClaim': {
+        const key = `${namespace}/${name}`;
+        if (this.#claims.get(key) === object) this.#claims.delete(key);
+        this.#claimsByBase.remove(claimKey(object), object);
+        break;
+      }
+      case 'Event':
+        this.#warnings.remove(object.involved.uid, object);
+        break;
+    }
+  }
+
+  #podsIn(namespace: string): Map<string, Pod> {
+    const known = this.#podsByName.get(namespace) ?? new Map<string, Pod>();
+    this.#podsByName.set(namespace, known);
+    return known;
+  }
+
+  #linkSet(set: SetObject): void {
+    this.#sets.set(set.meta.uid, set);
+    this.#setsByName.set(nameKey(set), set);
+  }
+
+  #unlinkSet(set: SetObject): void {
+    this.#sets.delete(set.meta.uid);
+    // Keep the entry if it belongs to a new set with the same name.
+    if (this.#setsByName.get(nameKey(set))?.meta.uid === set.meta.uid) this.#setsByName.delete(nameKey(set));
+  }
+
+  #eachClaimBase(set: StatefulSet, run: (key: string) => void): void {
+    for (const template of set.claimTemplates) {
+      run(baseKey(set.meta.namespace, claimBase(template.name, set.meta.name)));
+    }
+  }
+
+  #touch(object: WatchedObject, touched: Touching): void {
+    if (object.meta.namespace !== '') touched.namespaces.add(object.meta.namespace);
+    switch (object.kind) {
+      case 'StatefulSet':
+      case 'DaemonSet':
+        touched.sets.add(object.meta.uid);
+        break;
+      case 'Pod':
+        if (object.meta.owner) touched.sets.add(object.meta.owner.uid);
+        else if (object.targetNode !== undefined) touched.nodes.add(object.targetNode);
+        break;
+      case 'Node':
+        break;
+      case 'PersistentVolumeClaim': {
+        const key = claimKey(object);
+        if (key !== undefined) for (const uid of this.#setsByClaimBase.get(key)) touched.sets.add(uid);
+        for (const pod of this.#podsMounting(object)) this.#touch(pod, touched);
+        break;
+      }
+      case 'Event': {
+        const about = this.#objects.get(object.involved.uid);
+        if (about) this.#touch(about, touched);
+        break;
+      }
+    }
+  }
+
+  /** Adds the nodes that a change affects. If a node has changed, also adds the sets that depend on it. */
+  #touchNodes(before: WatchedObject | undefined, after: WatchedObject | undefined, touched: Touching): void {
+    const { kind } = (after ?? before) as WatchedObject;
+    if (kind === 'Node') this.#touchNode(before as Node | undefined, after as Node | undefined, touched);
+    if (kind !== 'Pod') return;
+    const left = (before as Pod | undefined)?.targetNode;
+    const entered = (after as Pod | undefined)?.targetNode;
+    if (left === entered) return;
+    if (left !== undefined) touched.nodes.add(left);
+    if (entered !== undefined) touched.nodes.add(entered);
+  }
+
+  #touchNode(before: Node | undefined, after: Node | undefined, touched: Touching): void {
+    const { name } = ((after ?? before) as Node).meta;
+    touched.nodes.add(name);
+    if (!this.#nodesKnown) return;
+    if ((before && isNodeReady(before)) !== (after && isNodeReady(after))) {
+      for (const pod of this.#podsByNode.get(name)) this.#touch(pod, touched);
+    }
+    for (const set of this.#sets.values()) {
+      if (set.kind !== 'DaemonSet') continue;
+      if (!before || !after || isPlacementChanged(set, before, after)) this.#touch(set, touched);
+    }
+  }
+
+  /**
+   * Returns the pods that mount a claim. To save memory, claims created from templates aren't indexed.
+   * Such a claim's name ends with the pod's name, so the pod is looked up by name instead.
+   */
+  #podsMounting({ meta: { namespace, name } }: Claim): readonly Pod[] {
+    const found = [...this.#podsByClaim.get(`${namespace}/${name}`)];
+    for (let dash = name.indexOf('-'); dash >= 0; dash = name.indexOf('-', dash + 1)) {
+      const pod = this.podNamed(namespace, name.slice(dash + 1));
+      if (pod?.claims.includes(name)) found.push(pod);
+    }
+    return found;
+  }
+}

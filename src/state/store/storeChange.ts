@@ -1,0 +1,46 @@
+import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
+import { place } from '../members/placement.ts';
+import type { WatchedObject } from './resources.ts';
+
+/** The rows that a change may have affected. */
+export interface Touched {
+  /** UIDs of sets whose rows may have changed, including the rows below them. */
+  readonly sets: ReadonlySet<string>;
+  /** Namespaces whose rows may have changed because they contain an affected set or retained claim. */
+  readonly namespaces: ReadonlySet<string>;
+  /** Names of nodes that have changed, or whose pods have changed. */
+  readonly nodes: ReadonlySet<string>;
+  readonly pods: readonly Pod[];
+  /** The previous versions of changed pods, by UID. */
+  readonly before: ReadonlyMap<string, Pod>;
+  /** The deleted pods. Pods that disappear because their watch has stopped don't count. */
+  readonly gone: readonly Pod[];
+  /** The pods whose watch has stopped. */
+  readonly unwatched: readonly Pod[];
+}
+
+/** Collects what a change affects. */
+export class Touching implements Touched {
+  readonly sets = new Set<string>();
+  readonly namespaces = new Set<string>();
+  readonly nodes = new Set<string>();
+  readonly pods: Pod[] = [];
+  readonly before = new Map<string, Pod>();
+  readonly gone: Pod[] = [];
+  unwatched: readonly Pod[] = [];
+}
+
+/** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */
+export function isPlacementChanged(set: DaemonSet, before: Node, after: Node): boolean {
+  const [old, now] = [place(set.placement, before), place(set.placement, after)];
+  return old !== now && JSON.stringify(old) !== JSON.stringify(now);
+}
+
+export function sameFacts(a: WatchedObject, b: WatchedObject): boolean {
+  if (a.meta.resourceVersion === b.meta.resourceVersion) return true;
+  return withoutVersion(a) === withoutVersion(b);
+}
+
+function withoutVersion(object: WatchedObject): string {
+  return JSON.stringify(object, (key, value: unknown) => (key === 'resourceVersion' ? undefined : value));
+}

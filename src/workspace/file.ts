@@ -1,6 +1,0 @@
-import type { Manifest } from '../manifest/parse.ts';
-
-export interface ManifestFile {
-  readonly uri: string;
-  readonly manifest: Manifest;
-}

@@ -1,0 +1,361 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { appendFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { cleanUp } from '../../../dev/cluster/cleanUp.ts';
+import { joinCluster, startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { delays, unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { commandLine, freePorts, signal, until } from '../../../dev/cluster/processes.ts';
+import { pidsFile, readJson } from '../../../dev/cluster/state.ts';
+
+interface Pod {
+  readonly metadata: { readonly uid: string; readonly deletionTimestamp?: string };
+  readonly spec: { readonly nodeName?: string };
+  readonly status: { readonly phase: string };
+}
+
+function statefulSet(
+  namespace: string,
+  options: { annotations?: object; labels?: object; replicas?: number } = {},
+): object {
+  const labels = { app: 'web', ...options.labels };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'web', namespace },
+    spec: {
+      serviceName: 'web',
+      replicas: options.replicas ?? 2,
+      selector: { matchLabels: { app: 'web' } },
+      template: {
+        metadata: { labels, annotations: options.annotations ?? {} },
+        spec: { containers: [{ name: 'web', image: 'web:1', ports: [{ containerPort: 8080 }] }] },
+      },
+      volumeClaimTemplates: [
+        {
+          metadata: { name: 'data' },
+          spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+        },
+      ],
+    },
+  };
+}
+
+describe('the test cluster', { concurrency: false }, () => {
+  let cluster: Cluster;
+  before(async () => {
+    cluster = await startCluster({ nodes: 6 });
+  });
+  after(() => cluster.stop());
+
+  const ready = (namespace: string, replicas = 2): Promise<string> =>
+    cluster.must([
+      '-n',
+      namespace,
+      'wait',
+      `--for=jsonpath={.status.readyReplicas}=${replicas}`,
+      'sts/web',
+      '--timeout=60s',
+    ]);
+
+  /** Runs `kubectl port-forward` to a pod. Resolves with the local port once kubectl accepts connections. */
+  async function forward(
+    namespace: string,
+    pod: string,
+    port: number,
+  ): Promise<{ local: number; end: () => string }> {
+    const [local = 0] = await freePorts(1);
+    const child = spawn(await kubectlPath(), [
+      '--kubeconfig',
+      cluster.kubeconfig,
+      '-n',
+      namespace,
+      'port-forward',
+      pod,
+      `${local}:${port}`,
+    ]);
+    let output = '';
+    child.stdout.on('data', (data: Buffer) => (output += data.toString()));
+    child.stderr.on('data', (data: Buffer) => (output += data.toString()));
+    await until('port-forward to listen', 10_000, () => output.includes('Forwarding'));
+    return {
+      local,
+      end: () => {
+        child.kill();
+        return output;
+      },
+    };
+  }
+
+  async function kubectlPath(): Promise<string> {
+    return (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
+  }
+
+  /** Sends a line, and returns everything that the other side sends before it closes the connection. */
+  async function ask(port: number, text: string): Promise<string> {
+    const socket = connect(port, '127.0.0.1');
+    socket.write(text);
+    let answer = '';
+    socket.on('data', (data: Buffer) => (answer += data.toString()));
+    socket.on('error', () => undefined);
+    await Promise.race([once(socket, 'close'), until('an answer', 10_000, () => answer.includes('\n'))]);
+    socket.destroy();
+    return answer;
+  }
+
+  test('has a node of each kind, including a cordoned one with its taint', async () => {
+    const list = JSON.parse(await cluster.must(['get', 'nodes', '-o', 'json'])) as {
+      items: { metadata: { name: string }; spec: { taints?: { key: string }[] } }[];
+    };
+    const taints = Object.fromEntries(
+      list.items.map((n) => [n.metadata.name, n.spec.taints?.map((t) => t.key) ?? []]),
+    );
+    assert.deepEqual(taints, {
+      'control-plane-1': ['node-role.kubernetes.io/control-plane'],
+      'cordoned-1': ['node.kubernetes.io/unschedulable'],
+      'database-1': ['dedicated'],
+      'worker-1': [],
+      'worker-2': [],
+      'worker-3': [],
+    });
+  });
+
+  test('provisions the volumes of a StatefulSet, and re-creates a deleted pod', async () => {
+    await using space = await testNamespace(cluster, 'sts');
+    await cluster.apply(statefulSet(space.name, { annotations: { [delays.terminate]: '3s' } }));
+    await ready(space.name);
+    const claims = await cluster.must([
+      '-n',
+      space.name,
+      'get',
+      'pvc',
+      '-o',
+      'jsonpath={.items[*].status.phase}',
+    ]);
+    assert.equal(claims, 'Bound Bound');
+    const before = await cluster.get<Pod>('pod', 'web-0', space.name);
+    await cluster.must(['-n', space.name, 'delete', 'pod', 'web-0', '--wait=false']);
+    const dying = await cluster.get<Pod>('pod', 'web-0', space.name);
+    assert.ok(dying?.metadata.deletionTimestamp, 'the pod is terminating');
+    await until('web-0 to be re-created', 20_000, async () => {
+      const now = await cluster.get<Pod>('pod', 'web-0', space.name);
+      return now !== undefined && now.metadata.uid !== before?.metadata.uid && now.status.phase === 'Running';
+    });
+  });
+
+  test("doesn't change the permissions of a folder that a user's volume refers to", async (t) => {
+    const path = await mkdtemp(join(tmpdir(), 'kube-sets-private-'));
+    t.after(() => rm(path, { recursive: true }));
+    const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path } };
+    await cluster.apply({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'private' }, spec });
+    await cluster.must(['delete', 'persistentvolume', 'private']);
+    assert.equal((await stat(path)).mode & 0o777, 0o700);
+  });
+
+  test("simulates pods that start slowly or aren't ready", async () => {
+    await using space = await testNamespace(cluster, 'slow');
+    await cluster.apply(statefulSet(space.name, { annotations: { [delays.ready]: '8s' }, replicas: 1 }));
+    const reason = '{.status.containerStatuses[0].state.waiting.reason}';
+    await cluster.must(['-n', space.name, 'wait', '--for=create', 'pod/web-0', '--timeout=20s']);
+    await cluster.must([
+      '-n',
+      space.name,
+      'wait',
+      `--for=jsonpath=${reason}=ContainerCreating`,
+      'pod/web-0',
+      '--timeout=20s',
+    ]);
+    await ready(space.name, 1);
+    await cluster.must(['-n', space.name, 'label', 'pod', 'web-0', `${unreadyLabel}=true`]);
+    await cluster.must([
+      '-n',
+      space.name,
+      'wait',
+      '--for=condition=Ready=false',
+      'pod/web-0',
+      '--timeout=20s',
+    ]);
+    await cluster.must(['-n', space.name, 'label', 'pod', 'web-0', `${unreadyLabel}-`]);
+    await ready(space.name, 1);
+  });
+
+  test('forwards ports to a local server, and reports an error if nothing listens', async () => {
+    await using space = await testNamespace(cluster, 'pf');
+    await cluster.apply(statefulSet(space.name));
+    await ready(space.name);
+    const server = createServer((socket) =>
+      socket.on('data', (data) => socket.end(`heard ${data.toString()}\n`)),
+    );
+    server.listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const targetPort = (server.address() as AddressInfo).port;
+    await cluster.mapPort({ namespace: space.name, port: 8080, targetPort });
+    const mapped = await forward(space.name, 'pod/web-0', 8080);
+    assert.equal(await ask(mapped.local, 'hello'), 'heard hello\n');
+    mapped.end();
+
+    const nothing = await forward(space.name, 'pod/web-0', 9999);
+    assert.equal(await ask(nothing.local, 'anybody?'), '');
+    assert.match(nothing.end(), /forward.*port 9999/);
+    server.close();
+  });
+
+  test("serves a local file as a pod's log, and runs `kubectl exec` on this machine", async () => {
+    await using space = await testNamespace(cluster, 'logs');
+    await cluster.apply(statefulSet(space.name, { replicas: 1 }));
+    await ready(space.name, 1);
+    assert.match(
+      await cluster.must(['-n', space.name, 'logs', 'web-0', '--tail=1']),
+      /^simulated container, line \d+\n$/,
+    );
+    const file = join(cluster.dir, 'own.log');
+    await writeFile(file, `${new Date().toISOString()} stdout F one\n`);
+    await cluster.mapLogs({ namespace: space.name, name: 'web-0', file });
+    await until(
+      'the mapped log',
+      5000,
+      async () => (await cluster.must(['-n', space.name, 'logs', 'web-0'])) === 'one\n',
+    );
+    const following = spawn(await kubectlPath(), [
+      '--kubeconfig',
+      cluster.kubeconfig,
+      '-n',
+      space.name,
+      'logs',
+      '-f',
+      'web-0',
+    ]);
+    let output = '';
+    following.stdout.on('data', (data: Buffer) => (output += data.toString()));
+    await until('the first line', 5000, () => output === 'one\n');
+    await appendFile(file, `${new Date().toISOString()} stdout F two\n`);
+    await until('the second line', 5000, () => output === 'one\ntwo\n');
+    following.kill();
+    assert.equal(
+      await cluster.must(['-n', space.name, 'exec', 'web-0', '--', '/bin/sh', '-c', 'echo in the pod']),
+      'in the pod\n',
+    );
+  });
+
+  test('gives users only the permissions that are bound to them', async () => {
+    await using space = await testNamespace(cluster, 'rbac');
+    const kubeconfig = await cluster.user('ada', ['readers'], space.name);
+    await cluster.must([
+      '-n',
+      space.name,
+      'create',
+      'rolebinding',
+      'readers',
+      '--clusterrole=view',
+      '--group=readers',
+    ]);
+    await until(
+      'the permission',
+      5000,
+      async () => (await cluster.kubectl(['get', 'pods'], { kubeconfig })).code === 0,
+    );
+    const other = await cluster.kubectl(['get', 'pods', '-n', 'default'], { kubeconfig });
+    assert.notEqual(other.code, 0);
+    assert.match(other.stderr, /User "ada" cannot list resource "pods"/);
+  });
+
+  test('adds and removes nodes, and changes whether they are ready', async () => {
+    await using space = await testNamespace(cluster, 'ds');
+    const labels = { app: 'agent' };
+    await cluster.apply({
+      apiVersion: 'apps/v1',
+      kind: 'DaemonSet',
+      metadata: { name: 'agent', namespace: space.name },
+      spec: {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: { containers: [{ name: 'agent', image: 'agent:1' }] } },
+      },
+    });
+    const desired = (count: number): Promise<string> =>
+      cluster.must([
+        '-n',
+        space.name,
+        'wait',
+        `--for=jsonpath={.status.numberReady}=${count}`,
+        'ds/agent',
+        '--timeout=30s',
+      ]);
+    // The DaemonSet runs on three workers and on the cordoned node. Pods of a DaemonSet tolerate the taint of a cordoned node.
+    await desired(4);
+    await cluster.addNode('extra-1', { labels: { zone: 'b' } });
+    await desired(5);
+    await cluster.setNodeReady('extra-1', false);
+    await cluster.setNodeReady('extra-1', true);
+    await cluster.removeNode('extra-1');
+    await desired(4);
+  });
+
+  test('restarts the API server at the same address', async () => {
+    await cluster.killApiServer();
+    assert.notEqual((await cluster.kubectl(['get', 'ns', '--request-timeout=2s'])).code, 0);
+    await cluster.startApiServer();
+    await cluster.must(['get', 'ns']);
+  });
+});
+
+/** Starts a cluster in a separate process. */
+async function ownerProcess(): Promise<{ pid: number; dir: string; pids: readonly number[] }> {
+  const code = `
+    import { startCluster } from ${JSON.stringify(join(import.meta.dirname, '../../../dev/cluster/cluster.ts'))};
+    const cluster = await startCluster({ nodes: 1, log() {} });
+    console.log(cluster.dir);
+    setInterval(() => {}, 1000);`;
+  const child = spawn(process.execPath, ['--input-type=module', '-e', code], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let output = '';
+  child.stdout.on('data', (data: Buffer) => (output += data.toString()));
+  await until("the owner's cluster", 120_000, () => output.includes('\n'));
+  const dir = output.trim();
+  const pids = JSON.parse(await readFile(pidsFile(dir), 'utf8')) as number[];
+  return { pid: child.pid as number, dir, pids };
+}
+
+const alive = async (pids: readonly number[], dir: string): Promise<readonly string[]> =>
+  (await Promise.all(pids.map((pid) => commandLine(pid)))).filter(
+    (line): line is string => line?.includes(dir) ?? false,
+  );
+
+describe('cleaning up', { concurrency: false }, () => {
+  for (const reason of ['SIGKILL', 'SIGINT'] as const) {
+    test(`removes all processes and files after the owner ends with ${reason}`, async () => {
+      const { pid, dir, pids } = await ownerProcess();
+      assert.ok(
+        pids.length >= 6,
+        `supervisor, etcd, API server, controllers, scheduler and KWOK run: ${pids.join(' ')}`,
+      );
+      assert.equal((await alive(pids, dir)).length, pids.length);
+      process.kill(pid, reason);
+      await until('all processes to end', 10_000, async () => (await alive(pids, dir)).length === 0);
+      await until('the folder to be removed', 5000, () => !existsSync(dir));
+    });
+  }
+
+  test('cleans up after a killed supervisor, without affecting other clusters', async () => {
+    const dead = await ownerProcess();
+    process.kill(dead.pid, 'SIGKILL');
+    signal(dead.pids[0] as number, 'SIGKILL');
+    await until('the supervisor to end', 5000, async () => !(await commandLine(dead.pids[0] as number)));
+    const living = await ownerProcess();
+    assert.deepEqual(await alive(dead.pids, dead.dir), []);
+    assert.equal(existsSync(dead.dir), false);
+    // `startCluster` calls `cleanUp`, which must not affect running clusters.
+    assert.ok(!(await cleanUp()).includes(living.dir));
+    assert.equal((await alive(living.pids, living.dir)).length, living.pids.length);
+    assert.ok(await joinCluster(join(living.dir, 'state.json')));
+    process.kill(living.pid, 'SIGTERM');
+    const { pids, dir } = living;
+    await until('all processes to end', 10_000, async () => (await alive(pids, dir)).length === 0);
+    await until('the folder to be removed', 5000, () => !existsSync(dir));
+  });
+});

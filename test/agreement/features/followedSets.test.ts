@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import type { FollowedSet } from '../../../src/rpc/protocol.ts';
+import { present } from '../../../src/state/rows/present.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { statefulSet } from '../support.ts';
+
+const cluster = await sharedCluster();
+after(() => cluster.stop());
+
+test('sends the rows of followed sets, and their changes, while a cluster is connected', async () => {
+  await using ns = await testNamespace(cluster, 'followed');
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [ns.name] });
+  try {
+    const updates: { readonly at: number; readonly sets: readonly FollowedSet[] }[] = [];
+    worker.client.onFollowed((sets) => updates.push({ at: Date.now(), sets }));
+    const db = { kind: 'StatefulSet', namespace: ns.name, name: 'db' } as const;
+    const unnamed = { ...db, namespace: undefined };
+    worker.client.follow([db, unnamed, { ...db, name: 'none' }]);
+    assert.equal(worker.client.running, false, "doesn't start a worker");
+
+    await cluster.must(['-n', ns.name, 'create', '-f', '-'], { input: statefulSet('db', 2) });
+    await worker.client.show('sets', true);
+    const descriptions = (): readonly (string | undefined)[] | undefined =>
+      updates.at(-1)?.sets.map(({ row }) => row && present(row).description);
+    await eventually('2 of 2 are ready', () => descriptions()?.[0] === '2/2 ready');
+    // Objects without a namespace default to the selected namespace.
+    assert.deepEqual(descriptions(), ['2/2 ready', '2/2 ready', undefined]);
+    const [namespace] = await worker.children('sets');
+    assert.ok(namespace);
+    const rows = await worker.children('sets', namespace.key);
+    assert.deepEqual(updates.at(-1)?.sets[0]?.row, rows[0]);
+
+    await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=3']);
+    await eventually('3 of 3 are ready', () => descriptions()?.[0] === '3/3 ready');
+    const gaps = updates.slice(1).map(({ at }, i) => at - (updates[i]?.at ?? 0));
+    assert.ok(
+      gaps.length > 0 && gaps.filter((gap) => gap < 50).length <= 1,
+      `at most ten per second: ${gaps.join()}`,
+    );
+
+    const before = updates.length;
+    worker.client.follow([]);
+    await eventually(
+      'nothing is followed',
+      () => updates.length > before && updates.at(-1)?.sets.length === 0,
+    );
+    const silent = updates.length;
+    await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=1']);
+    await eventually('the tree is updated', async () => {
+      const [set] = await worker.children('sets', namespace.key);
+      return set?.kind === 'statefulset' && set.replicas === 1;
+    });
+    assert.equal(updates.length, silent);
+  } finally {
+    worker.dispose();
+  }
+});

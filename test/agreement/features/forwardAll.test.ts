@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { after, before, describe, test } from 'node:test';
+import type { ForwardSetRow } from '../../../src/state/rows/rows.ts';
+import { requests, type StartForward } from '../../../src/rpc/protocol.ts';
+import { present } from '../../../src/state/rows/present.ts';
+import {
+  sharedCluster,
+  testNamespace,
+  type Cluster,
+  type TestNamespace,
+} from '../../../dev/cluster/cluster.ts';
+import { ask } from '../../journeys/ask.ts';
+import { daemonSet, statefulSet } from '../../journeys/sets.ts';
+import { echoServer } from '../../support/echo.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+
+const ports = [8080];
+
+describe('Port Forward All', { concurrency: false }, () => {
+  let cluster: Cluster;
+  let space: TestNamespace;
+  let echo: Awaited<ReturnType<typeof echoServer>>;
+  let worker: TestWorker;
+
+  before(async () => {
+    cluster = await sharedCluster();
+    space = await testNamespace(cluster, 'forward-all');
+    echo = await echoServer();
+    await cluster.mapPort({ namespace: space.name, port: 8080, targetPort: echo.port });
+    for (const set of [statefulSet('web', 2, { ports }), daemonSet('agent', { ports })])
+      await cluster.must(['-n', space.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
+    worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name] });
+  });
+
+  after(async () => {
+    worker?.dispose();
+    await echo?.close();
+    await space?.remove();
+    await cluster?.stop();
+  });
+
+  async function start(
+    kind: 'StatefulSet' | 'DaemonSet',
+    name: string,
+    localPort = 0,
+    remotePort = 8080,
+  ): Promise<ForwardSetRow> {
+    const named = { kind, namespace: space.name, name };
+    const { set } = await worker.client.request(requests.places, named);
+    const { context, targetId = '', namespace } = set;
+    const place = { kind: 'set', setKind: kind, set: name } as const;
+    const forward: StartForward = {
+      identity: { context, targetId, namespace, place, remotePort },
+      localPort,
+    };
+    const row = await worker.client.startForward(forward);
+    assert.ok(row.kind === 'forwardSet');
+    return row;
+  }
+
+  const current = async (): Promise<ForwardSetRow | undefined> =>
+    (await worker.client.request(requests.forwards)).find((row) => row.kind === 'forwardSet');
+
+  const answering = (row: ForwardSetRow | undefined): Promise<readonly (string | undefined)[]> =>
+    Promise.all((row?.forwards ?? []).map(({ localPort }) => ask(localPort, 'ping')));
+
+  test('adds and removes ports when the StatefulSet is scaled, and stops all forwards together', async () => {
+    const occupied = createServer().listen(0, '127.0.0.1');
+    await once(occupied, 'listening');
+    const { port } = occupied.address() as AddressInfo;
+    const { id, forwards } = await start('StatefulSet', 'web', port);
+    assert.deepEqual(
+      forwards.map(({ place }) => place),
+      ['web-0', 'web-1'],
+    );
+    assert.equal(forwards[0]?.wantedPort, port);
+    const first = forwards[0].localPort;
+    assert.ok(first > port);
+    await eventually('both pods', async () => (await answering(await current())).join() === 'ping,ping');
+    const { label, description } = present((await current()) as ForwardSetRow);
+    assert.match(label, new RegExp(`^web:8080 → localhost:${first}`));
+    assert.match(description, new RegExp(`^Port ${port} was unavailable · Listening`));
+
+    await cluster.must(['-n', space.name, 'scale', 'sts/web', '--replicas=3']);
+    const added = await eventually('web-2', async () => (await current())?.forwards[2]);
+    assert.equal(added.place, 'web-2');
+    await eventually('web-2 answers', async () => (await ask(added.localPort, 'ping')) === 'ping');
+    await cluster.must(['-n', space.name, 'scale', 'sts/web', '--replicas=1']);
+    await eventually('only web-0', async () => (await current())?.forwards.length === 1);
+    assert.equal((await current())?.forwards[0]?.localPort, first, 'which keeps its port');
+
+    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    worker.thread?.terminate();
+    await restored;
+    await eventually('after a crash', async () => (await answering(await current())).join() === 'ping');
+    await worker.client.stopForward((await current())?.id ?? id);
+    assert.deepEqual(await worker.client.request(requests.forwards), []);
+    const { listeners, forwardSets } = await worker.client.request(requests.counts);
+    assert.deepEqual({ listeners, forwardSets }, { listeners: 0, forwardSets: 0 });
+    occupied.close();
+  });
+
+  test('forwards consecutive ports, and restores each port to the same pod', async (t) => {
+    // Below the ephemeral ports, which other tests could take.
+    const base = 21_017;
+    for (const pod of ['staging-0', 'staging-1', 'staging-2', 'prod-0', 'prod-1']) {
+      const server = createServer((socket) =>
+        socket.on('error', () => undefined).on('data', () => socket.end(pod)),
+      );
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      t.after(() => server.close());
+      const { port: targetPort } = server.address() as AddressInfo;
+      await cluster.mapPort({ namespace: space.name, pod, port: 9090, targetPort });
+    }
+    const stopAll = async (): Promise<void> => {
+      for (const id of [...worker.client.forwards.keys()]) await worker.client.stopForward(id);
+    };
+    t.after(stopAll);
+    const reaches = (...pods: readonly string[]): Promise<boolean> =>
+      eventually(pods.join(), async () => {
+        const answers = await Promise.all(pods.map((_, i) => ask(base + i, 'who')));
+        return answers.join() === pods.join();
+      });
+    for (const name of ['staging', 'prod']) {
+      await cluster.must(['-n', space.name, 'create', '-f', '-'], {
+        input: JSON.stringify(statefulSet(name, 2)),
+      });
+      await eventually(name, async () =>
+        (await worker.client.request(requests.sets)).some((set) => set.name === name),
+      );
+      await start('StatefulSet', name, base, 9090);
+    }
+    await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1');
+    const saved = [...worker.client.forwards];
+    await cluster.must(['-n', space.name, 'scale', 'sts/staging', '--replicas=3']);
+    await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1', 'staging-2');
+    await eventually('the new port is remembered', () =>
+      [...worker.client.forwards.values()].some(({ memberPorts }) => memberPorts?.['2'] === base + 4),
+    );
+
+    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    worker.thread?.terminate();
+    await restored;
+    await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1', 'staging-2');
+
+    // Neither a pod whose port is in use nor a new pod may take the port of another pod.
+    await stopAll();
+    const other = createServer((socket) => socket.on('data', () => socket.end('other')));
+    await once(other.listen(base, '127.0.0.1'), 'listening');
+    t.after(() => other.close());
+    await worker.client.restoreForwards(new Map(saved.reverse()));
+    await reaches('other', 'staging-1', 'prod-0', 'prod-1', 'staging-0', 'staging-2');
+  });
+
+  test('forwards ports to the pod on each node of a DaemonSet', async () => {
+    const { id, forwards } = await start('DaemonSet', 'agent');
+    const named = { kind: 'DaemonSet', namespace: space.name, name: 'agent' } as const;
+    const { places } = await worker.client.request(requests.places, named);
+    const nodes = places.map((place) => `agent on ${place.kind === 'place' && place.node}`);
+    assert.ok(nodes.length > 1);
+    assert.deepEqual(forwards.map(({ place }) => place).sort(), nodes.sort());
+    await eventually('all nodes', async () =>
+      (await answering(await current())).every((answer) => answer === 'ping'),
+    );
+    await worker.client.stopForward(id);
+  });
+});

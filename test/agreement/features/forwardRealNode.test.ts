@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { after, before, describe, test } from 'node:test';
+import { systemClock } from '../../../src/base/timers.ts';
+import { Client } from '../../../src/kube/client.ts';
+import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
+import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
+import { Forward } from '../../../src/features/forward/forward.worker.ts';
+import type { Reach } from '../../../src/features/forward/types.ts';
+import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { until } from '../../../dev/cluster/processes.ts';
+import { standIns } from '../../../dev/cluster/realNode/images.ts';
+import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
+import { Caller, channelsThrough, Download, kubectlForward, WatchedPod } from './forwardSupport.ts';
+
+const support = await realNodeSupport();
+const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
+if (skip) process.stderr.write(`${skip}\n`);
+
+const ECHO = 9001;
+const HASTY = 9002;
+const SLOW = 9003;
+const DEAD = 9004;
+const LARGE = 9005;
+const SIZE = 10 << 20;
+
+// Port 9001 echoes until the client closes the connection. 9002 sends one word and closes. 9003 responds after three seconds. Nothing
+// listens on 9004. 9005 sends 10 MB in about eight seconds. `nc` is process 1, which ignores SIGTERM.
+const script = [
+  `printf '#!/bin/sh\\necho hello\\n' > /tmp/hasty`,
+  `printf '#!/bin/sh\\nread x; sleep 3; echo late\\n' > /tmp/slow`,
+  `printf '#!/bin/sh\\nfor i in $(seq 20); do dd if=/dev/zero bs=512k count=1 2>/dev/null; sleep 0.4; done\\n' > /tmp/large`,
+  'chmod +x /tmp/hasty /tmp/slow /tmp/large',
+  `nc -ll -p ${HASTY} -e /tmp/hasty &`,
+  `nc -ll -p ${SLOW} -e /tmp/slow &`,
+  `nc -ll -p ${LARGE} -e /tmp/large &`,
+  `exec nc -ll -p ${ECHO} -e /bin/cat`,
+].join('\n');
+
+const set = {
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'peer', namespace: 'default' },
+  spec: {
+    serviceName: 'peer',
+    selector: { matchLabels: { app: 'peer' } },
+    template: {
+      metadata: { labels: { app: 'peer' } },
+      spec: {
+        nodeSelector: { 'kubernetes.io/hostname': 'real-1' },
+        tolerations: [{ operator: 'Exists' }],
+        terminationGracePeriodSeconds: 20,
+        containers: [
+          {
+            name: 'peer',
+            image: standIns.fluentd,
+            imagePullPolicy: 'Never',
+            command: ['/bin/sh', '-c', script],
+            readinessProbe: { tcpSocket: { port: ECHO }, periodSeconds: 1 },
+          },
+        ],
+      },
+    },
+  },
+};
+
+describe('port forwards through a real kubelet and containerd', { skip, concurrency: false }, () => {
+  let cluster: Cluster;
+  let client: Client;
+
+  before(async () => {
+    cluster = await startCluster({ nodes: 2, realNode: true });
+    await cluster.apply(set);
+    await cluster.must(['wait', '--for=jsonpath={.status.readyReplicas}=1', 'sts/peer', '--timeout=90s']);
+    const config = await loadKubeconfig([cluster.kubeconfig], { readFile: (path) => readFile(path, 'utf8') });
+    client = new Client(config.target(), { env: {}, log: () => undefined });
+  });
+
+  after(async () => {
+    client?.dispose();
+    await cluster?.stop();
+  });
+
+  async function forwardTo(
+    remotePort: number,
+    reach: Reach,
+  ): Promise<{ forward: Forward; [Symbol.asyncDispose](): Promise<void> }> {
+    const place = new WatchedPod(client, 'default', 'peer-0');
+    const identity = {
+      context: 'test',
+      namespace: 'default',
+      place: { kind: 'slot', set: 'peer', ordinal: 0 },
+      remotePort,
+    } as const;
+    const forward = new Forward({ identity, localPort: 0, place, reach, clock: systemClock });
+    await until('peer-0 to be ready', 10_000, () => place.occupant.is === 'ready');
+    await forward.start();
+    return {
+      forward,
+      async [Symbol.asyncDispose]() {
+        forward.dispose();
+        await until('everything to be closed', 10_000, () =>
+          Object.values(forward.counts()).every((count) => count === 0),
+        );
+      },
+    };
+  }
+
+  for (const [way, through] of [
+    ['tunnels', reachThrough],
+    ['channels', channelsThrough],
+  ] as const) {
+    test(`with ${way}: transfers data unchanged over consecutive and parallel connections`, async () => {
+      await using made = await forwardTo(ECHO, through(client));
+      const { localPort } = made.forward;
+      for (let round = 0; round < 10; round++) {
+        const caller = new Caller(localPort);
+        caller.socket.write(`round ${round}`);
+        await until('the echo', 10_000, () => caller.text === `round ${round}`);
+        caller.socket.resetAndDestroy();
+      }
+      const text = Array.from({ length: 200_000 }, (_, i) => i.toString(36)).join(' ');
+      const callers = [1, 2, 3].map(() => new Caller(localPort));
+      for (const caller of callers) caller.socket.write(text);
+      await until('the echoes', 30_000, () => callers.every((caller) => caller.text.length === text.length));
+      for (const caller of callers) {
+        assert.ok(caller.text === text);
+        caller.socket.destroy();
+      }
+      assert.equal(made.forward.lastError, undefined);
+    });
+
+    test(`with ${way}: delivers all data even if the pod closes the connection immediately`, async () => {
+      await using made = await forwardTo(HASTY, through(client));
+      for (let round = 0; round < 5; round++) {
+        const caller = new Caller(made.forward.localPort);
+        await until('the end', 10_000, () => caller.over);
+        assert.equal(caller.text, 'hello\n');
+        assert.equal(caller.error, undefined);
+      }
+      assert.equal(made.forward.lastError, undefined);
+    });
+
+    test(`with ${way}: delivers a response three seconds after the client's FIN`, async () => {
+      await using made = await forwardTo(SLOW, through(client));
+      const caller = new Caller(made.forward.localPort);
+      caller.socket.end('question\n');
+      await until('the end', 20_000, () => caller.over);
+      assert.equal(caller.text, 'late\n');
+      assert.equal(caller.error, undefined);
+    });
+
+    test(`with ${way}: reports that nothing listens on the port`, async () => {
+      await using made = await forwardTo(DEAD, through(client));
+      const caller = new Caller(made.forward.localPort);
+      await until('the end', 10_000, () => caller.over);
+      assert.equal(caller.error, 'ECONNRESET');
+      assert.match(made.forward.lastError ?? '', /^Nothing is listening on port 9004 in peer-0/);
+    });
+  }
+
+  for (const [way, through] of [
+    ['tunnels', reachThrough],
+    ['channels', channelsThrough],
+  ] as const) {
+    test(`with ${way}: completes a download while the pod is being deleted, like kubectl`, async (t) => {
+      await using made = await forwardTo(LARGE, through(client));
+      const kubectl = await kubectlForward(cluster, 'peer-0', LARGE);
+      t.after(() => kubectl.stop());
+      const [ours, theirs] = [new Download(made.forward.localPort), new Download(kubectl.port)];
+      await until('the downloads to begin', 10_000, () => ours.bytes > 0 && theirs.bytes > 0);
+      await cluster.must(['delete', 'pod', 'peer-0', '--wait=false']);
+      await until('the downloads to end', 30_000, () => ours.over && theirs.over);
+      assert.deepEqual([theirs.bytes, theirs.error], [SIZE, undefined], 'kubectl');
+      assert.deepEqual([ours.bytes, ours.error], [SIZE, undefined]);
+      await until('the successor', 60_000, () => made.forward.state.is === 'listening');
+    });
+  }
+
+  test("with tunnels: closes the connection soon after the client's FIN", async () => {
+    await using made = await forwardTo(ECHO, reachThrough(client));
+    const caller = new Caller(made.forward.localPort);
+    caller.socket.write('last words');
+    await until('the echo', 10_000, () => caller.text === 'last words');
+    const start = performance.now();
+    caller.socket.end();
+    await until('the end', 10_000, () => caller.over);
+    assert.ok(performance.now() - start < 5_000);
+    await until('the connection to be closed', 5_000, () => made.forward.counts().connections === 0);
+    assert.equal(caller.error, undefined);
+  });
+});

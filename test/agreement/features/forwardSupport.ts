@@ -1,0 +1,123 @@
+import { spawn } from 'node:child_process';
+import { connect, type Socket } from 'node:net';
+import { Emitter } from '../../../src/base/emitter.ts';
+import { systemClock } from '../../../src/base/timers.ts';
+import type { Client } from '../../../src/kube/client.ts';
+import type { Watched } from '../../../src/kube/auth/types.ts';
+import { watchResource } from '../../../src/kube/api/watch.ts';
+import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
+import type { Occupant, PlaceWatch, Reach } from '../../../src/features/forward/types.ts';
+import type { Pod } from '../../../src/state/objects/objects.ts';
+import { isTrue } from '../../../src/state/objects/podStatus.ts';
+import { trimPod } from '../../../src/state/objects/trim.ts';
+import type { Cluster } from '../../../dev/cluster/cluster.ts';
+import { until } from '../../../dev/cluster/processes.ts';
+import { readJson } from '../../../dev/cluster/state.ts';
+
+/** Simulates an API server without tunnels, so that each connection uses a separate channel. */
+export function channelsThrough(client: Client): Reach {
+  return { ...reachThrough(client), hasTunnels: false };
+}
+
+/** Watches a pod, and records when the pod and each of its replacements become ready. */
+export class WatchedPod implements PlaceWatch {
+  readonly #changed = new Emitter<Occupant>();
+  readonly #watch: Watched<Pod>;
+  readonly onDidChange = this.#changed.event;
+  readonly readyAt = new Map<string, number>();
+  occupant: Occupant = { is: 'absent', why: 'not seen yet' };
+
+  constructor(client: Client, namespace: string, name: string) {
+    this.#watch = watchResource<Pod>({
+      client,
+      path: `/api/v1/namespaces/${namespace}/pods`,
+      query: { labelSelector: 'controller-revision-hash' },
+      trim: trimPod,
+      clock: systemClock,
+      log: () => undefined,
+      random: Math.random,
+    });
+    this.#watch.onDelta((delta) => {
+      const is = (pod: Pod): boolean => pod.meta.name === name;
+      if (delta.type === 'replace') this.#see(delta.objects.find(is));
+      else if (delta.type === 'put') {
+        if (is(delta.object)) this.#see(delta.object);
+      } else if (this.occupant.is !== 'absent' && this.occupant.uid === delta.uid) {
+        this.#see(undefined);
+      }
+    });
+    this.#watch.start();
+  }
+
+  #see(pod: Pod | undefined): void {
+    const before = JSON.stringify(this.occupant);
+    this.occupant = occupantOf(pod);
+    if (this.occupant.is === 'ready' && !this.readyAt.has(this.occupant.uid)) {
+      this.readyAt.set(this.occupant.uid, performance.now());
+    }
+    if (JSON.stringify(this.occupant) !== before) this.#changed.fire(this.occupant);
+  }
+
+  dispose(): void {
+    this.#watch.stop();
+    this.#changed.dispose();
+  }
+}
+
+function occupantOf(pod: Pod | undefined): Occupant {
+  if (!pod) return { is: 'absent', why: 'no pod' };
+  if (pod.meta.deleting !== undefined) return { is: 'absent', why: 'Terminating', leaving: [pod.meta.uid] };
+  const present = { name: pod.meta.name, uid: pod.meta.uid, ports: pod.ports };
+  if (isTrue(pod, 'Ready')) return { is: 'ready', ...present };
+  return pod.phase === 'Running'
+    ? { is: 'unready', why: 'not Ready', ...present }
+    : { is: 'absent', why: pod.phase };
+}
+
+/** A local client that stores the received data. */
+export class Caller {
+  readonly socket: Socket;
+  text = '';
+  receivedAt = 0;
+  over = false;
+  error: string | undefined;
+
+  constructor(port: number) {
+    this.socket = connect(port, '127.0.0.1');
+    this.socket.on('data', (data: Buffer) => {
+      this.text += data.toString();
+      this.receivedAt = performance.now();
+    });
+    this.socket.on('error', (error: NodeJS.ErrnoException) => (this.error = error.code));
+    this.socket.on('close', () => (this.over = true));
+  }
+}
+
+/** A client that only counts the received bytes. */
+export class Download {
+  bytes = 0;
+  /** True after the other side has ended the connection. If `error` is undefined, all data was received. */
+  over = false;
+  error: string | undefined;
+
+  constructor(port: number) {
+    const socket = connect(port, '127.0.0.1');
+    socket.on('data', (data: Buffer) => (this.bytes += data.length));
+    socket.on('error', (error: NodeJS.ErrnoException) => (this.error = error.code));
+    socket.on('end', () => (this.over = true)).on('close', () => (this.over = true));
+  }
+}
+
+/** Runs `kubectl port-forward` to a pod in the namespace `default`, for comparison. */
+export async function kubectlForward(
+  cluster: Cluster,
+  pod: string,
+  remotePort: number,
+): Promise<{ readonly port: number; stop(): void }> {
+  const kubectl = (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
+  const child = spawn(kubectl, ['--kubeconfig', cluster.kubeconfig, 'port-forward', pod, `:${remotePort}`]);
+  let output = '';
+  child.stdout.on('data', (data: Buffer) => (output += data.toString()));
+  const port = await until('kubectl to listen', 10_000, () => /127\.0\.0\.1:(\d+)/.exec(output)?.[1]);
+  return { port: Number(port), stop: () => void child.kill() };
+}

@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { SetRef } from '../../../src/state/rows/rows.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import { SleepyWorker } from '../../chaos/sleepyWorker.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { loggingPods, openLog } from '../../support/logs.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+
+const cluster = await sharedCluster();
+const folder = await mkdtemp(join(tmpdir(), 'kubesets-pod-logs-'));
+after(async () => {
+  await rm(folder, { recursive: true });
+  await cluster.stop();
+});
+
+async function openSet(replicas: number, quota?: number) {
+  const namespace = await testNamespace(cluster, 'podlogs');
+  if (quota !== undefined)
+    await cluster.must(['-n', namespace.name, 'create', 'quota', 'few', `--hard=pods=${quota}`]);
+  const pods = await loggingPods(cluster, namespace.name, folder, replicas);
+  const worker = new TestWorker(
+    { kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] },
+    {},
+    (script) => new SleepyWorker(script),
+  );
+  const received = { text: '', characters: 0, messages: 0 };
+  worker.client.onStreamData(({ text }) => {
+    received.text = (received.text + text).slice(-100_000);
+    received.characters += text.length;
+    received.messages++;
+  });
+  await worker.client.show('sets', true);
+  const ref = await eventually('the set has a row', async () => {
+    const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
+    return row && 'set' in row ? (row.set as SetRef) : undefined;
+  });
+  await worker.client.request(requests.openLog, openLog({ set: ref, containers: [] }));
+  return {
+    received,
+    namespace: namespace.name,
+    ...pods,
+    /** Returns the size (MB) of the worker's heap after a garbage collection. */
+    heap: async (): Promise<number> => (await (worker.thread as SleepyWorker).held()).heap / 1e6,
+    saved: async (path = join(folder, 'saved.log')): Promise<string> => {
+      await worker.client.request(requests.saveLog, { id: 'log', path });
+      return readFile(path, 'utf8');
+    },
+    async [Symbol.asyncDispose]() {
+      worker.dispose();
+      await namespace[Symbol.asyncDispose]();
+    },
+  };
+}
+
+test('merges the logs of a set, including pods that are added or re-created', async () => {
+  await using log = await openSet(1);
+  await log.write(0, 'first');
+  await eventually('the first pod', () => log.received.text.includes('web-0 first\n'));
+  await cluster.must(['-n', log.namespace, 'scale', 'sts/web', '--replicas=2']);
+  await log.write(1, 'second');
+  await eventually('the second pod', () => log.received.text.includes('web-1 second\n'));
+  await cluster.must(['-n', log.namespace, 'delete', 'pod', 'web-0']);
+  await eventually('the successor', () => log.received.text.includes('[Pod web-0 was re-created.]'));
+  for (let i = 0; i < 10; i++) {
+    await log.write(i % 2, `turn ${i}`);
+    await sleep(5);
+  }
+  await eventually('the last line', () => log.received.text.includes('web-1 turn 9\n'));
+  const turns = [...log.received.text.matchAll(/^web-(\d) turn (\d)$/gm)].map(([, ...turn]) =>
+    turn.join(':'),
+  );
+  assert.deepEqual(turns, ['0:0', '1:1', '0:2', '1:3', '0:4', '1:5', '0:6', '1:7', '0:8', '1:9']);
+  await assert.rejects(log.saved(join(folder, 'missing/saved.log')), /Can't save the log: ENOENT/);
+});
+
+test('explains why a set has no pods', async () => {
+  await using log = await openSet(1, 0);
+  await eventually('the reason', () =>
+    /\[StatefulSet web has no pods: .*exceeded quota/.test(log.received.text),
+  );
+});
+
+test('loses no lines when 50 pods write a total of 10,000 lines per second', async (t) => {
+  await using log = await openSet(50);
+  await eventually(
+    'all pods run',
+    async () => {
+      const ready = ['-n', log.namespace, 'get', 'sts/web', '-o', 'jsonpath={.status.readyReplicas}'];
+      return (await cluster.must(ready)) === '50';
+    },
+    60_000,
+  );
+  for (let i = 0; i < 50; i++) await log.write(i, 'begins');
+  await eventually('all pods are followed', async () => (await log.saved()).split(' begins\n').length === 51);
+  const heap = await log.heap();
+  const started = performance.now();
+  const rounds = 60;
+  for (let round = 0; round < rounds; round++) {
+    const lines = Array.from({ length: 50 }, (_, i) => `line ${round * 50 + i} ${'.'.repeat(80)}`);
+    await Promise.all(Array.from({ length: 50 }, (_, i) => log.write(i, ...lines)));
+    await sleep(Math.max(0, started + (round + 1) * 250 - performance.now()));
+  }
+  const seconds = (performance.now() - started) / 1_000;
+  const all = rounds * 50 * 50;
+  const text = await eventually(
+    'all lines are stored',
+    async () => {
+      const saved = await log.saved();
+      return saved.split(' line ').length > all && saved;
+    },
+    60_000,
+  );
+  const next = new Map<string, number>();
+  for (const [, pod = '', number] of text.matchAll(/^(web-\d+) line (\d+) /gm)) {
+    assert.equal(Number(number), next.get(pod) ?? 0, pod);
+    next.set(pod, Number(number) + 1);
+  }
+  assert.deepEqual(
+    [...next.values()],
+    Array.from({ length: 50 }, () => rounds * 50),
+  );
+  const grown = (await log.heap()) - heap;
+  t.diagnostic(
+    `${Math.round(all / seconds)} lines/s; ${log.received.messages} messages with ${(log.received.characters / 1e6).toFixed(0)} MB; memory grew by ${grown.toFixed(0)} MB`,
+  );
+  // Keeping the lines in memory would take at least 18 MB.
+  assert.ok(grown < 12, `${grown} MB`);
+});

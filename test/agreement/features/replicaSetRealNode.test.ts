@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { after, before, describe, test } from 'node:test';
+import { MongoClient, type Collection } from 'mongodb';
+import { nameRequests } from '../../../src/features/forward/byName/protocol.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import { mongodb } from '../../../src/manifests/scaffold/mongodb.ts';
+import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
+import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+
+// The members of the scaffolded replica set run on a real kubelet, and find each other through the cluster's DNS.
+
+const support = await realNodeSupport();
+const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
+if (skip) process.stderr.write(`${skip}\n`);
+
+const namespace = 'shop';
+const hosts = [0, 1, 2].map((n) => `db-${n}.db.${namespace}.svc.cluster.local:27017`);
+
+type Orders = Collection<{ _id: number }>;
+
+/** Inserts documents until it is stopped. No insert may fail. */
+class Writer {
+  readonly acknowledged: number[] = [];
+  #isRunning = true;
+  readonly #done: Promise<void>;
+
+  constructor(orders: Orders) {
+    this.#done = this.#run(orders);
+  }
+
+  async #run(orders: Orders): Promise<void> {
+    for (let _id = 0; this.#isRunning; _id++) {
+      await orders.insertOne({ _id });
+      this.acknowledged.push(_id);
+    }
+  }
+
+  /** Waits until the replica set acknowledges documents that are sent after this call. */
+  async progress(): Promise<void> {
+    const before = this.acknowledged.length;
+    const next = eventually('an acknowledged insert', () => this.acknowledged.length > before + 1, 60_000);
+    await Promise.race([next, this.#done]);
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    await this.#done;
+  }
+}
+
+interface Status {
+  readonly members: readonly { readonly name: string; readonly stateStr: string }[];
+}
+
+describe('Connect by Name to a MongoDB replica set', { skip }, () => {
+  let cluster: Cluster;
+  let worker: TestWorker;
+
+  const wait = (...args: readonly string[]): Promise<string> =>
+    cluster.must(['-n', namespace, 'wait', '--timeout=300s', ...args]);
+
+  before(async () => {
+    // Start without simulated nodes. Otherwise, the Job that initiates the replica set could be scheduled on one.
+    cluster = await startCluster({ nodes: 0, realNode: true });
+    const answers = { name: 'db', namespace, replicas: 'replicaSet', size: '1Gi' };
+    const { text } = scaffold(mongodb(), answers, (count) => randomBytes(count));
+    await cluster.must(['apply', '-f', '-'], { input: text });
+    await wait('--for=condition=Complete', 'job/db-initiate');
+    await wait('--for=jsonpath={.status.readyReplicas}=3', 'sts/db');
+    worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+  });
+
+  after(async () => {
+    worker?.dispose();
+    await cluster?.stop();
+  });
+
+  /** Starts Connect by Name, copies the replica set's connection string, and returns that string. */
+  async function connectionString(): Promise<string> {
+    const { context } = await worker.client.request(requests.where);
+    const wanted = { context, namespaces: [namespace], namespace };
+    const { id, localPort } = await worker.client.connectByName(wanted);
+    const [set] = await worker.client.request(requests.sets);
+    assert.ok(set);
+    const copied = { id, set, address: `localhost:${localPort}` };
+    const { text, unread } = await worker.client.request(nameRequests.connectionString, copied);
+    assert.deepEqual(unread, []);
+    return text;
+  }
+
+  test('a driver discovers the members, and writes while the pod of the primary is re-created', async () => {
+    const text = await connectionString();
+    const [, password = ''] = /^mongodb:\/\/root:(\w+)@/.exec(text) ?? [];
+    const start = `mongodb://root:${password}@${hosts.join(',')}/?replicaSet=rs0&proxyHost=localhost&`;
+    assert.ok(text.startsWith(start), text);
+
+    await using client = new MongoClient(text, { writeConcern: { w: 'majority' } });
+    const admin = client.db('admin');
+    const primary = async (): Promise<string> => String((await admin.command({ hello: 1 }))['me']);
+    const writer = new Writer(client.db('shop').collection('orders'));
+    await writer.progress();
+
+    const previous = await primary();
+    // With a secondary as its only seed, the driver must discover the primary and reach it by name.
+    const secondary = hosts.find((host) => host !== previous) ?? '';
+    await using seeded = new MongoClient(text.replace(hosts.join(), secondary));
+    assert.equal((await seeded.db('admin').command({ hello: 1 }))['me'], previous);
+
+    const [pod = ''] = previous.split('.');
+    await cluster.must(['-n', namespace, 'delete', 'pod', pod]);
+    await writer.progress();
+    assert.notEqual(await primary(), previous);
+
+    await wait('--for=jsonpath={.status.readyReplicas}=3', 'sts/db');
+    await eventually(
+      'the re-created member follows the new primary',
+      async () => {
+        const { members } = (await admin.command({ replSetGetStatus: 1 })) as unknown as Status;
+        return members.some(({ name, stateStr }) => name === previous && stateStr === 'SECONDARY');
+      },
+      60_000,
+    );
+    await writer.progress();
+    await writer.stop();
+
+    // The re-created member has the same name. Connect directly to it to check that the documents are still on its volume.
+    const only = text.replace(hosts.join(), previous);
+    await using member = new MongoClient(only, { directConnection: true, readPreference: 'secondary' });
+    for (const each of [client, member]) {
+      const orders: Orders = each.db('shop').collection('orders');
+      await eventually('all acknowledged documents', async () => {
+        const stored = new Set((await orders.find().toArray()).map(({ _id }) => _id));
+        return writer.acknowledged.every((_id) => stored.has(_id));
+      });
+    }
+  });
+});

@@ -1,0 +1,184 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { deleteInOrder } from '../../../src/operations/delete/deleteInOrder.worker.ts';
+import { deletePlan } from '../../../src/operations/delete/deletePlan.worker.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import { present } from '../../../src/state/rows/present.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../support/worker.ts';
+import { clientOf } from '../support.ts';
+import { claim, RecordedWorker, statefulSet, written, type Manifest } from './deleteSupport.ts';
+
+const cluster = await sharedCluster();
+after(() => cluster.stop());
+
+const podSpec = (volume: object): object => ({
+  terminationGracePeriodSeconds: 0,
+  containers: [{ name: 'main', image: 'main' }],
+  volumes: [{ name: 'data', ...volume }],
+});
+
+const mount = (claimName: string): object => ({ persistentVolumeClaim: { claimName } });
+
+function pod(name: string, namespace: string, volume: object, more: object = {}): Manifest {
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, namespace },
+    spec: { ...podSpec(volume), ...more },
+  };
+}
+
+function deployment(name: string, namespace: string, claimName: string): Manifest {
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: podSpec(mount(claimName)) };
+  const spec = { selector: { matchLabels: labels }, template };
+  return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, namespace }, spec };
+}
+
+const exists = (namespace: string, kind: string, count: number): Promise<unknown> =>
+  eventually(`${count} ${kind} exist`, async () => {
+    const names = await cluster.must(['-n', namespace, 'get', kind, '-o', 'name']);
+    return names.split('\n').filter(Boolean).length === count;
+  });
+
+test('lists only claims that no pod uses as retained, and follows pods that come and go', async () => {
+  await using ns = await testNamespace(cluster, 'claims-rows');
+  await using other = await testNamespace(cluster, 'claims-none');
+  const { name } = ns;
+  const claims = ['data-broker-0', 'wiki-uploads-2024', 'data-old-0', 'data-db-5', 'data-db-6', 'data-db-7'];
+  await cluster.apply(
+    ...claims.map((one) => claim(one, name)),
+    claim('uploads', other.name),
+    pod('broker-0', name, mount('data-broker-0')),
+    deployment('wiki', name, 'wiki-uploads-2024'),
+    pod('pending', name, mount('data-db-5'), { nodeSelector: { no: 'node' } }),
+    statefulSet('db', { namespace: name, replicas: 0 }),
+    statefulSet('reader', { namespace: name, templates: [], mounts: 'data-db-6' }),
+  );
+  await exists(name, 'pods', 4);
+  await using product = await RecordedWorker.start(cluster, name);
+  const { worker, proxy } = product;
+  worker.settings = { ...worker.settings, namespaces: [name, other.name] };
+  await worker.client.show('sets', true);
+  const seen = new Set<string>();
+  const shows = (...expected: readonly string[]): Promise<unknown> =>
+    eventually(
+      `the retained claims are ${expected.join(', ')}`,
+      async () => {
+        const rows = await worker.all('sets');
+        const retained = rows.flatMap((row) => (row.kind === 'claim' && row.retained ? [row.name] : []));
+        for (const one of retained) seen.add(one);
+        return retained.join() === expected.join();
+      },
+      30_000,
+    );
+
+  await shows('data-db-7', 'data-old-0');
+  assert.deepEqual([...seen].sort(), ['data-db-7', 'data-old-0'], 'no other claim was ever shown');
+  const rows = await worker.all('sets');
+  assert.match(present(rows[0] ?? assert.fail()).description ?? '', / 1 retained volume$/);
+  assert.deepEqual(
+    rows.flatMap((row) => (row.kind === 'group' ? [row.count] : [])),
+    [1, 1],
+  );
+
+  await cluster.apply(pod('rescue', name, mount('data-old-0')));
+  await cluster.must(['-n', name, 'delete', 'pod', 'pending']);
+  await shows('data-db-5', 'data-db-7');
+
+  const asked = proxy.reads.filter((path) => /labelSelector=(!|%21)controller-revision-hash/.test(path));
+  assert.deepEqual(
+    new Set(asked.map((path) => path.split('?')[0])),
+    new Set([`/api/v1/namespaces/${name}/pods`]),
+  );
+});
+
+test("doesn't delete a claim that a pod started to use while the confirmation was open", async () => {
+  await using ns = await testNamespace(cluster, 'claims-late');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  const data = claim('data-old-0', ns.name);
+  await cluster.apply(data);
+  const { plan } = await product.plan([written(data)]);
+  await cluster.apply(pod('rescue', ns.name, mount('data-old-0'), { nodeSelector: { no: 'node' } }));
+  const refusal = { code: 'conflict', message: /data-old-0 .*pod rescue/ };
+  const dryRun = { plan, claims: 'delete', id: '', dryRun: true } as const;
+  await assert.rejects(product.worker.client.request(requests.delete, dryRun), refusal);
+  await assert.rejects(product.run(plan, 'delete'), refusal);
+  assert.deepEqual(product.changes(), []);
+});
+
+test("doesn't delete the claim of a generic ephemeral volume", async () => {
+  await using ns = await testNamespace(cluster, 'claims-ephemeral');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  const data = claim('job-data', ns.name);
+  await cluster.apply(pod('job', ns.name, { ephemeral: { volumeClaimTemplate: { spec: data['spec'] } } }));
+  await exists(ns.name, 'pvc', 1);
+  const { plan } = await product.plan([written(data)]);
+  await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /job-data .*pod job/ });
+  assert.deepEqual(product.changes(), []);
+});
+
+test('deletes workloads with their claims only if no other pod uses the claims', async () => {
+  await using ns = await testNamespace(cluster, 'claims-shared');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  // With this policy, deleting the set is enough to lose the claim.
+  const db = statefulSet('db', { namespace: ns.name, whenDeleted: 'Delete' });
+  const backup = deployment('backup', ns.name, 'data-db-0');
+  await cluster.apply(db, backup);
+  await exists(ns.name, 'pods', 2);
+  const { plan } = await product.plan([written(db)]);
+  await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /data-db-0 .*pod backup-/ });
+  assert.deepEqual(product.changes(), []);
+
+  await product.run((await product.plan([db, backup].map(written))).plan, 'delete');
+  await exists(ns.name, 'pvc', 0);
+});
+
+test('checks a claim again after waiting for earlier objects to be deleted', async () => {
+  await using ns = await testNamespace(cluster, 'claims-wait');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  const metadata = { name: 'slow', namespace: ns.name, finalizers: ['test.example/hold'] };
+  const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
+  await cluster.apply(...objects);
+  const { plan } = await product.plan(objects.map(written));
+  const refused = assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /pod rescue/ });
+  await eventually('the deletion has started', () =>
+    product.proxy.changes.some((c) => c.method === 'DELETE'),
+  );
+  await cluster.apply(pod('rescue', ns.name, mount('data-old-0')));
+  await cluster.must(['-n', ns.name, 'patch', 'configmap', 'slow', '-p', '{"metadata":{"finalizers":null}}']);
+  await refused;
+  assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/slow`]);
+});
+
+test("doesn't delete a claim if pods can't be listed", async () => {
+  await using ns = await testNamespace(cluster, 'claims-denied');
+  const data = claim('data-old-0', ns.name);
+  await cluster.apply(data);
+  await cluster.must(['-n', ns.name, 'create', 'role', 'claims', '--verb=get,list,delete', '--resource=pvc']);
+  await cluster.must([
+    '-n',
+    ns.name,
+    'create',
+    'rolebinding',
+    'claims',
+    '--role=claims',
+    `--user=${ns.name}`,
+  ]);
+  const client = await clientOf(await cluster.user(ns.name));
+  try {
+    await eventually('the role is in effect', async () => {
+      const { code } = await cluster.kubectl(['-n', ns.name, 'get', 'pvc', `--as=${ns.name}`]);
+      return code === 0;
+    });
+    const plan = await deletePlan(client, [written(data)], { defaultNamespace: ns.name });
+    await assert.rejects(deleteInOrder(client, plan, { claims: 'delete', onProgress: () => undefined }), {
+      code: 'forbidden',
+      message: /pods/,
+    });
+    await exists(ns.name, 'pvc', 1);
+  } finally {
+    client.dispose();
+  }
+});

@@ -1,0 +1,27 @@
+import type { VerbDeps } from '../../../src/host/command.ts';
+import type { DryRun, requests } from '../../../src/rpc/protocol.ts';
+import type { TestWorker } from '../../support/worker.ts';
+
+/** Returns dependencies for commands, including the real worker. `before` is awaited before each request, except dry runs. */
+export function commandDeps(
+  { client, settings }: TestWorker,
+  before: (method: string) => Promise<void> | void = () => undefined,
+): VerbDeps {
+  const request = async (
+    type: typeof requests.deletePod,
+    params: DryRun | undefined,
+    token: never,
+  ): Promise<unknown> => {
+    if (!params?.dryRun) await before(type.method);
+    return client.request(type, params as never, token);
+  };
+  const deps = {
+    worker: { request, onDeleteProgress: client.onDeleteProgress },
+    settings: { cluster: { kubeconfig: settings.kubeconfig } },
+    differences: { show: () => Promise.resolve() },
+    replacements: { add: () => Promise.resolve(), remove: () => Promise.resolve(), unfinished: [] },
+    views: { openSets: () => Promise.resolve() },
+    showServerFindings: () => undefined,
+  };
+  return deps as never;
+}

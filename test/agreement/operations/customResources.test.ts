@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
+import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
+import type { ApplyOutcome, ManifestObject } from '../../../src/kube/auth/types.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { clientOf } from '../support.ts';
+
+const cluster = await sharedCluster();
+const client = await clientOf(cluster.kubeconfig);
+after(async () => {
+  client.dispose();
+  await cluster.stop();
+});
+
+/** Returns manifests for a CustomResourceDefinition `Backup` and for one of its resources. Each call uses its own API group. */
+function backups(namespace: string) {
+  const group = `${crypto.randomUUID().slice(0, 8)}.example.com`;
+  const definition = (properties: string): ManifestObject => ({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    name: `backups.${group}`,
+    namespace: undefined,
+    text: `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: backups.${group}}
+spec:
+  group: ${group}
+  scope: Namespaced
+  names: {kind: Backup, plural: backups}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {${properties}}}}}}
+`,
+  });
+  const resource = (spec: string): ManifestObject => ({
+    apiVersion: `${group}/v1`,
+    kind: 'Backup',
+    name: 'nightly',
+    namespace,
+    text: `apiVersion: ${group}/v1\nkind: Backup\nmetadata: {name: nightly, namespace: ${namespace}}\nspec: {${spec}}\n`,
+  });
+  const remove = () => cluster.must(['delete', 'crd', '--ignore-not-found', `backups.${group}`]);
+  return { definition, resource, [Symbol.asyncDispose]: async () => void (await remove()) };
+}
+
+const kinds = (outcomes: readonly ApplyOutcome[]): readonly string[] =>
+  outcomes.map((outcome) => ('error' in outcome ? outcome.error.message : outcome.is));
+
+test('applies a CustomResourceDefinition and one of its resources from one manifest, in any order', async () => {
+  await using ns = await testNamespace(cluster, 'crd');
+  await using backup = backups(ns.name);
+  const objects = [backup.resource('at: midnight'), backup.definition('at: {type: string}')];
+  const run = async (dryRun: boolean, these = objects) =>
+    kinds(await applyAll(client, these, { dryRun, force: false, defaultNamespace: ns.name }));
+  assert.deepEqual(await run(true), ['deferred', 'created']);
+  const compared = await diffAll(client, objects, { defaultNamespace: ns.name });
+  assert.deepEqual(kinds(compared.map(({ outcome }) => outcome)), ['deferred', 'created']);
+  assert.match(compared[0]?.after ?? '', /at: midnight/);
+  assert.deepEqual(await run(false), ['created', 'created']);
+  assert.deepEqual(await run(true), ['unchanged', 'unchanged']);
+
+  // Change the definition, and apply it together with a resource that uses the new field.
+  const changed = [
+    backup.resource('at: noon, keep: 3'),
+    backup.definition('at: {type: string}, keep: {type: integer}'),
+  ];
+  assert.deepEqual(await run(true, changed), ['deferred', 'configured']);
+  assert.deepEqual(await run(false, changed), ['configured', 'configured']);
+
+  // If the definition doesn't change, an invalid resource is reported before anything is applied.
+  const wrong = [backup.resource('at: noon, keep: many'), ...changed.slice(1)];
+  assert.match((await run(true, wrong))[0] ?? '', /keep/);
+});
+
+test('applies a resource after its definition was re-created with another scope', async () => {
+  await using ns = await testNamespace(cluster, 'crd-scope');
+  await using backup = backups(ns.name);
+  const [resource, definition] = [backup.resource(''), backup.definition('')];
+  const run = async (...objects: readonly ManifestObject[]) =>
+    kinds(await applyAll(client, objects, { dryRun: false, force: false, defaultNamespace: ns.name }));
+  assert.deepEqual(await run(definition, resource), ['created', 'created']);
+  await cluster.must(['delete', 'crd', definition.name]);
+  const text = (object: ManifestObject, from: string, to: string): ManifestObject => ({
+    ...object,
+    text: object.text.replace(from, to),
+  });
+  const clusterWide = [
+    text(definition, 'Namespaced', 'Cluster'),
+    text({ ...resource, namespace: undefined }, `, namespace: ${ns.name}`, ''),
+  ];
+  assert.deepEqual(await run(...clusterWide), ['created', 'created']);
+});
+
+test('a dry run reports custom resources without a CustomResourceDefinition', async () => {
+  await using ns = await testNamespace(cluster, 'no-crd');
+  await using backup = backups(ns.name);
+  await applyAll(client, [backup.definition('')], { dryRun: false, force: false, defaultNamespace: ns.name });
+  const other = { ...backup.resource(''), kind: 'Restore' };
+  const options = { dryRun: true, force: false, defaultNamespace: ns.name };
+  const [outcome] = await applyAll(client, [other, backup.definition('')], options);
+  assert.equal(outcome?.is, 'failed');
+});

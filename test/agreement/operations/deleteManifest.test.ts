@@ -1,0 +1,231 @@
+import assert from 'node:assert/strict';
+import { after, describe, test } from 'node:test';
+import type { Row } from '../../../src/state/rows/rows.ts';
+import { present } from '../../../src/state/rows/present.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../support/worker.ts';
+import {
+  claim,
+  definition,
+  gadget,
+  RecordedWorker,
+  service,
+  simple,
+  statefulSet,
+  textOf,
+  volume,
+  written,
+  type Manifest,
+} from './deleteSupport.ts';
+
+const cluster = await sharedCluster();
+after(() => cluster.stop());
+
+async function create(namespace: string, ...objects: readonly Manifest[]): Promise<void> {
+  const input = objects.map((object) => JSON.stringify(object)).join('\n---\n');
+  await cluster.must(['-n', namespace, 'create', '-f', '-'], { input });
+}
+
+interface Uids {
+  readonly items: readonly {
+    readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
+  }[];
+}
+
+/** Maps the names of claims to their UIDs. Omits claims that are being deleted. */
+async function claims(namespace: string): Promise<Readonly<Record<string, string>>> {
+  const list = JSON.parse(await cluster.must(['-n', namespace, 'get', 'pvc', '-o', 'json'])) as Uids;
+  return Object.fromEntries(
+    list.items
+      .filter((one) => !one.metadata.deletionTimestamp)
+      .map(({ metadata: { name, uid } }) => [name, uid]),
+  );
+}
+
+const ready = (namespace: string, name: string, replicas: number): Promise<unknown> =>
+  eventually(`${name} is ready`, async () => {
+    const set = await cluster.get<{ status: { readyReplicas?: number } }>('statefulset', name, namespace);
+    return set?.status.readyReplicas === replicas;
+  });
+
+describe('Delete Manifest Objects in Order', () => {
+  test('keeps all claims and volumes when the user chooses Keep Claims', async () => {
+    await using ns = await testNamespace(cluster, 'keep');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const disk = volume(`disk-${ns.name}`);
+    const objects = [disk, service('db'), claim('backup'), statefulSet('db', { mounts: 'backup' })];
+    await create(ns.name, ...objects);
+    try {
+      await ready(ns.name, 'db', 1);
+      const before = await claims(ns.name);
+      assert.deepEqual(Object.keys(before).sort(), ['backup', 'data-db-0']);
+      const { plan, dialog } = await product.plan(objects.map(written));
+      assert.deepEqual(
+        dialog?.buttons.map(({ label }) => label),
+        ['Delete, Keep Claims', 'Delete with Claims and Data'],
+      );
+      assert.equal(
+        textOf(dialog),
+        `1. StatefulSet ${ns.name}/db
+2. Service ${ns.name}/db
+
+"Delete with Claims and Data" also deletes:
+PersistentVolumeClaim ${ns.name}/backup
+PersistentVolume ${disk.metadata.name}
+PersistentVolumeClaims in ${ns.name}: data-db-0`,
+      );
+      await product.run(plan, 'keep');
+      assert.deepEqual(product.changes(), [
+        `DELETE StatefulSet ${ns.name}/db`,
+        `DELETE Service ${ns.name}/db`,
+      ]);
+      assert.deepEqual(await claims(ns.name), before);
+      assert.ok(await cluster.get('pv', disk.metadata.name));
+
+      // Claims that were kept remain visible.
+      await product.worker.client.show('sets', true);
+      const namespace = await eventually('the namespace has a row', async () =>
+        (await product.worker.children('sets')).find(
+          (row) => row.kind === 'namespace' && row.name === ns.name,
+        ),
+      );
+      const rows = await eventually('both claims have rows', async () => {
+        const all: readonly Row[] = await product.worker.all('sets', namespace.key);
+        return all.length === 3 && all;
+      });
+      assert.deepEqual(
+        rows.map((row) => present(row).label),
+        ['Retained volumes', 'backup', 'data-db-0'],
+      );
+
+      // Only claims are left, so the dialog has a single button.
+      const again = await product.plan(objects.map(written));
+      assert.deepEqual(again.dialog?.buttons, [{ label: 'Delete with Claims and Data', claims: 'delete' }]);
+      assert.match(textOf(again.dialog), /PersistentVolumeClaims in .*: data-db-0/);
+      await product.run(again.plan, 'delete');
+      assert.deepEqual(await claims(ns.name), {});
+      assert.equal((await product.plan(objects.map(written))).dialog, undefined, 'nothing is left');
+    } finally {
+      await cluster.must(['delete', 'pv', disk.metadata.name, '--ignore-not-found', '--wait=false']);
+    }
+  });
+
+  test('keeps the claims even if the retention policy of the StatefulSet would delete them', async () => {
+    await using ns = await testNamespace(cluster, 'retain');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const objects = [simple('Namespace', ns.name), statefulSet('db', { replicas: 2, whenDeleted: 'Delete' })];
+    await create(ns.name, objects[1] as Manifest);
+    await ready(ns.name, 'db', 2);
+    // Scaling down leaves a claim without a pod. The controller doesn't remove the owner references of this claim.
+    await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=1']);
+    await ready(ns.name, 'db', 1);
+    const before = await claims(ns.name);
+    assert.equal(Object.keys(before).length, 2);
+    const { plan, dialog } = await product.plan(objects.map(written));
+    assert.equal(dialog?.buttons[0]?.label, 'Delete, Keep Claims and Namespace');
+    assert.match(textOf(dialog), /first sets whenDeleted: Retain on StatefulSet .*\/db/);
+    await product.run(plan, 'keep');
+    const changes = product.changes();
+    assert.equal(changes[0], `PATCH StatefulSet ${ns.name}/db`);
+    assert.deepEqual(
+      changes.filter((change) => change.startsWith('DELETE')),
+      [`DELETE StatefulSet ${ns.name}/db`],
+    );
+    // The garbage collector deletes objects whose owner no longer exists.
+    const owners = await cluster.must(['-n', ns.name, 'get', 'pvc', '-o', 'jsonpath={..ownerReferences}']);
+    assert.equal(owners, '');
+    assert.deepEqual(await claims(ns.name), before);
+  });
+
+  test("lists the objects that are deleted together with a CustomResourceDefinition, and skips kinds that don't exist", async () => {
+    await using ns = await testNamespace(cluster, 'crd');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const group = `${ns.name}.example.com`;
+    const objects = [definition(group), gadget(group, 'one'), gadget('missing.example.com', 'two')];
+    await cluster.apply(definition(group));
+    try {
+      await cluster.must(['wait', '--for=condition=Established', `crd/gadgets.${group}`, '--timeout=20s']);
+      await eventually('the kind is served', async () => {
+        const { code } = await cluster.kubectl(['-n', ns.name, 'get', `gadgets.${group}`]);
+        return code === 0;
+      });
+      await create(ns.name, gadget(group, 'one'), gadget(group, 'other'));
+      // This claim belongs to an operator's resource.
+      const owner = await cluster.get<{ metadata: { uid: string } }>(`gadgets.${group}`, 'one', ns.name);
+      const reference = { apiVersion: `${group}/v1`, kind: 'Gadget', name: 'one', uid: owner?.metadata.uid };
+      await create(ns.name, claim('owned', undefined, { ownerReferences: [reference] }));
+
+      const { plan, dialog } = await product.plan(
+        [...objects, simple('ConfigMap', 'kube-root-ca.crt')].map(written),
+      );
+      assert.equal(
+        dialog && textOf(dialog),
+        `1. ConfigMap ${ns.name}/kube-root-ca.crt
+
+"Delete with Claims and Data" also deletes:
+Gadget ${ns.name}/one
+CustomResourceDefinition gadgets.${group} and 1 custom resource that isn't in this manifest
+PersistentVolumeClaims in ${ns.name}: owned
+
+Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
+      );
+      await product.run(plan, 'keep');
+      assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/kube-root-ca.crt`]);
+      assert.deepEqual(Object.keys(await claims(ns.name)), ['owned']);
+    } finally {
+      await cluster.must(['delete', 'crd', `gadgets.${group}`, '--ignore-not-found', '--wait=false']);
+    }
+  });
+
+  test("keeps a namespace with a claim that the confirmation didn't list", async () => {
+    await using ns = await testNamespace(cluster, 'new-claim');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const { plan, dialog } = await product.plan([written(simple('Namespace', ns.name))]);
+    assert.equal(dialog?.message, `Delete Namespace ${ns.name} and everything in it from recorded?`);
+    await create(ns.name, claim('late'));
+    await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /late/ });
+    assert.deepEqual(product.changes(), []);
+  });
+
+  test('deletes a namespace in which another pod still uses a claim of the manifest', async () => {
+    await using ns = await testNamespace(cluster, 'in-use');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const objects = [simple('Namespace', ns.name), claim('backup', ns.name)];
+    await create(ns.name, claim('backup'), statefulSet('other', { templates: [], mounts: 'backup' }));
+    await ready(ns.name, 'other', 1);
+    const { plan, dialog } = await product.plan(objects.map(written));
+    assert.equal(
+      dialog && textOf(dialog),
+      `1. Namespace ${ns.name} and everything in it\n\nPersistentVolumeClaims in ${ns.name}: backup`,
+    );
+    await product.run(plan, 'delete');
+    assert.deepEqual(product.changes(), [`DELETE Namespace ${ns.name}`]);
+  });
+
+  test('reads only the pods of the workload that it deletes, and only their metadata', async () => {
+    await using ns = await testNamespace(cluster, 'few-reads');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const set = statefulSet('web', { replicas: 2, templates: [] });
+    await create(ns.name, set);
+    await ready(ns.name, 'web', 2);
+    const { plan } = await product.plan([written(set)]);
+    // The finalizer keeps the deleted pod, as if its node didn't respond.
+    await cluster.must([
+      '-n',
+      ns.name,
+      'patch',
+      'pod',
+      'web-1',
+      '-p',
+      '{"metadata":{"finalizers":["test.example/hold"]}}',
+    ]);
+    product.proxy.reads.length = 0;
+    const run = product.run(plan, 'delete');
+    await new Promise((resolve) => setTimeout(resolve, 3000));
+    const lists = product.proxy.reads.filter((path) => path.includes('/pods'));
+    await cluster.must(['-n', ns.name, 'patch', 'pod', 'web-1', '-p', '{"metadata":{"finalizers":null}}']);
+    await run;
+    assert.ok(lists.length > 0 && lists.length <= 6, `${lists.length} lists in 3 s`);
+    for (const path of lists) assert.match(path, /labelSelector=app%3Dweb/);
+  });
+});

@@ -1,0 +1,340 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { MakeVerb } from '../../../src/host/command.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { expandableClass } from '../../support/fakeResizer.ts';
+import { fake, Uri } from '../../support/fakeVscode.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { commandDeps } from './commandSupport.ts';
+import { RecordedWorker } from './deleteSupport.ts';
+
+const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
+const { cordonNode, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
+const { deleteManifest } = await import('../../../src/operations/delete/deleteManifest.ui.ts');
+const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
+const { deleteRows } = await import('../../../src/operations/delete/deleteRows.ui.ts');
+const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
+const { forceDeletePod } = await import('../../../src/operations/pods/forceDeletePod.ui.ts');
+const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
+const { continueRollout, holdRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');
+const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
+const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
+const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
+const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
+const { showError } = await import('../../../src/host/errors.ts');
+
+// Records what users see if a change fails or isn't allowed. Tests every command that changes the cluster, with the real worker
+// and control plane. `KUBESETS_UPDATE=1` writes the results to docs/failed-changes.md.
+
+const cluster = await sharedCluster();
+const namespace = await testNamespace(cluster, 'failed');
+after(async () => {
+  await namespace.remove();
+  await cluster.stop();
+});
+
+/** Other tests use this node, too, so it must not change. */
+const NODE = 'cordoned-1';
+
+type Row = (context: string) => { readonly row: object };
+
+const set =
+  (name: string): Row =>
+  (context) => ({
+    row: { kind: 'statefulset', set: { kind: 'StatefulSet', context, ...known(`StatefulSet ${name}`) } },
+  });
+const pod: Row = (context) => ({
+  row: {
+    kind: 'slot',
+    name: 'db-0',
+    state: 'ready',
+    reasons: [],
+    set: { kind: 'StatefulSet', context, ...known('StatefulSet db') },
+    pod: { ref: { context, ...known('Pod db-0') } },
+  },
+});
+const node: Row = (context) => ({
+  row: { kind: 'node', context, name: NODE, uid: known(`Node ${NODE}`).uid },
+});
+const file = (): Uri => new Uri('/db.yaml');
+
+interface Command {
+  readonly make: MakeVerb;
+  readonly arg: Row | (() => Uri);
+  readonly answers: readonly string[];
+}
+
+const commands: Readonly<Record<string, Command>> = {
+  'Apply Manifest': { make: applyManifest, arg: file, answers: ['Take Over These Fields', 'Apply'] },
+  'Delete Manifest Objects in Order': { make: deleteManifest, arg: file, answers: ['Delete, Keep Claims'] },
+  Scale: { make: scaleSet, arg: set('db'), answers: ['2', 'Scale'] },
+  Restart: { make: restartSet, arg: set('db'), answers: ['Restart'] },
+  'Roll Back': { make: rollBack, arg: set('db'), answers: ['Revision 1', 'Roll Back'] },
+  'Unblock Rollout': { make: unblockRollout, arg: set('stuck'), answers: ['Delete'] },
+  'Hold Rollout': { make: holdRollout, arg: set('db'), answers: ['Hold'] },
+  'Continue Rollout': { make: continueRollout, arg: set('held'), answers: ['Continue'] },
+  'Grow Volumes': { make: growVolumes, arg: set('db'), answers: ['2Mi', 'Grow'] },
+  'Run Failover Drill': { make: failoverDrill, arg: set('db'), answers: ['db-0', 'Run Drill'] },
+  Delete: { make: deleteRows, arg: set('db'), answers: ['Delete, Keep Claims'] },
+  'Delete Pod': { make: deletePod, arg: pod, answers: ['Delete'] },
+  'Force Delete Pod': { make: forceDeletePod, arg: pod, answers: ['Force Delete…', 'Force Delete'] },
+  Cordon: { make: cordonNode, arg: node, answers: ['Cordon'] },
+  Uncordon: { make: uncordonNode, arg: node, answers: ['Uncordon'] },
+};
+
+const changing: ReadonlySet<string> = new Set(
+  [
+    requests.apply,
+    requests.cordon,
+    requests.delete,
+    requests.deletePod,
+    requests.growClaim,
+    requests.orphanPods,
+    requests.replacePod,
+    requests.replaceSet,
+    requests.restartSet,
+    requests.rollBack,
+    requests.scaleSet,
+    requests.setPartition,
+  ].map(({ method }) => method),
+);
+
+const uids = new Map<string, string>();
+
+function known(label: string): { readonly namespace: string; readonly name: string; readonly uid: string } {
+  const [, name = ''] = label.split(' ');
+  return { namespace: namespace.name, name, uid: uids.get(label) ?? assert.fail(label) };
+}
+
+function manifest(name: string, { version = 1, partition = 0, replicas = 1, broken = false } = {}): object {
+  const resources = { requests: { storage: '1Mi' } };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name, namespace: namespace.name },
+    spec: {
+      replicas,
+      serviceName: name,
+      updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
+      selector: { matchLabels: { app: name } },
+      template: {
+        metadata: { labels: { app: name, ...(broken ? { [unreadyLabel]: 'true' } : {}) } },
+        spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: `db:${version}` }] },
+      },
+      volumeClaimTemplates: [
+        {
+          metadata: { name: 'data' },
+          spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'expandable', resources },
+        },
+      ],
+    },
+  };
+}
+
+/** Creates three sets: one with two revisions, one whose rollout is on hold, and one whose rollout is blocked. */
+async function create(): Promise<void> {
+  const path = 'jsonpath={.status.readyReplicas}/{.status.observedGeneration}/{.metadata.generation}';
+  const settled = (name: string, ready: string): Promise<boolean> =>
+    eventually(`${name} has settled`, async () => {
+      const text = await cluster.must(['-n', namespace.name, 'get', `statefulset/${name}`, '-o', path]);
+      const [isReady, observed, generation] = text.split('/');
+      return (isReady || '0') === ready && observed === generation;
+    });
+  await cluster.apply(manifest('db'), manifest('held', { partition: 1 }), manifest('stuck'));
+  await Promise.all(['db', 'held', 'stuck'].map((name) => settled(name, '1')));
+  await cluster.apply(manifest('db', { version: 2 }), manifest('stuck', { version: 2, broken: true }));
+  await settled('stuck', '0');
+  await cluster.apply(manifest('stuck'));
+  await settled('stuck', '0');
+  await settled('db', '1');
+  const get = ['-n', namespace.name, 'get', 'statefulsets,pods', '-o', 'json'];
+  const { items } = JSON.parse(await cluster.must(get)) as {
+    items: { kind: string; metadata: { name: string; uid: string } }[];
+  };
+  for (const { kind, metadata } of items) uids.set(`${kind} ${metadata.name}`, metadata.uid);
+}
+
+/** Runs a command with the real worker and a fake editor. Awaits `meanwhile` before each change that the command makes. */
+async function run(
+  worker: TestWorker,
+  { make, arg, answers }: Command,
+  meanwhile: () => Promise<void>,
+): Promise<unknown> {
+  const deps = commandDeps(worker, (method) => (changing.has(method) ? meanwhile() : undefined));
+  const { context } = await worker.client.request(requests.where);
+  fake.reset(...answers);
+  try {
+    await make(deps).run(arg(context));
+    return undefined;
+  } catch (error) {
+    return error;
+  }
+}
+
+const COMPLETES = 'The command completes.';
+
+async function shown(error: unknown): Promise<string> {
+  if (error === undefined) return COMPLETES;
+  fake.reset();
+  await showError(error, { error: () => undefined } as never);
+  return fake.texts('error').join() || 'Nothing';
+}
+
+const columns = [
+  'Missing permission',
+  'Read-only context',
+  'Protected context',
+  'Connection lost',
+  'Object replaced',
+] as const;
+const table = new Map<string, Map<string, string>>(Object.keys(commands).map((title) => [title, new Map()]));
+
+/** Records a result. Replaces names that differ between runs, and removes the advice to ask an administrator. */
+function note(title: string, column: (typeof columns)[number], text: string): void {
+  const plain = text
+    .replaceAll(namespace.name, 'shop')
+    .replaceAll(/\(user \S+\)/g, '(user ada)')
+    .replaceAll(/\b(recorded|kube-sets-user-shop)\b/g, 'prod')
+    .replaceAll(/https?:\/\/127\.0\.0\.1:\d+/g, 'prod.example.com')
+    .replace(/ Ask (an|your) .*$/, '');
+  table.get(title)?.set(column, plain);
+}
+
+const unexpected = (): Promise<void> => assert.fail('must not change anything');
+
+before(async () => {
+  await cluster.apply(expandableClass);
+  await create();
+  const live = await cluster.get<{ metadata: { uid: string } }>('node', NODE);
+  uids.set(`Node ${NODE}`, live?.metadata.uid ?? '');
+  fake.files = { '/db.yaml': JSON.stringify(manifest('db', { version: 2, replicas: 2 })) };
+});
+
+test('reports which permission is missing before anything changes', async () => {
+  const user = `user-${namespace.name}`;
+  const role = ['create', 'rolebinding', 'view', '--clusterrole=view', `--user=${user}`];
+  await cluster.must(['-n', namespace.name, ...role]);
+  const kubeconfig = await cluster.user(user, [], namespace.name);
+  const worker = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace.name] });
+  try {
+    await worker.client.request(requests.show, { view: 'sets', visible: true });
+    for (const [title, command] of Object.entries(commands)) {
+      const error = await run(worker, command, unexpected);
+      note(title, 'Missing permission', await shown(error));
+    }
+  } finally {
+    worker.dispose();
+  }
+});
+
+test('changes nothing in read-only and protected contexts, after a lost connection, or if the object was re-created', async () => {
+  await using product = await RecordedWorker.start(cluster, namespace.name);
+  const { worker, proxy } = product;
+  const { client } = worker;
+  const configure = async (settings: Partial<TestWorker['settings']>): Promise<void> => {
+    worker.settings = {
+      kubeconfig: worker.settings.kubeconfig,
+      context: undefined,
+      namespaces: [namespace.name],
+      forwardAddress: '127.0.0.1',
+      ...settings,
+    };
+    await client.configure();
+    await client.request(requests.show, { view: 'sets', visible: true });
+  };
+
+  await configure({ readOnlyContexts: ['*'] });
+  for (const [title, command] of Object.entries(commands))
+    note(title, 'Read-only context', await shown(await run(worker, command, unexpected)));
+
+  await configure({ protectedContexts: ['*'] });
+  for (const [title, command] of Object.entries(commands)) {
+    const error = await run(worker, command, unexpected);
+    const [question] = fake.texts('input').filter((text) => text.includes('protected'));
+    note(title, 'Protected context', question ?? (await shown(error)));
+  }
+
+  await configure({});
+  /** Runs each command through its prompts and pauses it. Then calls `meanwhile` to change the cluster, and resumes the commands. */
+  const interrupt = async (
+    column: (typeof columns)[number],
+    meanwhile: () => Promise<void>,
+  ): Promise<void> => {
+    const changed = Promise.withResolvers<void>();
+    const running: [string, Promise<unknown>][] = [];
+    for (const [title, command] of Object.entries(commands)) {
+      const asked = Promise.withResolvers<void>();
+      const outcome = run(worker, command, () => {
+        asked.resolve();
+        return changed.promise;
+      });
+      await Promise.race([asked.promise, outcome]);
+      running.push([title, outcome]);
+    }
+    await meanwhile();
+    changed.resolve();
+    for (const [title, outcome] of running) {
+      const error = await outcome;
+      note(title, column, await shown(error));
+    }
+  };
+  proxy.changes.splice(0);
+  await interrupt('Connection lost', () => {
+    proxy.isCut = true;
+    return Promise.resolve();
+  });
+  proxy.isCut = false;
+  const ofNodes = product.changes().filter((label) => label.includes(' Node '));
+  assert.deepEqual(ofNodes, [`PATCH Node ${NODE}`, `PATCH Node ${NODE}`], 'Cordon and Uncordon');
+  // Change the UID, as if the node had been replaced after its row was shown.
+  uids.set(`Node ${NODE}`, crypto.randomUUID());
+  await interrupt('Object replaced', async () => {
+    const old = new Map(uids);
+    await cluster.must(['-n', namespace.name, 'delete', 'statefulset', '--all', '--cascade=foreground']);
+    await create();
+    for (const [label, uid] of old)
+      if (!label.startsWith('Node')) assert.notEqual(uids.get(label), uid, label);
+  });
+  const successors = new Map(uids);
+  const get = ['-n', namespace.name, 'get', 'statefulsets,pods', '-o', 'jsonpath={.items[*].metadata.uid}'];
+  const left = await cluster.must(get);
+  for (const [label, uid] of successors) if (!label.startsWith('Node')) assert.ok(left.includes(uid), label);
+});
+
+/** Formats the results as Markdown. Results that are the same for every command go in a list, and the rest go in a table. */
+function results(): string {
+  const texts = (column: string): readonly string[] =>
+    [...table.values()].map((cells) => cells.get(column) ?? '');
+  const common = columns.filter((column) => new Set(texts(column)).size === 1);
+  const different = columns.filter((column) => !common.includes(column));
+  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  return [
+    ...common.map((column) => `- **${column}:** ${texts(column)[0]}`),
+    '',
+    row(['Command', ...different]),
+    row(['Command', ...different].map(() => '---')),
+    ...[...table].map(([title, cells]) =>
+      row([`**${title}**`, ...different.map((column) => cells.get(column) ?? '')]),
+    ),
+  ].join('\n');
+}
+
+test('docs/failed-changes.md is current', () => {
+  const completed = [...table].flatMap(([title, cells]) =>
+    [...cells].filter(([, text]) => text === COMPLETES).map(([column]) => `${title}: ${column}`),
+  );
+  assert.deepEqual(completed, ['Apply Manifest: Object replaced']);
+  const path = join(import.meta.dirname, '../../../docs/failed-changes.md');
+  const [head = '', shownThere = ''] = readFileSync(path, 'utf8').split(/(?<=^## Messages\n)/m);
+  if (process.env['KUBESETS_UPDATE']) {
+    writeFileSync(path, `${head}\n${results()}\n`);
+    return;
+  }
+  // Prettier pads the cells.
+  const words = (text: string): string => text.replaceAll(/-{3,}/g, '---').replaceAll(/\s+/g, ' ').trim();
+  assert.equal(words(shownThere), words(results()));
+});

@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import type { SlotRow } from '../../../src/state/rows/rows.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { delays } from '../../../dev/cluster/kwok.ts';
+import { fake } from '../../support/fakeVscode.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { statefulSet } from './deleteSupport.ts';
+
+const { report } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
+
+const cluster = await sharedCluster();
+after(() => cluster.stop());
+
+interface Pod {
+  readonly metadata: { readonly uid: string; readonly deletionTimestamp?: string };
+  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+}
+
+/**
+ * Stands in for the EndpointSlice controller, which ignores simulated pods because of their loopback addresses. Gives the Service `db` an
+ * endpoint whenever the pod is ready.
+ */
+async function fakeEndpoints(namespace: string, uid: string): Promise<AsyncDisposable> {
+  const set = async (ready: boolean): Promise<void> =>
+    cluster.apply({
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: { name: 'db-fake', namespace, labels: { 'kubernetes.io/service-name': 'db' } },
+      addressType: 'IPv4',
+      endpoints: [{ addresses: ['10.0.0.1'], conditions: { ready }, targetRef: { kind: 'Pod', uid } }],
+    });
+  await set(true);
+  let isRunning = true;
+  const follow = async (): Promise<void> => {
+    for (let wasReady = true; isRunning;) {
+      const pod = await cluster.get<Pod>('pod', 'db-0', namespace);
+      const isReady =
+        pod?.metadata.deletionTimestamp === undefined &&
+        pod?.status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+      if (isReady !== wasReady) await set(isReady);
+      wasReady = isReady;
+    }
+  };
+  const following = follow();
+  return {
+    [Symbol.asyncDispose]: async () => {
+      isRunning = false;
+      await following;
+    },
+  };
+}
+
+test('replaces a pod, and measures the interruption for its clients', async () => {
+  await using namespace = await testNamespace(cluster, 'drill');
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
+  try {
+    await cluster.apply(statefulSet('db', { namespace: namespace.name }));
+    // Pods become ready slowly, so that the fake EndpointSlice controller has time to notice the interruption.
+    const slow = { spec: { template: { metadata: { annotations: { [delays.ready]: '2s' } } } } };
+    await cluster.must(['-n', namespace.name, 'patch', 'statefulset/db', '-p', JSON.stringify(slow)]);
+    const { client } = worker;
+    const slot = await eventually('db-0 is ready', async () => {
+      const { set, places } = await client
+        .request(requests.places, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
+        .catch(() => ({ set: undefined, places: [] }));
+      const [found] = places as readonly SlotRow[];
+      return found?.state === 'ready' && found.pod?.updated && set && { ...found, set };
+    });
+    const pod = slot.pod?.ref ?? assert.fail();
+    await using _endpoints = await fakeEndpoints(namespace.name, pod.uid);
+    const { set } = slot;
+    const place = { kind: 'slot', set: 'db', ordinal: 0 } as const;
+    const { context, targetId = '' } = set;
+    const identity = { context, targetId, namespace: namespace.name, place, remotePort: 5432 };
+    await client.request(requests.startForward, { identity, localPort: 0 });
+
+    const recovery = await client.request(requests.replacePod, { pod });
+    assert.equal(recovery.pod, 'db-0');
+    assert.ok(recovery.readyAfter > 0 && recovery.readyAfter < 20_000, String(recovery.readyAfter));
+    const { db: gap = -1 } = recovery.withoutEndpoints ?? {};
+    assert.ok(gap > 0 && gap <= recovery.readyAfter + 1000, `${gap} of ${recovery.readyAfter}`);
+    assert.ok((recovery.forward?.waited ?? 0) > 0);
+    assert.deepEqual(recovery.volumes, [{ claim: 'data-db-0', isKept: true }]);
+
+    await assert.rejects(client.request(requests.replacePod, { pod }), { code: 'conflict' });
+    fake.reset();
+    assert.match(
+      report(set, [{ ...recovery, withoutEndpoints: null }], new Date(0)),
+      /unknown: no permission/,
+    );
+    const text = report({ ...set, context: 'a`b' }, [recovery], new Date(0));
+    assert.match(text, /^# Failover drill: StatefulSet db\n\n- Context: `a'b`\n/);
+    assert.match(
+      text,
+      /\n\| db-0 \| \d+\.\d s \| db: \d+\.\d s \| unavailable for \d+\.\d s, 0 connections closed \| \S+ \| same as before \|\n/,
+    );
+  } finally {
+    worker.dispose();
+  }
+});
+
+test('keeps the pods of a set that is being deleted', async () => {
+  await using namespace = await testNamespace(cluster, 'drill');
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
+  const inNamespace = (...args: readonly string[]): Promise<string> =>
+    cluster.must(['-n', namespace.name, ...args]);
+  const hold = (...finalizers: readonly string[]): Promise<string> =>
+    inNamespace(
+      ...['patch', 'statefulset/db', '--type=merge'],
+      ...['-p', JSON.stringify({ metadata: { finalizers } })],
+    );
+  try {
+    await cluster.apply(statefulSet('db', { namespace: namespace.name }));
+    await hold('example.com/hold');
+    await inNamespace('wait', '--for=jsonpath={.status.readyReplicas}=1', 'statefulset/db');
+    await inNamespace('delete', 'statefulset/db', '--cascade=background', '--wait=false');
+    await worker.client.request(requests.show, { view: 'sets', visible: true });
+    const pod = await eventually('the set is being deleted', async () => {
+      const rows = await worker.all('sets');
+      const isDeleting = rows.some((row) => row.kind === 'statefulset' && row.deleting);
+      const slot = rows.find((row) => row.kind === 'slot');
+      return isDeleting && slot?.pod?.ref;
+    });
+    await assert.rejects(worker.client.request(requests.replacePod, { pod }), { code: 'conflict' });
+    assert.equal((await cluster.get<Pod>('pod', 'db-0', namespace.name))?.metadata.uid, pod.uid);
+  } finally {
+    worker.dispose();
+    await hold();
+  }
+});

@@ -1,0 +1,307 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { after, before, describe, test } from 'node:test';
+import pg from 'pg';
+import type { MakeVerb } from '../../../src/host/command.ts';
+import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
+import type { PodFacts } from '../../../src/state/rows/rows.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
+import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
+import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
+import { fake } from '../../support/fakeVscode.ts';
+import { claimsIn, fakeResizer } from '../../support/fakeResizer.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+
+const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
+const { growVolumes, resumeReplacements } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
+const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
+const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
+
+// Runs commands that replace pods or change volumes, while a client writes to PostgreSQL through a port forward. The pods run on a
+// real kubelet, and only the volume resizer is a fake.
+
+const support = await realNodeSupport();
+const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
+if (skip) process.stderr.write(`${skip}\n`);
+
+const namespace = 'shop';
+
+/** Inserts numbers through a port forward, and remembers those that the database has acknowledged. */
+class Writer {
+  readonly acknowledged: number[] = [];
+  /** Errors other than those expected while a pod is being replaced. */
+  readonly unexpected: unknown[] = [];
+  connections = 0;
+  /** The last number sent. Numbers are never reused, because an unacknowledged insert may still have been committed. */
+  #last = 0;
+  #isRunning = true;
+  readonly #connectionString: string;
+  readonly #done: Promise<void>;
+
+  constructor(connectionString: string) {
+    this.#connectionString = connectionString;
+    this.#done = this.#run();
+  }
+
+  async #run(): Promise<void> {
+    while (this.#isRunning) {
+      const client = new pg.Client({ connectionString: this.#connectionString });
+      // Queries report the same error, so ignore it here.
+      client.on('error', () => undefined);
+      try {
+        await client.connect();
+        this.connections++;
+        while (this.#isRunning) {
+          const number = ++this.#last;
+          await client.query('INSERT INTO orders VALUES ($1)', [number]);
+          this.acknowledged.push(number);
+          await sleep(5);
+        }
+        await client.end();
+      } catch (error) {
+        if (!isDisconnection(error)) this.unexpected.push(error);
+        await sleep(100);
+      }
+    }
+  }
+
+  /** Waits until the database acknowledges a number that is sent after this call. */
+  async progress(): Promise<void> {
+    const sent = this.#last;
+    await eventually('an acknowledged write', () => (this.acknowledged.at(-1) ?? 0) > sent, 60_000);
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    await this.#done;
+  }
+}
+
+function isDisconnection(error: unknown): boolean {
+  const { code = '', message = '' } = error as { readonly code?: string; readonly message?: string };
+  // 57P01: the server shuts down. 57P03: it is starting or shutting down.
+  const codes = ['57P01', '57P03', 'ECONNRESET', 'ECONNREFUSED', 'EPIPE'];
+  return codes.includes(code) || /^Connection terminated|connection error/.test(message);
+}
+
+interface Pod {
+  readonly metadata: { readonly uid: string };
+  readonly status: {
+    readonly containerStatuses?: readonly {
+      readonly restartCount: number;
+      readonly state: { readonly waiting?: { readonly reason: string } };
+    }[];
+  };
+}
+
+interface LiveSet {
+  readonly metadata: {
+    readonly uid: string;
+    readonly deletionTimestamp?: string;
+    readonly finalizers?: readonly string[];
+  };
+  readonly spec: {
+    readonly volumeClaimTemplates: readonly {
+      readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } };
+    }[];
+  };
+}
+
+describe('commands while a client writes to PostgreSQL through a port forward', { skip }, () => {
+  let cluster: Cluster;
+  let worker: TestWorker;
+  let writer: Writer;
+  let connectionString = '';
+  const memory = new Map<string, unknown>();
+  const memento = {
+    get: (key: string) => memory.get(key),
+    update: (key: string, value: unknown) => Promise.resolve(void memory.set(key, value)),
+  };
+  const replacements = new Replacements(memento as never);
+
+  const live = (): Promise<LiveSet | undefined> => cluster.get<LiveSet>('statefulset', 'pg', namespace);
+  const pod = (): Promise<Pod | undefined> => cluster.get<Pod>('pod', 'pg-0', namespace);
+
+  const places = () => worker.client.request(requests.places, { kind: 'StatefulSet', namespace, name: 'pg' });
+
+  /** Waits for a ready pod whose UID differs from `before`. */
+  async function successor(before: string): Promise<PodFacts> {
+    return eventually(
+      'pg-0 is ready',
+      async () => {
+        // This fails if the set doesn't exist yet, or if the API server is restarting.
+        const found = await places().catch(() => undefined);
+        const [place] = found?.places ?? [];
+        return place?.state === 'ready' && place.pod?.ref.uid !== before && place.pod;
+      },
+      120_000,
+    );
+  }
+
+  const deps = () => ({
+    worker: worker.client,
+    settings: { cluster: { protectedContexts: [], kubeconfig: [] } },
+    replacements,
+    differences: { show: () => Promise.resolve() },
+    log: { error: (text: string) => worker.log.push(text) },
+  });
+
+  /** Kills the worker. It restarts automatically, as in the editor. */
+  async function crash(): Promise<void> {
+    const died = new Promise<void>((resolve) => worker.client.onDidDie(() => resolve()));
+    worker.thread?.terminate();
+    await died;
+  }
+
+  async function run(make: MakeVerb, ...answers: readonly string[]): Promise<void> {
+    fake.reset(...answers);
+    await make(deps() as never).run({ row: { kind: 'statefulset', set: (await places()).set } });
+  }
+
+  before(async () => {
+    cluster = await startCluster({ nodes: 1, realNode: true });
+    await cluster.must(['patch', 'storageclass', 'standard', '-p', '{"allowVolumeExpansion": true}']);
+    const answers = { name: 'pg', namespace, size: '1Gi' };
+    const { text } = scaffold(postgresql(), answers, (count) => randomBytes(count));
+    await cluster.must(['apply', '-f', '-'], { input: text });
+    worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+    await worker.client.show('sets', true);
+    const first = await successor('');
+    assert.equal(first.node, 'real-1');
+
+    const { context } = (await places()).set;
+    const place = { kind: 'slot', set: 'pg', ordinal: 0 } as const;
+    const identity = { context, namespace, place, remotePort: 5432 };
+    const { id, localPort } = await worker.client.startForward({ identity, localPort: 0 });
+    const copied = { id, address: `127.0.0.1:${localPort}` };
+    connectionString = (await worker.client.request(requests.connectionString, copied)).text;
+    const client = new pg.Client({ connectionString });
+    await client.connect();
+    await client.query('CREATE TABLE orders (number int PRIMARY KEY)');
+    await client.end();
+    writer = new Writer(connectionString);
+    await writer.progress();
+  });
+
+  after(async () => {
+    await writer?.stop();
+    worker?.dispose();
+    await cluster?.stop();
+  });
+
+  test('Restart', async () => {
+    const { ref } = await successor('');
+    await run(restartSet, 'Restart');
+    await successor(ref.uid);
+    await writer.progress();
+    assert.ok(writer.connections >= 2);
+  });
+
+  test("Roll Back from an image that doesn't exist", async () => {
+    await cluster.must(['-n', namespace, 'set', 'image', 'statefulset/pg', 'postgresql=postgres:missing']);
+    const broken = await eventually(
+      "the image can't be pulled",
+      async () => {
+        const now = await pod();
+        const reason = now?.status.containerStatuses?.[0]?.state.waiting?.reason;
+        return /^(ErrImagePull|ImagePullBackOff)$/.test(reason ?? '') && now;
+      },
+      60_000,
+    );
+    await run(rollBack, 'Revision 2', 'Roll Back');
+    await successor(broken.metadata.uid);
+    await writer.progress();
+  });
+
+  test('Grow Volumes, interrupted after each step', async () => {
+    await using _resizer = fakeResizer(cluster, namespace);
+    const before = await pod();
+    // The finalizer delays the deletion of the set, so that the worker crashes before it creates the new set.
+    const hold = (finalizers: readonly string[]): Promise<string> =>
+      cluster.must([
+        ...['-n', namespace, 'patch', 'statefulset/pg', '--type=merge'],
+        ...['-p', JSON.stringify({ metadata: { finalizers } })],
+      ]);
+    await hold(['example.com/hold']);
+    const old = (await live())?.metadata.uid;
+
+    const request = async (type: never, params: never): Promise<unknown> => {
+      const result = await worker.client.request(type, params);
+      if ((type as unknown) !== requests.growClaim) return result;
+      await crash();
+      await cluster.restartApiServer({ downFor: 0 });
+      return result;
+    };
+    fake.reset('2Gi', 'Grow');
+    const growing = growVolumes({ ...deps(), worker: { request } } as never).run({
+      row: { kind: 'statefulset', set: (await places()).set },
+    });
+    await Promise.race([
+      growing,
+      eventually(
+        'the set is being deleted',
+        // Requests fail while the API server restarts.
+        async () => (await live().catch(() => undefined))?.metadata.deletionTimestamp,
+        120_000,
+      ),
+    ]);
+    await crash();
+    await assert.rejects(growing, { reason: 'WorkerStopped' });
+    await cluster.restartApiServer({ downFor: 0 });
+    await eventually(
+      'the garbage collector has released the pods',
+      async () => (await live().catch(() => undefined))?.metadata.finalizers?.join() === 'example.com/hold',
+      120_000,
+    );
+    await hold([]);
+    await eventually('the set is deleted', async () => (await live()) === undefined);
+    await writer.progress();
+
+    // Another window resumes the replacement when it opens.
+    assert.equal(replacements.unfinished.length, 1);
+    fake.reset('Resume');
+    resumeReplacements(deps() as never);
+    await eventually('the set is re-created', () => replacements.unfinished.length === 0);
+    const set = await live();
+    assert.notEqual(set?.metadata.uid, old);
+    assert.equal(set?.spec.volumeClaimTemplates[0]?.spec.resources.requests.storage, '2Gi');
+    const claims = await claimsIn(cluster, namespace);
+    assert.deepEqual(
+      claims.map(({ metadata, status }) => [metadata.name, status.capacity?.storage]),
+      [['data-pg-0', '2Gi']],
+    );
+    const now = await pod();
+    assert.equal(now?.metadata.uid, before?.metadata.uid, 'the pod was kept');
+    assert.equal(now?.status.containerStatuses?.[0]?.restartCount, 0);
+    await writer.progress();
+  });
+
+  test('Run Failover Drill', async () => {
+    const { ref } = await successor('');
+    await run(failoverDrill, 'pg-0', 'Run Drill');
+    assert.notEqual((await successor('')).ref.uid, ref.uid);
+    const [report = ''] = fake.texts('document');
+    const measured =
+      /\| pg-0 \| [\d.]+ s \| pg: [\d.]+ s \| unavailable for [\d.]+ s, 1 connection closed \| real-1 \| same as before \|/;
+    assert.match(report, measured);
+    await writer.progress();
+  });
+
+  test('no acknowledged write is lost', async () => {
+    await writer.stop();
+    assert.deepEqual(writer.unexpected, []);
+    const client = new pg.Client({ connectionString });
+    await client.connect();
+    const { rows } = await client.query<{ number: number }>('SELECT number FROM orders');
+    await client.end();
+    const stored = new Set(rows.map(({ number }) => number));
+    assert.ok(writer.acknowledged.length > 100);
+    assert.deepEqual(
+      writer.acknowledged.filter((number) => !stored.has(number)),
+      [],
+    );
+  });
+});

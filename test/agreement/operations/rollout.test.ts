@@ -1,0 +1,373 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import { requests, type Blocked } from '../../../src/rpc/protocol.ts';
+import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { fake } from '../../support/fakeVscode.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { commandDeps } from './commandSupport.ts';
+
+const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
+const { holdRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');
+const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
+const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
+const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
+
+// Tests rolling updates that are stuck (kubernetes/kubernetes#67250) or on hold, with the real controller.
+
+const shared = await sharedCluster();
+after(() => shared.stop());
+
+interface Options {
+  readonly replicas?: number;
+  readonly version?: string;
+  /** Pods with this template never become ready. */
+  readonly broken?: boolean;
+  readonly readinessProbe?: object;
+  readonly partition?: number;
+  readonly start?: number;
+  readonly onDelete?: boolean;
+  readonly parallel?: boolean;
+}
+
+function manifest(namespace: string, options: Options = {}): object {
+  const { replicas = 3, version = '1', broken = false, partition = 0, start = 0 } = options;
+  const { readinessProbe, onDelete } = options;
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'db', namespace },
+    spec: {
+      replicas,
+      serviceName: 'db',
+      podManagementPolicy: options.parallel ? 'Parallel' : 'OrderedReady',
+      ordinals: { start },
+      updateStrategy: onDelete
+        ? { type: 'OnDelete' }
+        : { type: 'RollingUpdate', rollingUpdate: { partition } },
+      selector: { matchLabels: { app: 'db' } },
+      template: {
+        metadata: { labels: { app: 'db', ...(broken ? { [unreadyLabel]: 'true' } : {}) } },
+        spec: {
+          terminationGracePeriodSeconds: 0,
+          containers: [
+            { name: 'main', image: `db:${version}`, ...(readinessProbe ? { readinessProbe } : {}) },
+          ],
+        },
+      },
+    },
+  };
+}
+
+interface World extends AsyncDisposable {
+  readonly worker: TestWorker;
+  apply(options?: Options): Promise<void>;
+  row(): Promise<StatefulSetRow | undefined>;
+  blocked(): Promise<Blocked | null>;
+  /**
+   * Returns true if the controller is waiting for `pod` to become ready. The pod must use the latest template if `by` is `template`, or an
+   * older template if `by` is `outdated`.
+   */
+  isStuck(by: Blocked['by'], pod: string): Promise<boolean>;
+  /** Returns each ready pod's name and image version, such as `db-0:1 db-1:2`. */
+  ready(): Promise<string>;
+}
+
+async function world(name: string, cluster = shared): Promise<World> {
+  const namespace = await testNamespace(cluster, name);
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
+  await worker.client.request(requests.show, { view: 'sets', visible: true });
+  const row = async (): Promise<StatefulSetRow | undefined> =>
+    (await worker.all('sets')).find((one) => one.kind === 'statefulset');
+  return {
+    worker,
+    row,
+    apply: (options) => cluster.apply(manifest(namespace.name, options)),
+    blocked: async () => {
+      const set = (await row())?.set ?? assert.fail('no row');
+      return worker.client.request(requests.blockedRollout, { set });
+    },
+    isStuck: async (by, name) => {
+      const [set, pod] = await Promise.all([
+        cluster.get<{
+          metadata: { generation: number };
+          status: { observedGeneration?: number; updateRevision?: string };
+        }>('statefulset', 'db', namespace.name),
+        cluster.get<{
+          metadata: { labels: Record<string, string>; deletionTimestamp?: string };
+          status: { phase: string; conditions?: { type: string; status: string }[] };
+        }>('pod', name, namespace.name),
+      ]);
+      if (!set || pod?.status.phase !== 'Running' || pod.metadata.deletionTimestamp !== undefined)
+        return false;
+      const isNew = pod.metadata.labels['controller-revision-hash'] === set.status.updateRevision;
+      const isReady = pod.status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
+      return (
+        !isReady && set.status.observedGeneration === set.metadata.generation && isNew === (by === 'template')
+      );
+    },
+    ready: async () => {
+      const { items } = JSON.parse(
+        await cluster.must(['-n', namespace.name, 'get', 'pods', '-o', 'json']),
+      ) as {
+        items: {
+          metadata: { name: string; deletionTimestamp?: string };
+          spec: { containers: { image: string }[] };
+          status: { conditions?: { type: string; status: string }[] };
+        }[];
+      };
+      return items
+        .filter(({ metadata, status }) => {
+          const ready = status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
+          return ready && metadata.deletionTimestamp === undefined;
+        })
+        .map(({ metadata, spec }) => `${metadata.name}:${spec.containers[0]?.image.split(':')[1]}`)
+        .join(' ');
+    },
+    [Symbol.asyncDispose]: async () => {
+      worker.dispose();
+      await namespace[Symbol.asyncDispose]();
+    },
+  };
+}
+
+const isReady = (it: World, wanted: string): Promise<boolean> =>
+  eventually(wanted, async () => (await it.ready()) === wanted);
+
+/** Waits until the controller is stuck. The row must show this within 2 s. */
+async function isBlocked(it: World, by: Blocked['by'], pod: string, starting = false): Promise<void> {
+  await eventually(`the controller waits for ${pod}`, () => it.isStuck(by, pod));
+  await eventually(
+    `the row shows that ${pod} blocks the rollout`,
+    async () => {
+      const blocked = (await it.row())?.blocked;
+      return blocked?.by === by && blocked.pod === pod && blocked.starting === starting;
+    },
+    2_000,
+  );
+}
+
+for (const start of [0, 5]) {
+  const name = (offset: number): string => `db-${start + offset}`;
+
+  test(`a broken template blocks its rollout, and reverting it leaves a pod that must be deleted (start ${start})`, async () => {
+    await using it = await world(`stuck-${start}`);
+    await it.apply({ start });
+    await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
+    assert.equal(await it.blocked(), null);
+
+    await it.apply({ start, version: '2', broken: true });
+    await isBlocked(it, 'template', name(2));
+
+    await it.apply({ start });
+    await isBlocked(it, 'outdated', name(2));
+    const blocked = await it.blocked();
+    assert.deepEqual(
+      blocked?.pods.map((pod) => pod.name),
+      [name(2)],
+    );
+    for (const { pod } of blocked?.pods ?? [])
+      await it.worker.client.request(requests.deletePod, { pod: pod?.ref ?? assert.fail() });
+    await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
+    await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
+  });
+}
+
+test("an old pod that isn't ready blocks a rollout until a restart or rollback replaces it", async () => {
+  await using it = await world('old');
+  await it.apply({ broken: true });
+  await eventually('the first pod has a row', async () => (await it.row())?.unready?.place === 'db-0');
+  assert.equal(await it.blocked(), null, 'no rollout yet');
+  await it.apply({ version: '2' });
+  await isBlocked(it, 'outdated', 'db-0');
+
+  const { client } = it.worker;
+  const set = (await it.row())?.set ?? assert.fail();
+  const { unready } = await client.request(requests.setSpec, { set });
+  assert.deepEqual(
+    unready.map((pod) => pod.name),
+    ['db-0'],
+  );
+  await client.request(requests.restartSet, { set, unready });
+  await isReady(it, 'db-0:2 db-1:2 db-2:2');
+
+  await it.apply({ version: '3', broken: true });
+  await isBlocked(it, 'template', 'db-2');
+  const [current, previous] = await client.request(requests.revisions, { set });
+  const spec = await client.request(requests.setSpec, { set });
+  const names = { from: current?.name ?? '', to: previous?.name ?? '' };
+  await client.request(requests.rollBack, { set, ...names, unready: spec.unready });
+  await isReady(it, 'db-0:2 db-1:2 db-2:2');
+});
+
+test('shows a failing readiness probe at once, but a blocked rollout only after the failure threshold', async () => {
+  await using it = await world('probe');
+  await it.apply();
+  await isReady(it, 'db-0:1 db-1:1 db-2:1');
+  const readinessProbe = { exec: { command: ['false'] }, periodSeconds: 2, failureThreshold: 3 };
+  await it.apply({ version: '2', broken: true, readinessProbe });
+  await isBlocked(it, 'template', 'db-2', true);
+  await eventually('the probe has failed 3 times', async () => (await it.row())?.blocked?.starting === false);
+  await it.apply({ version: '3', readinessProbe });
+  await isBlocked(it, 'outdated', 'db-2');
+});
+
+test('with the update strategy OnDelete, a restart repairs an unready pod, even after the window leaves the context', async () => {
+  await using it = await world('on-delete');
+  await it.apply({ onDelete: true });
+  await isReady(it, 'db-0:1 db-1:1 db-2:1');
+  await it.apply({ onDelete: true, version: '2', broken: true });
+  const { places, set } = await it.worker.client.request(requests.places, {
+    kind: 'StatefulSet',
+    ...{ namespace: (await it.row())?.set.namespace ?? '', name: 'db' },
+  });
+  await it.worker.client.request(requests.deletePod, { pod: places[1]?.pod?.ref ?? assert.fail() });
+  await eventually('db-1 is broken', async () => (await it.ready()) === 'db-0:1 db-2:1');
+  await it.apply({ onDelete: true, version: '3' });
+  fake.reset('Restart');
+  const deps = commandDeps(it.worker, async (method) => {
+    if (method !== requests.replacePod.method) return;
+    await it.worker.client.request(requests.show, { view: 'sets', visible: false });
+    await it.worker.client.request(requests.configure, { ...it.worker.settings, context: 'other' });
+  });
+  await restartSet(deps).run({ row: { kind: 'statefulset', set } });
+  assert.match(fake.texts('dialog')[0] ?? '', /aren't ready and will be deleted first: db-1\./);
+  await isReady(it, 'db-0:3 db-1:3 db-2:3');
+});
+
+test('a partition puts a rollout on hold, and lowering the partition updates the next pod', async () => {
+  await using it = await world('hold');
+  await it.apply();
+  await isReady(it, 'db-0:1 db-1:1 db-2:1');
+  const { client } = it.worker;
+  const set = (await it.row())?.set ?? assert.fail();
+  await client.request(requests.setPartition, { set, from: 0, to: 3 });
+  await it.apply({ version: '2', partition: 3 });
+  await eventually('on hold', async () => (await it.row())?.held);
+  await client.request(requests.setPartition, { set, from: 3, to: 2 });
+  await isReady(it, 'db-0:1 db-1:1 db-2:2');
+  await assert.rejects(client.request(requests.setPartition, { set, from: 3, to: 0 }), { code: 'conflict' });
+  const slots = (await it.worker.all('sets')).filter((row) => row.kind === 'slot');
+  assert.deepEqual(
+    slots.map((row) => [row.name, row.pod?.updated]),
+    [
+      ['db-0', false],
+      ['db-1', false],
+      ['db-2', true],
+    ],
+  );
+  await client.request(requests.setPartition, { set, from: 2, to: 0 });
+  await isReady(it, 'db-0:2 db-1:2 db-2:2');
+});
+
+test('cancels a change if the spec was changed while its dialog was open', async () => {
+  await using it = await world('changed');
+  await it.apply({ replicas: 1 });
+  await isReady(it, 'db-0:1');
+  await it.apply({ replicas: 1, version: '2' });
+  await isReady(it, 'db-0:2');
+  const row = (await it.row()) ?? assert.fail();
+  for (const [make, request, answers, spec] of [
+    [
+      scaleSet,
+      requests.scaleSet,
+      ['0', 'Scale'],
+      { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } },
+    ],
+    [restartSet, requests.restartSet, ['Restart'], { updateStrategy: { rollingUpdate: { partition: 1 } } }],
+    [
+      rollBack,
+      requests.rollBack,
+      ['Revision 1', 'Roll Back'],
+      { updateStrategy: { rollingUpdate: { partition: 0 } } },
+    ],
+    [
+      holdRollout,
+      requests.setPartition,
+      ['Hold'],
+      { updateStrategy: { type: 'OnDelete', rollingUpdate: null } },
+    ],
+  ] as const) {
+    const deps = commandDeps(it.worker, async (method) => {
+      if (method === request.method)
+        await shared.must(['-n', row.set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
+    });
+    fake.reset(...answers);
+    await assert.rejects(make(deps).run({ row }), /db was changed in the meantime/, request.method);
+  }
+});
+
+test('Unblock Rollout keeps a pod that is ready by now', async () => {
+  await using it = await world('recovered');
+  await it.apply({ replicas: 1 });
+  const slot = await eventually('db-0 is ready', async () =>
+    (await it.worker.all('sets')).find((row) => row.kind === 'slot' && row.state === 'ready'),
+  );
+  const deps = commandDeps(it.worker);
+  const request = (type: typeof requests.blockedRollout, params: never): Promise<unknown> =>
+    type === requests.blockedRollout
+      ? Promise.resolve({ by: 'outdated', pods: [slot] })
+      : deps.worker.request(type, params);
+  fake.reset('Delete');
+  await unblockRollout({ ...deps, worker: { request } } as never).run({ row: await it.row() });
+  assert.deepEqual(fake.texts('information'), ["Pod db-0 is ready now and wasn't deleted."]);
+  assert.equal(await it.ready(), 'db-0:1');
+});
+
+test('with Parallel, a broken template blocks its rollout until it is reverted', async () => {
+  await using it = await world('parallel');
+  const options = { parallel: true, replicas: 2 };
+  await it.apply(options);
+  await isReady(it, 'db-0:1 db-1:1');
+  await it.apply({ ...options, version: '2', broken: true });
+  await isBlocked(it, 'template', 'db-1');
+  await it.apply(options);
+  await isReady(it, 'db-0:1 db-1:1');
+  await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
+});
+
+test('a drain preview counts the pods of a node against their budget', async () => {
+  await using it = await world('budget');
+  await it.apply({ replicas: 0, parallel: true });
+  const { set } = await eventually('db has a row', () => it.row());
+  const kubectl = (...args: readonly string[]): Promise<string> =>
+    shared.must(['-n', set.namespace, ...args]);
+  const nodeName = await kubectl('get', 'nodes', '-o', 'jsonpath={.items[0].metadata.name}');
+  await kubectl(
+    'patch',
+    'sts/db',
+    '-p',
+    JSON.stringify({ spec: { replicas: 2, template: { spec: { nodeName } } } }),
+  );
+  await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
+  await isReady(it, 'db-0:1 db-1:1');
+  await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
+  const evictions = await it.worker.client.request(requests.drainPreview, {
+    context: set.context,
+    name: nodeName,
+  });
+  assert.deepEqual(
+    evictions.filter(({ namespace }) => namespace === set.namespace).map(({ blocked }) => blocked),
+    [undefined, 'The disruption budget db allows evicting only 1 of its 2 pods on this node.'],
+  );
+});
+
+test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
+  const version = await shared.must(['get', '--raw', '/version']);
+  if (!/"gitVersion": "v1\.3[56]\./.test(version)) return t.skip('only in Kubernetes 1.35 and 1.36');
+  await using cluster = await startCluster({
+    apiServerFlags: ['--feature-gates=MaxUnavailableStatefulSet=true'],
+  });
+  await using it = await world('unavailable', cluster);
+  const options = { parallel: true, replicas: 2 };
+  await it.apply(options);
+  await isReady(it, 'db-0:1 db-1:1');
+  await it.apply({ ...options, version: '2', broken: true });
+  await isBlocked(it, 'template', 'db-1');
+  await it.apply(options);
+  await isBlocked(it, 'outdated', 'db-1');
+  fake.reset('Delete');
+  await unblockRollout(commandDeps(it.worker)).run({ row: await it.row() });
+  await isReady(it, 'db-0:1 db-1:1');
+});

@@ -1,0 +1,188 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Details } from '../../../../src/features/details/details.ts';
+import { formatKey } from '../../../../src/state/rows/keys.ts';
+import { requests, type RowRef } from '../../../../src/rpc/protocol.ts';
+import { detailsText } from '../../../../src/features/details/detailsText.ts';
+import type { Handler } from '../../../../src/rpc/requestRouter.ts';
+import { serveDetails } from '../../../../src/features/details/details.worker.ts';
+import { RowService } from '../../../../src/state/session/rowService.ts';
+import { Sessions } from '../../../../src/state/session/sessions.ts';
+import { answerStatus, FakeApiServer } from '../../kube/support.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
+
+const NODE = { key: formatKey({ kind: 'node', context: 'c', name: 'n1' }) };
+const POD = { key: formatKey({ kind: 'slot', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
+
+const time = '2020-01-01T00:00:00Z';
+const spec = { nodeName: 'n1', containers: [{ name: 'main' }] };
+const conditions = [
+  { type: 'MemoryPressure', status: 'False' },
+  { type: 'DiskPressure', status: 'True', message: 'disk is full', lastTransitionTime: time },
+  { type: 'Ready', status: 'False', message: 'runtime is down', lastTransitionTime: time },
+];
+const ownerReferences = [
+  { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: 's', controller: true },
+];
+const objects: Readonly<Record<string, object>> = {
+  nodes: {
+    metadata: {
+      name: 'n1',
+      uid: 'n',
+      creationTimestamp: time,
+      labels: { 'topology.kubernetes.io/zone': 'west-b' },
+    },
+    status: { conditions },
+  },
+  statefulsets: {
+    metadata: { name: 'db', namespace: 'shop', uid: 's' },
+    spec: { replicas: 1, template: { spec } },
+  },
+  pods: {
+    kind: 'Pod',
+    metadata: { name: 'db-0', namespace: 'shop', uid: 'p', ownerReferences },
+    spec,
+    status: { podIPs: [{ ip: '10.0.0.7' }, { ip: 'fd00::7' }] },
+  },
+};
+
+/** Serves details from a fake API server while no view is visible. */
+async function serve() {
+  const cluster = {
+    events: [] as readonly object[],
+    hasMoreEvents: false,
+    isDown: false,
+    denied: '',
+    metricsHang: false,
+  };
+  const server = await new FakeApiServer().start();
+  server.handle = (_request, response, { pathname, searchParams }) => {
+    const [parent = '', last = ''] = pathname.split('/').slice(-2);
+    const send = (body: object): void => void response.end(JSON.stringify(body));
+    if (cluster.isDown) return answerStatus(response, 503, 'ServiceUnavailable');
+    if (last === cluster.denied) return answerStatus(response, 403, 'Forbidden');
+    if (pathname.includes('metrics')) return cluster.metricsHang ? undefined : send({ items: [] });
+    if (searchParams.has('watch')) return response.writeHead(200).flushHeaders();
+    if (searchParams.get('fieldSelector')?.includes('involvedObject.name'))
+      return send({ metadata: { continue: cluster.hasMoreEvents ? 'more' : '' }, items: cluster.events });
+    return send(
+      objects[parent] ?? { metadata: { resourceVersion: '1' }, items: [objects[last] ?? []].flat() },
+    );
+  };
+  const folder = await mkdtemp(join(tmpdir(), 'kube-sets-details-'));
+  const file = join(folder, 'kubeconfig');
+  await writeFile(
+    file,
+    JSON.stringify({
+      clusters: [{ name: 'c', cluster: { server: server.url } }],
+      users: [{ name: 'u', user: {} }],
+      contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
+    }),
+  );
+  const clock = new FakeClock();
+  const sessions = new Sessions({ env: {}, clock, log: () => undefined });
+  await sessions.configure({ kubeconfig: [file], context: 'c', namespaces: undefined, forwardAddress: '' });
+  const session = await sessions.own();
+  const rows = new RowService(session, clock, () => undefined);
+  const handlers = new Map<unknown, unknown>();
+  serveDetails(
+    { on: (type, handler) => void handlers.set(type, handler) },
+    { sessions, clock, rows: () => rows },
+  );
+  const details = handlers.get(requests.details) as Handler<RowRef, Details>;
+  const ticks = setInterval(() => clock.advance(20), 10);
+  return {
+    cluster,
+    session,
+    clock,
+    text: async (row: typeof NODE): Promise<string> =>
+      detailsText(
+        await details({ ...row, target: session.store, isRefresh: true }, AbortSignal.timeout(5_000)),
+      ),
+    async [Symbol.asyncDispose]() {
+      clearInterval(ticks);
+      rows.dispose();
+      sessions.dispose();
+      await server[Symbol.asyncDispose]();
+      await rm(folder, { recursive: true });
+    },
+  };
+}
+
+test('shows a node while the sidebar is hidden and during Refresh, then stops watching', async () => {
+  await using served = await serve();
+  assert.match(await served.text(NODE), /^Node n1\n/);
+  served.session.refresh();
+  assert.match(await served.text(NODE), /^Node n1\n/);
+  served.clock.advance(21_000);
+  assert.equal(served.session.state.watch.is, 'idle');
+});
+
+test('shows the age, problems and pods of a node', async () => {
+  await using served = await serve();
+  const text = await served.text(NODE);
+  assert.match(text, /\n {2}Created \w+ ago\n/);
+  assert.match(
+    text,
+    /\nConditions\n +Ready=False +\w+ ago +runtime is down\n +DiskPressure=True .* full\n\n/,
+  );
+  assert.match(text, /\nPods\n {2}db-0 /);
+});
+
+test('fails if the cluster is down after Refresh', async () => {
+  await using served = await serve();
+  await served.text(POD);
+  served.cluster.isDown = true;
+  served.session.refresh();
+  for (const row of [POD, NODE]) await assert.rejects(served.text(row), { name: 'UserError' });
+});
+
+test('fails if the session ends while objects are loading', async () => {
+  await using served = await serve();
+  const text = served.text(POD);
+  served.session.stop();
+  await assert.rejects(text, { message: 'Context c is disconnected.' });
+});
+
+test("doesn't wait for slow metrics", { timeout: 5_000 }, async () => {
+  await using served = await serve();
+  served.cluster.metricsHang = true;
+  assert.match(await served.text(POD), /^Pod shop\/db-0/);
+});
+
+test('labels the events of a predecessor, and reports omitted events', async () => {
+  await using served = await serve();
+  const event = (uid: string, name: string): object => ({
+    metadata: {},
+    involvedObject: { uid, name },
+    message: 'Oops',
+  });
+  served.cluster.events = [event('p', 'db-0'), event('old', 'db-0'), event('older', 'db-0')];
+  assert.match(await served.text(POD), / {2}Oops\n.*\[previous db-0\] Oops \(×2\)\n$/);
+  served.cluster.events = [event('n1', 'n1')];
+  served.cluster.hasMoreEvents = true;
+  assert.match(await served.text(NODE), / {2}Oops\n {2}Only the first 500 events were read/);
+});
+
+test("a very long reason doesn't widen the lines of other events", async () => {
+  await using served = await serve();
+  served.cluster.events = ['x'.repeat(100_000), 'a', 'b'].map((reason) => ({ reason, message: 'Oops' }));
+  assert.ok((await served.text(POD)).length < 101_000);
+});
+
+test("doesn't report an object as deleted if the user can't list it", async () => {
+  await using served = await serve();
+  served.cluster.denied = 'statefulsets';
+  await assert.rejects(served.text(POD), { code: 'forbidden' });
+});
+
+test("shows a pod's IP addresses and the zone of its node", async () => {
+  await using served = await serve();
+  assert.match(await served.text(NODE), /^ {2}Zone west-b$/m);
+  const text = await served.text(POD);
+  assert.match(text, /^ {2}IP 10\.0\.0\.7, fd00::7$/m);
+  assert.match(text, /^Node\n {2}n1 .*\n +Zone west-b$/m);
+});

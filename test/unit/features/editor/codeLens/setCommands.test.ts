@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { setVerbsAt } from '../../../../../src/features/editor/codeLens/setCommands.ts';
+import { parse } from '../../../../../src/manifests/yaml/parse.ts';
+
+const manifest = `apiVersion: v1
+kind: Namespace
+metadata:
+  name: db
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: mongodb
+  namespace: db
+spec:
+  ordinals:
+    start: 2
+  template:
+    spec:
+      containers:
+        - name: mongodb
+          image: mongo
+          ports:
+            - containerPort: 27017
+              name: mongodb
+            - containerPort: 53
+              protocol: UDP
+---
+# An agent.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: fluentd
+spec:
+  template:
+    spec:
+      containers:
+        - ports: [{ containerPort: 24231 }]
+`;
+
+function verbsAt(text: string, marker: string, add = 0): readonly string[] {
+  const offset = text.indexOf(marker) + add;
+  assert.ok(offset >= 0, marker);
+  return setVerbsAt(parse(text), offset).map(({ verb, target: { kind, namespace, name, ordinal, port } }) =>
+    [verb, kind, namespace ?? '-', name, ordinal ?? '-', port ?? '-'].join(' '),
+  );
+}
+
+const ofMongodb = [
+  'portForward StatefulSet db mongodb 2 -',
+  ...[
+    'showLogs',
+    'unblockRollout',
+    'continueRollout',
+    'scaleSet',
+    'restartSet',
+    'holdRollout',
+    'showRevisions',
+    'rollBack',
+    'failoverDrill',
+    'deletePod',
+    'forceDeletePod',
+    'delete',
+  ].map((verb) => `${verb} StatefulSet db mongodb - -`),
+];
+const ofFluentd = [
+  'portForward',
+  'showLogs',
+  'restartSet',
+  'showRevisions',
+  'rollBack',
+  'failoverDrill',
+  'deletePod',
+  'forceDeletePod',
+  'delete',
+].map((verb) => `${verb} DaemonSet - fluentd - -`);
+
+describe('setVerbsAt', () => {
+  it('returns commands on the lines with apiVersion, kind and name', () => {
+    assert.deepEqual(verbsAt(manifest, 'kind: StatefulSet'), ofMongodb);
+    assert.deepEqual(verbsAt(manifest, 'kind: StatefulSet', 5), ofMongodb);
+    assert.deepEqual(verbsAt(manifest, 'kind: DaemonSet'), ofFluentd);
+    assert.deepEqual(verbsAt(manifest, 'apiVersion: apps/v1\nkind: D', 3), ofFluentd);
+    assert.deepEqual(verbsAt(manifest, '  name: mongodb'), ofMongodb);
+    assert.deepEqual(verbsAt(manifest, '  name: fluentd', 15), ofFluentd);
+    assert.deepEqual(verbsAt(manifest.replaceAll('\n', '\r\n'), 'kind: DaemonSet', 15), ofFluentd);
+    assert.deepEqual(verbsAt(manifest.replace('Set\n', 'Set # here\n'), '# here', 4), ofMongodb);
+  });
+
+  it('returns nothing on other lines of a set', () => {
+    for (const marker of [
+      'metadata:\n  name: mongodb',
+      '  namespace: db',
+      'spec:',
+      'image: mongo',
+      '# An agent',
+    ])
+      assert.deepEqual(verbsAt(manifest, marker, 1), [], marker);
+  });
+
+  it('offers to grow volumes only if the set has claim templates', () => {
+    const templates = manifest.replace(
+      'ordinals:',
+      'volumeClaimTemplates: [{ metadata: { name: data } }]\n  ordinals:',
+    );
+    const verbs = verbsAt(templates, 'kind: StatefulSet');
+    assert.deepEqual(
+      verbs.filter((verb) => !ofMongodb.includes(verb)),
+      ['growVolumes StatefulSet db mongodb - -'],
+    );
+  });
+
+  it('offers to forward the port at the cursor', () => {
+    const port = ['forwardPort StatefulSet db mongodb 2 27017', 'portForward StatefulSet db mongodb 2 -'];
+    assert.deepEqual(verbsAt(manifest, 'containerPort: 27017', 2), port);
+    assert.deepEqual(verbsAt(manifest, '27017', 1), port);
+    assert.deepEqual(verbsAt(manifest, '            - containerPort: 27017'), port);
+    assert.deepEqual(verbsAt(manifest, 'name: mongodb\n            - container', 7), port);
+    assert.deepEqual(verbsAt(manifest, '24231', 5), [
+      'forwardPort DaemonSet - fluentd - 24231',
+      'portForward DaemonSet - fluentd - -',
+    ]);
+  });
+
+  it('offers no port forward for a UDP port', () => {
+    assert.deepEqual(verbsAt(manifest, 'protocol: UDP', 2), []);
+    assert.deepEqual(verbsAt(manifest, 'ports:', 2), []);
+  });
+
+  it('returns nothing for other objects', () => {
+    assert.deepEqual(verbsAt(manifest, 'kind: Namespace'), []);
+    assert.deepEqual(verbsAt(manifest.replace('apps/v1', 'kruise.io/v1'), 'kind: StatefulSet'), []);
+    assert.deepEqual(verbsAt('apiVersion: apps/v1\nkind: StatefulSet\n', 'kind'), []);
+    assert.deepEqual(verbsAt(manifest.replace('name: mongodb', 'name: {{ .Values.name }}'), 'image'), []);
+    assert.deepEqual(verbsAt('not: [a\nmanifest', 'not'), []);
+    assert.deepEqual(setVerbsAt(parse(''), 0), []);
+  });
+});

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { serverFindings } from '../../../../../src/features/editor/diagnostics/serverFindings.ts';
+import { parse } from '../../../../../src/manifests/yaml/parse.ts';
+import type { ApplyOutcome } from '../../../../../src/rpc/protocol.ts';
+
+const service = `apiVersion: v1
+kind: Service
+metadata:
+  name: db
+spec:
+  ports:
+    - port: 0
+`;
+const set = `apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: db
+spec:
+  replicas: -1
+  template:
+    spec:
+      containers:
+        - name: db
+          image: x
+          env:
+            - name: A
+            - name: A
+`;
+const text = `${service}---\n${set}`;
+
+function shown(manifest: string, ...outcomes: readonly ApplyOutcome[]): readonly string[] {
+  return serverFindings(parse(manifest), outcomes).map(
+    ({ range, severity, message }) => `${severity} ${manifest.slice(range.start, range.end)}: ${message}`,
+  );
+}
+
+function failed(...causes: readonly { field: string; message: string }[]): ApplyOutcome {
+  return { is: 'failed', error: { code: 'invalid', message: 'refused' }, causes };
+}
+
+const fine: ApplyOutcome = { is: 'created', warnings: [] };
+
+describe('serverFindings', () => {
+  it('shows each cause at its field', () => {
+    assert.deepEqual(
+      shown(
+        text,
+        failed({ field: 'spec.ports[0].port', message: 'Invalid value: 0' }),
+        failed(
+          { field: 'spec.replicas', message: 'must not be negative' },
+          { field: 'spec.selector', message: 'required' },
+        ),
+      ),
+      ['error 0: Invalid value: 0', 'error -1: must not be negative', 'error spec: required'],
+    );
+  });
+
+  it('shows an error without a field at the line with the kind', () => {
+    assert.deepEqual(shown(text, fine, failed()), ['error StatefulSet: refused']);
+  });
+
+  it('shows conflicts, but no findings for applied and deferred objects', () => {
+    const conflict: ApplyOutcome = {
+      is: 'conflict',
+      error: { code: 'conflict', message: 'conflict' },
+      causes: [{ field: '.spec.replicas', message: 'owned by hpa' }],
+    };
+    assert.deepEqual(shown(text, { is: 'deferred' }, conflict), ['error -1: owned by hpa']);
+    assert.deepEqual(shown(text, fine, { is: 'unchanged', warnings: [] }), []);
+  });
+
+  it('shows a warning at the field that is named at the start of the message', () => {
+    const warnings = [
+      'spec.template.spec.containers[0].env[1]: hides previous definition of "A"',
+      'unknown: x',
+    ];
+    assert.deepEqual(shown(text, fine, { is: 'configured', warnings }), [
+      `warning name: ${warnings[0]}`,
+      `warning StatefulSet: ${warnings[1]}`,
+    ]);
+  });
+
+  it('treats the items of a List as separate objects', () => {
+    const list = `apiVersion: v1
+kind: List
+items:
+  - apiVersion: v1
+    kind: ConfigMap
+  - apiVersion: v1
+    kind: Secret
+`;
+    assert.deepEqual(shown(list, fine, failed()), ['error Secret: refused']);
+    assert.deepEqual(shown('', failed()), []);
+  });
+});

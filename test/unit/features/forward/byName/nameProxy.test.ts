@@ -1,0 +1,252 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { afterEach, beforeEach, test } from 'node:test';
+import { SocksClient } from 'socks';
+import { UserError } from '../../../../../src/base/errors.ts';
+import { systemClock } from '../../../../../src/base/timers.ts';
+import type { ForwardLimits } from '../../../../../src/features/forward/connections.worker.ts';
+import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
+import { FakeKubelet } from '../fakeKubelet.ts';
+import { absent, Client, FakePlace, ready, until } from '../support.ts';
+
+let kubelet: FakeKubelet;
+let proxy: NameProxy | undefined;
+let places: FakePlace[];
+let lookups: string[];
+
+beforeEach(async () => {
+  // Each stream first sends its port, and then echoes all data.
+  kubelet = await FakeKubelet.start((stream) => {
+    stream.data(`<${stream.port}>`);
+    stream.onData((bytes) => stream.data(bytes));
+  });
+  places = [];
+  lookups = [];
+});
+
+afterEach(async () => {
+  const stopped = proxy;
+  proxy = undefined;
+  stopped?.dispose();
+  await kubelet.stop();
+  if (!stopped) return;
+  await until(
+    () => stopped.counts().connections === 0 && stopped.counts().timers === 0,
+    'nothing is left open',
+  );
+  await until(() => stopped.counts().websockets === 0, 'no WebSocket is left open');
+  assert.equal(stopped.counts().listeners, 0);
+});
+
+/** Starts a proxy that only resolves `mongodb-0.mongodb`. */
+async function start(
+  password?: string,
+  limits?: Partial<ForwardLimits> & { readonly handshake?: number },
+  place: () => FakePlace = () => new FakePlace(),
+): Promise<NameProxy> {
+  proxy = new NameProxy({
+    localPort: 0,
+    password,
+    async resolve(host, port) {
+      lookups.push(`${host}:${port}`);
+      if (host !== 'mongodb-0.mongodb')
+        throw new UserError({ code: 'forbidden', message: `Unknown name ${host}` });
+      const found = place();
+      places.push(found);
+      return { namespace: 'shop', place: found, remotePort: port };
+    },
+    reach: kubelet,
+    clock: systemClock,
+    ...(limits ? { limits } : {}),
+  });
+  await proxy.start();
+  return proxy;
+}
+
+/** Sends bytes, and returns the response when it has `enough` bytes or has ended. */
+async function exchange(bytes: Buffer | string, enough = Infinity): Promise<Buffer> {
+  const client = new Client(proxy?.localPort ?? 0);
+  client.socket.write(bytes);
+  await until(() => client.closed || client.ended || client.bytes >= enough, 'a response', 8_000);
+  client.socket.destroy();
+  return Buffer.concat(client.chunks);
+}
+
+const greeting = Buffer.of(5, 1, 0);
+function connectTo(host: string, port: number): Buffer {
+  return Buffer.from([5, 1, 0, 3, host.length, ...Buffer.from(host), port >> 8, port & 255]);
+}
+
+test('connects SOCKS5 clients to a pod by name, with and without a password', async () => {
+  for (const password of [undefined, 'sec:ret']) {
+    const { localPort } = await start(password);
+    const { socket } = await SocksClient.createConnection({
+      command: 'connect',
+      destination: { host: 'mongodb-0.mongodb', port: 27017 },
+      proxy: { host: '127.0.0.1', port: localPort, type: 5, userId: 'kubesets', password: 'sec:ret' },
+    });
+    const received: Buffer[] = [];
+    socket.on('data', (data: Buffer) => received.push(data)).resume();
+    socket.write('ping');
+    await until(() => Buffer.concat(received).toString() === '<27017>ping', 'an echo');
+    assert.equal(proxy?.connections, 1);
+    socket.resetAndDestroy();
+    await until(() => places.at(-1)?.disposed === true, 'the place is released');
+    proxy?.dispose();
+  }
+});
+
+test('passes on data that a SOCKS5 client sends before it gets a response', async () => {
+  await start();
+  const early = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80), Buffer.from('early')]);
+  const answer = await exchange(early, 2 + 10 + 4 + 5);
+  assert.equal(answer.subarray(12).toString(), '<80>early');
+});
+
+test('rejects clients without the password, and reports the rejection', async () => {
+  const { localPort } = await start('secret');
+  assert.deepEqual(await exchange(greeting), Buffer.of(5, 255));
+  assert.equal(proxy?.rejected, 'Rejected a client with a missing or wrong password');
+  const wrong = [5, 1, 2, 1, 1, 97, 5, ...Buffer.from('wrong')];
+  assert.deepEqual(await exchange(Buffer.from(wrong)), Buffer.of(5, 2, 1, 1));
+  const target = 'mongodb-0.mongodb:27017';
+  for (const header of ['', `Proxy-Authorization: Basic ${btoa('kubesets:wrong')}\r\n`]) {
+    const text = (await exchange(`CONNECT ${target} HTTP/1.1\r\n${header}\r\n`)).toString();
+    assert.match(text, /^HTTP\/1\.1 407 .*\r\nProxy-Authenticate: Basic/);
+  }
+  assert.deepEqual(lookups, []);
+  const right = `CONNECT ${target} HTTP/1.1\r\nproxy-authorization: basic ${btoa('me:secret')}\r\n\r\n`;
+  assert.match((await exchange(right, 46)).toString(), /^HTTP\/1\.1 200 .*\r\n\r\n<27017>$/s);
+  assert.equal(proxy?.rejected, undefined);
+  assert.equal(proxy?.localPort, localPort);
+});
+
+test('connects HTTP clients to a pod by CONNECT or by an http URL', async () => {
+  await start();
+  const connect = 'CONNECT mongodb-0.mongodb:9200 HTTP/1.1\r\nHost: mongodb-0.mongodb:9200\r\n\r\nearly';
+  assert.match((await exchange(connect, 50)).toString(), /^HTTP\/1\.1 200 .*\r\n\r\n<9200>early$/s);
+  const head = 'POST http://mongodb-0.mongodb/a?b=c HTTP/1.1\r\nHost: mongodb-0.mongodb\r\n';
+  const post = `${head}Proxy-Authorization: Basic eA==\r\nConnection: keep-alive\r\nContent-Length: 4\r\n\r\nbody`;
+  const passed = `POST /a?b=c HTTP/1.1\r\nHost: mongodb-0.mongodb\r\nContent-Length: 4\r\nConnection: close\r\n\r\nbody`;
+  assert.equal((await exchange(post, 4 + passed.length)).toString(), `<80>${passed}`);
+  assert.deepEqual(lookups, ['mongodb-0.mongodb:9200', 'mongodb-0.mongodb:80']);
+});
+
+test('rejects unknown names and addresses, and reports the last rejection', async () => {
+  await start();
+  const rebinding = 'mongodb-0.mongodb.example.com';
+  const rejected = Buffer.of(5, 0, 5, 2, 0, 1, 0, 0, 0, 0, 0, 0);
+  assert.deepEqual(await exchange(Buffer.concat([greeting, connectTo(rebinding, 80)])), rejected);
+  assert.equal(proxy?.rejected, `Unknown name ${rebinding}`);
+  const v4 = Buffer.of(5, 1, 0, 1, 169, 254, 169, 254, 0, 80);
+  assert.deepEqual(await exchange(Buffer.concat([greeting, v4])), rejected);
+  const v6 = Buffer.from([5, 1, 0, 4, ...new Uint8Array(15), 1, 0, 80]);
+  assert.deepEqual(await exchange(Buffer.concat([greeting, v6])), rejected);
+  const text = (await exchange('CONNECT [::1]:443 HTTP/1.1\r\n\r\n')).toString();
+  assert.match(text, /^HTTP\/1\.1 403 Forbidden\r\n.*\r\n\r\nUnknown name ::1\n$/s);
+  assert.deepEqual(lookups, [
+    `${rebinding}:80`,
+    '169.254.169.254:80',
+    '0000:0000:0000:0000:0000:0000:0000:0001:80',
+    '::1:443',
+  ]);
+  assert.equal(kubelet.streams.length, 0);
+  // A successful connection doesn't clear the last rejection.
+  await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
+  assert.equal(proxy?.rejected, 'Unknown name ::1');
+});
+
+test('rejects unsupported commands, versions and protocols', async () => {
+  await start();
+  const bind = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
+  bind[4] = 2;
+  assert.equal((await exchange(bind))[3], 7);
+  assert.equal((await exchange(Buffer.concat([greeting, Buffer.of(5, 1, 0, 9)])))[3], 8);
+  assert.equal((await exchange(Buffer.concat([greeting, Buffer.of(4, 1, 0, 3)])))[3], 1);
+  const socks4 = Buffer.of(4, 1, 0, 80, 127, 0, 0, 1, 0);
+  for (const bytes of [socks4, Buffer.of(22, 3, 1), Buffer.of(0)])
+    assert.equal((await exchange(bytes)).length, 0);
+  // Web pages can only send requests like these.
+  for (const request of [
+    'GET / HTTP/1.1',
+    'POST /mongodb-0.mongodb HTTP/1.1',
+    'GET https://mongodb-0.mongodb/ HTTP/1.1',
+  ])
+    assert.match((await exchange(`${request}\r\nHost: 127.0.0.1\r\n\r\n`)).toString(), /^HTTP\/1\.1 400 /);
+  for (const target of [
+    'mongodb-0.mongodb',
+    'mongodb-0.mongodb:70000',
+    'a b:80',
+    ':80',
+    'x@mongodb-0.mongodb:80:80',
+  ])
+    assert.match(
+      (await exchange(`CONNECT ${target} HTTP/1.1\r\n\r\n`)).toString(),
+      /^HTTP\/1\.1 400 /,
+      target,
+    );
+  assert.deepEqual(lookups, []);
+});
+
+test('limits the size and duration of a handshake, and the number of waiting clients', async () => {
+  await start(undefined, { handshake: 300 });
+  const long = `CONNECT ${'a'.repeat(20_000)}`;
+  assert.match((await exchange(long)).toString(), /^HTTP\/1\.1 431 /);
+  const startedAt = Date.now();
+  const slow = Array.from({ length: 110 }, () => new Client(proxy?.localPort ?? 0));
+  for (const { socket } of slow) socket.write(Buffer.of(5, 9));
+  await until(() => slow.every(({ closed }) => closed), 'slow clients are disconnected');
+  assert.ok(Date.now() - startedAt < 4_000);
+  const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
+  assert.equal(length, 16);
+});
+
+test("idle clients don't lock others out", async () => {
+  const started = await start();
+  const idle = Array.from({ length: 100 }, () => new Client(started.localPort));
+  await until(() => started.counts().connections === 100, 'idle clients are connected');
+  const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
+  assert.equal(length, 16);
+  await until(() => idle.some(({ closed }) => closed), 'an idle client is disconnected');
+});
+
+test("waits for the pod, and returns an error if it doesn't become ready", async () => {
+  await start(undefined, { wait: 300 }, () => new FakePlace(absent("pod mongodb-0 isn't ready")));
+  const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
+  const waiting = exchange(request, 16);
+  await until(() => places.length === 1, 'a waiting client');
+  places[0]?.set(ready('b'));
+  assert.equal((await waiting).subarray(12).toString(), '<80>');
+  assert.equal((await exchange(request))[3], 4);
+  assert.match(proxy?.lastError ?? '', /pod mongodb-0 isn't ready/);
+  const text = (await exchange('CONNECT mongodb-0.mongodb:80 HTTP/1.1\r\n\r\n')).toString();
+  assert.match(text, /^HTTP\/1\.1 504 /);
+});
+
+test('resets connections when their pod is replaced or the proxy is closed', async () => {
+  await start();
+  const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
+  const clients = [new Client(proxy?.localPort ?? 0), new Client(proxy?.localPort ?? 0)] as const;
+  for (const { socket } of clients) socket.write(request);
+  await until(() => clients.every(({ bytes }) => bytes === 16), 'two connections');
+  places[0]?.set(ready('b'));
+  await until(() => clients.some(({ error }) => error === 'ECONNRESET'), 'the first one ends');
+  assert.equal(clients.filter(({ closed }) => closed).length, 1);
+  proxy?.close('Another server');
+  await until(() => clients.every(({ error }) => error === 'ECONNRESET'), 'both end');
+  assert.deepEqual(proxy?.state, { is: 'closed', why: 'Another server' });
+});
+
+test('listens only on loopback addresses', async () => {
+  const { localPort } = await start();
+  const others = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .filter(({ internal, family }) => !internal && family === 'IPv4')
+    .map(({ address }) => address);
+  // On Linux, this address reaches a listener on all interfaces, even without a network.
+  if (process.platform === 'linux') others.push('127.0.0.2');
+  for (const address of others)
+    await assert.rejects(once(connect(localPort, address), 'connect'), { code: 'ECONNREFUSED' }, address);
+});

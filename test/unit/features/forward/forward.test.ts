@@ -1,0 +1,362 @@
+import assert from 'node:assert/strict';
+import { createServer } from 'node:net';
+import { afterEach, beforeEach, test } from 'node:test';
+import { UserError } from '../../../../src/base/errors.ts';
+import { systemClock } from '../../../../src/base/timers.ts';
+import type { ForwardLimits } from '../../../../src/features/forward/connections.worker.ts';
+import { Forward } from '../../../../src/features/forward/forward.worker.ts';
+import type { ForwardIdentity, Occupant, Reach } from '../../../../src/features/forward/types.ts';
+import { FakeKubelet } from './fakeKubelet.ts';
+import { absent, Client, FakePlace, leaving, pod, ready, until } from './support.ts';
+
+const identity: ForwardIdentity = {
+  context: 'kind',
+  namespace: 'ns',
+  place: { kind: 'slot', set: 'mongodb', ordinal: 0 },
+  remotePort: 27017,
+};
+
+let kubelet: FakeKubelet;
+let place: FakePlace;
+let forward: Forward | undefined;
+
+beforeEach(async () => {
+  // Each stream first sends the pod's name, and then echoes all data.
+  kubelet = await FakeKubelet.start((stream) => {
+    stream.data(`<${stream.pod}>`);
+    stream.onData((bytes) => stream.data(bytes));
+  });
+  place = new FakePlace();
+});
+
+afterEach(async () => {
+  const stopped = forward;
+  forward = undefined;
+  stopped?.dispose();
+  await kubelet.stop();
+  if (!stopped) return;
+  await until(
+    () => stopped.counts().connections === 0 && stopped.counts().websockets === 0,
+    'nothing is left open',
+  );
+  assert.deepEqual(stopped.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
+});
+
+async function start(
+  options: {
+    limits?: Partial<ForwardLimits>;
+    remotePort?: number | string;
+    reach?: Reach;
+    localPort?: number;
+    isExact?: boolean;
+  } = {},
+): Promise<Forward> {
+  const created = new Forward({
+    identity: { ...identity, remotePort: options.remotePort ?? identity.remotePort },
+    localPort: options.localPort ?? 0,
+    isExact: options.isExact ?? false,
+    place,
+    reach: options.reach ?? kubelet,
+    clock: systemClock,
+    ...(options.limits ? { limits: options.limits } : {}),
+  });
+  forward = created;
+  await created.start();
+  return created;
+}
+
+test('listens on the same port of both loopback addresses, and reaches the pod through either', async () => {
+  const f = await start();
+  assert.deepEqual(f.state, { is: 'listening' });
+  assert.equal(f.exposed, false);
+  for (const host of f.counts().listeners === 2 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
+    const client = new Client(f.localPort, host);
+    await until(() => client.text === '<mongodb-0.a>', `banner by ${host}`);
+    client.socket.destroy();
+  }
+});
+
+test("connects a waiting client to the pod's successor", async () => {
+  const f = await start();
+  const port = f.localPort;
+  const first = new Client(port);
+  await until(() => first.text === '<mongodb-0.a>', 'banner');
+  assert.equal(f.connections, 1);
+
+  place.set(absent('mongodb-0 is terminating'));
+  assert.deepEqual(f.state, { is: 'waiting', why: 'mongodb-0 is terminating' });
+  await until(() => first.closed, 'the old connection ends');
+  assert.equal(first.error, 'ECONNRESET');
+
+  const second = new Client(port);
+  second.socket.write('sent early');
+  await until(() => f.connections === 1, 'waiting');
+  place.set(ready('b'));
+  await until(
+    () => second.text === '<mongodb-0.b>sent early',
+    'served by the successor, including early data',
+  );
+  assert.deepEqual(f.state, { is: 'listening' });
+  assert.equal(f.localPort, port);
+  assert.equal(f.lastError, undefined);
+  second.socket.destroy();
+});
+
+test('notices a replaced pod by its UID', async () => {
+  const f = await start();
+  const client = new Client(f.localPort);
+  await until(() => client.bytes > 0, 'banner');
+  place.set(ready('b'));
+  await until(() => client.closed, 'closed');
+  assert.equal(client.error, 'ECONNRESET');
+});
+
+test('keeps the connections of a terminating pod, and sends new ones to its successor', async () => {
+  const f = await start();
+  const old = new Client(f.localPort);
+  await until(() => old.bytes > 0, 'banner');
+  place.set(leaving('a'));
+  assert.equal(f.state.is, 'waiting');
+  const next = new Client(f.localPort);
+  await until(() => f.connections === 2, 'waiting');
+  place.set(leaving('a', ready('b')));
+  await until(() => next.text === '<mongodb-0.b>', 'served by the successor');
+  old.socket.write('still served');
+  await until(() => old.text === '<mongodb-0.a>still served', 'served by the old pod');
+  kubelet.streams[0]?.end();
+  await until(() => old.ended, 'the pod has closed the connection');
+  assert.equal(old.error, undefined);
+  old.socket.destroy();
+  next.socket.destroy();
+});
+
+test('delivers all data of a deleted pod to a slow client, then resets the connection', async () => {
+  const f = await start();
+  const client = new Client(f.localPort);
+  await until(() => client.bytes > 0, 'banner');
+  client.socket.pause();
+  const size = 32 << 20;
+  for (let sent = 0; sent < size; sent += 1 << 20) kubelet.streams[0]?.data(Buffer.alloc(1 << 20));
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  place.set(absent());
+  await new Promise((resolve) => setTimeout(resolve, 1_500));
+  client.socket.resume();
+  await until(() => client.closed, 'closed', 10_000);
+  assert.equal(client.bytes, '<mongodb-0.a>'.length + size);
+  assert.equal(client.error, 'ECONNRESET');
+});
+
+test('closes its port and resets open and waiting connections when stopped', async () => {
+  const f = await start();
+  const port = f.localPort;
+  const served = new Client(f.localPort);
+  await until(() => served.bytes > 0, 'banner');
+  place.set(leaving('a'));
+  const waiting = new Client(f.localPort);
+  await until(() => f.connections === 2, 'waiting');
+  f.dispose();
+  await until(() => served.closed && waiting.closed, 'closed');
+  assert.deepEqual([served.error, waiting.error], ['ECONNRESET', 'ECONNRESET']);
+  assert.deepEqual(f.state, { is: 'closed', why: 'Stopped' });
+  assert.equal(place.disposed, true);
+  const late = new Client(port);
+  await until(() => late.closed, 'refused');
+  assert.equal(late.error, 'ECONNREFUSED');
+});
+
+test('ends with a reason when its context points to another server', async () => {
+  const f = await start();
+  const client = new Client(f.localPort);
+  await until(() => client.bytes > 0, 'banner');
+  place.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
+  assert.deepEqual(f.state, { is: 'closed', why: 'Context kind now points to another server.' });
+  await until(() => client.closed, 'closed');
+  assert.equal(client.error, 'ECONNRESET');
+  const late = new Client(f.localPort);
+  await until(() => late.closed, 'refused');
+  assert.equal(late.error, 'ECONNREFUSED');
+});
+
+test('keeps connections when readiness changes, and waits until a successor is ready', async () => {
+  const f = await start();
+  const client = new Client(f.localPort);
+  await until(() => client.bytes > 0, 'banner');
+  const unready = (uid: string): Occupant => ({ is: 'unready', why: 'not Ready', ...pod(uid) });
+  place.set(unready('a'));
+  assert.deepEqual(f.state, { is: 'listening' });
+  client.socket.write('on');
+  await until(() => client.text.endsWith('on'), 'still connected');
+  place.set(unready('b'));
+  assert.deepEqual(f.state, { is: 'waiting', why: 'not Ready' });
+  await until(() => client.closed, 'ended with its pod');
+  const next = new Client(f.localPort);
+  await until(() => f.connections === 1, 'waiting');
+  place.set(ready('b'));
+  await until(() => next.text === '<mongodb-0.b>', 'served');
+  next.socket.destroy();
+});
+
+test('reports why waiting for a pod timed out', async () => {
+  place.occupant = absent('0/5 nodes available');
+  const f = await start({ limits: { wait: 60 } });
+  const client = new Client(f.localPort);
+  await until(() => client.closed, 'closed');
+  assert.match(f.lastError ?? '', /Connection timed out.*0\/5 nodes/);
+  assert.deepEqual(f.state, { is: 'waiting', why: '0/5 nodes available' });
+});
+
+test('limits the number of waiting clients, and removes those that give up', async () => {
+  place.occupant = absent();
+  const f = await start({ limits: { queue: 2 } });
+  const clients = [new Client(f.localPort), new Client(f.localPort)];
+  await until(() => f.connections === 2, 'both wait');
+  const refused = new Client(f.localPort);
+  await until(() => refused.closed, 'refused');
+  assert.match(f.lastError ?? '', /Too many/);
+  clients[0]?.socket.end();
+  await until(() => f.connections === 1, 'one is left');
+  clients[1]?.socket.resetAndDestroy();
+  await until(() => f.connections === 0, 'none is left');
+  assert.equal(kubelet.streams.length, 0);
+});
+
+test("retries silently if a re-created pod isn't found at first", async () => {
+  kubelet.refuse = { status: 404, message: 'pods "mongodb-0" not found' };
+  const f = await start();
+  const client = new Client(f.localPort);
+  setTimeout(() => (kubelet.refuse = undefined), 150);
+  await until(() => client.text === '<mongodb-0.a>', 'served');
+  assert.equal(f.lastError, undefined);
+  client.socket.destroy();
+});
+
+test("shows the server's error message until a connection succeeds", async () => {
+  kubelet.refuse = { status: 403, message: 'pods "mongodb-0" is forbidden' };
+  const f = await start();
+  const client = new Client(f.localPort);
+  await until(() => client.closed, 'closed');
+  assert.match(f.lastError ?? '', /pods "mongodb-0" is forbidden/);
+  kubelet.refuse = undefined;
+  const next = new Client(f.localPort);
+  await until(() => next.bytes > 0, 'served');
+  assert.equal(f.lastError, undefined);
+  next.socket.destroy();
+});
+
+test("shows the kubelet's error if nothing listens in the pod", async () => {
+  kubelet.behave = (stream) => {
+    stream.error('dial tcp4 127.0.0.1:27017:\u001b[31m connect: connection refused');
+    stream.end();
+  };
+  const f = await start();
+  const client = new Client(f.localPort);
+  await until(() => client.closed, 'closed');
+  assert.match(
+    f.lastError ?? '',
+    /^Nothing is listening on port 27017 in mongodb-0\.a: .*connection refused/,
+  );
+
+  assert.doesNotMatch(f.lastError ?? '', /[\u0000-\u001f]/, 'no control characters');
+  assert.deepEqual(f.state, { is: 'listening' });
+});
+
+test("looks up a port name in the current pod, and lists the pod's ports if the name is unknown", async () => {
+  const f = await start({ remotePort: 'db' });
+  const client = new Client(f.localPort);
+  await until(() => client.bytes > 0, 'served');
+  assert.equal(kubelet.streams[0]?.port, 27017);
+  client.socket.destroy();
+  const ports = [{ container: 'db', name: 'mongo', port: 27018, protocol: 'TCP' }];
+  place.set({ is: 'ready', name: 'mongodb-0', uid: 'b', ports });
+  const lost = new Client(f.localPort);
+  await until(() => lost.closed, 'closed');
+  assert.match(f.lastError ?? '', /no port named db.*mongo \(27018\)/);
+});
+
+test('keeps other connections when one breaks', async () => {
+  const f = await start();
+  const clients = [1, 2, 3].map(() => new Client(f.localPort));
+  await until(() => clients.every((client) => client.bytes > 0), 'all served');
+  kubelet.streams[1]?.ws.terminate();
+  await until(() => clients.filter((client) => client.closed).length === 1, 'one is closed');
+  const alive = clients.filter((client) => !client.closed);
+  for (const client of alive) client.socket.write('alive');
+  await until(() => alive.every((client) => client.text.endsWith('alive')), 'the others answer');
+  for (const client of clients) client.socket.destroy();
+});
+
+test('uses the next free port if the requested port is in use, or fails if `isExact` is set', async () => {
+  const other = createServer().listen(0, '127.0.0.1');
+  await until(() => other.listening, 'taken');
+  const taken = (other.address() as { port: number }).port;
+  await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
+  assert.equal(forward?.state.is, 'closed');
+  forward = undefined;
+  place = new FakePlace();
+  const { localPort, wantedPort } = await start({ localPort: taken });
+  assert.ok(localPort > taken);
+  assert.equal(wantedPort, taken);
+  other.close();
+});
+
+test('treats a port as in use even if it is only in use on ::1', async (t) => {
+  const other = createServer().listen(0, '::1');
+  const up = await new Promise<boolean>((resolve) => {
+    other.once('listening', () => resolve(true));
+    other.once('error', () => resolve(false));
+  });
+  if (!up) return t.skip('this machine has no ::1');
+  const taken = (other.address() as { port: number }).port;
+  await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
+  other.close();
+});
+
+test('stops connecting to a pod that has been replaced in the meantime', async () => {
+  let release: (() => void) | undefined;
+  const gate = new Promise<void>((resolve) => (release = resolve));
+  let dials = 0;
+  const late = new AbortController();
+  const f = await start({
+    reach: {
+      server: kubelet.server,
+      hasTunnels: false,
+      openTunnel: kubelet.openTunnel,
+      openChannel: async (target, port) => {
+        if (++dials === 1) await gate; // this attempt can't be canceled
+        return kubelet.openChannel(target, port, late.signal);
+      },
+    },
+  });
+  const client = new Client(f.localPort);
+  await until(() => dials === 1, 'dialing');
+  place.set(ready('b'));
+  await until(() => client.text === '<mongodb-0.b>', 'served by the successor');
+  release?.();
+  await until(() => kubelet.streams.length === 2 && kubelet.open === 1, 'the first connection is closed');
+  assert.equal(client.text, '<mongodb-0.b>');
+  client.socket.destroy();
+});
+
+test('applies the time limit to all attempts together', async () => {
+  let dials = 0;
+  const connect = (): Promise<never> => {
+    // The last attempt never ends, so the error message comes from the previous one.
+    if (++dials > 2) return new Promise(() => undefined);
+    return new Promise((_resolve, reject) =>
+      setTimeout(() => reject(new UserError({ code: 'unreachable', message: 'No way there' })), 40).unref(),
+    );
+  };
+  const reach: Reach = {
+    server: kubelet.server,
+    hasTunnels: false,
+    openTunnel: connect,
+    openChannel: connect,
+  };
+  const f = await start({ reach, limits: { dial: 400 } });
+  const startedAt = performance.now();
+  const client = new Client(f.localPort);
+  await until(() => client.closed, 'closed');
+  assert.ok(performance.now() - startedAt < 5_000, `${performance.now() - startedAt} ms`);
+  assert.ok(dials > 1, 'tried again');
+  assert.deepEqual([client.error, f.lastError], ['ECONNRESET', 'No way there']);
+});

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ForwardPlace, Occupant } from '../../../../src/features/forward/types.ts';
+import type { DaemonSet, Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
+import { occupantAt } from '../../../../src/features/forward/forwardsHost.worker.ts';
+import type { ResourceName } from '../../../../src/state/store/resources.ts';
+import type { Session } from '../../../../src/state/session/session.ts';
+import { Store } from '../../../../src/state/store/store.ts';
+import { daemonSet, NOW, pod, statefulSet } from '../../state/support.ts';
+
+/** Returns the occupant of a place. The store contains only `pods` and `set`. */
+function at(
+  place: Partial<ForwardPlace>,
+  pods: readonly Pod[],
+  set?: StatefulSet | DaemonSet,
+  store = new Store('c'),
+): Occupant | undefined {
+  const put = (resource: ResourceName, object: Pod | StatefulSet | DaemonSet): void =>
+    store.apply(resource, resource, { type: 'put', object });
+  if (set) put(set.kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets', set);
+  for (const one of pods) put('pods', one);
+  const session = { store, listed: () => true } as unknown as Session;
+  const identity = { context: 'c', namespace: 'shop', remotePort: 80, place: place as ForwardPlace };
+  return occupantAt(session, identity, NOW);
+}
+
+const slot = { kind: 'slot', set: 'web', ordinal: 0 } as const;
+const node = { kind: 'node', set: 'web', node: 'n1' } as const;
+
+test('keeps the connections of a terminating pod, even if its set was deleted', () => {
+  const set = statefulSet();
+  const pods = [pod('web-0', set, { uid: 'old', deleting: true })];
+  const expected = { is: 'absent', why: 'pod web-0 is terminating', leaving: ['old'] };
+  assert.deepEqual(at(slot, pods, set), expected);
+  assert.deepEqual(at(slot, pods), expected);
+});
+
+test("uses a DaemonSet's next pod while the previous one is terminating", () => {
+  const set = daemonSet();
+  const old = pod('web-a', set, { uid: 'old', deleting: true, created: 100 });
+  const next = pod('web-b', set, { uid: 'next', created: 10 });
+  const found = at(node, [next, old], set);
+  assert.deepEqual(
+    [found?.is, found?.is === 'ready' && found.uid, found?.leaving],
+    ['ready', 'next', ['old']],
+  );
+});
+
+test('with maxSurge, uses the old pod until it is deleted', () => {
+  const set = daemonSet();
+  const old = pod('web-a', set, { uid: 'old', created: 100 });
+  const next = pod('web-b', set, { uid: 'next', created: 10 });
+  const found = at(node, [next, old], set);
+  assert.equal(found?.is === 'ready' && found.uid, 'old');
+});
+
+test("doesn't read all pods of the set", () => {
+  const store = new Store('c');
+  store.podsOf = () => assert.fail('reads all pods');
+  const [sts, ds] = [statefulSet(), daemonSet()];
+  assert.equal(at(slot, [pod('web-0', sts)], sts, store)?.is, 'ready');
+  assert.equal(at(node, [pod('web-x', ds)], ds, store)?.is, 'ready');
+});
+
+test('ignores a pod with the same name but another owner', () => {
+  const found = at(slot, [pod('web-0', statefulSet({ name: 'other' }))], statefulSet());
+  assert.deepEqual(found, { is: 'absent', why: "pod web-0 doesn't exist" });
+});
+
+test('keeps the pod while its StatefulSet is re-created', () => {
+  const set = statefulSet();
+  const orphan = (revision: string): Pod => {
+    const found = pod('web-0', set, { uid: 'kept', labels: { 'controller-revision-hash': revision } });
+    const { owner: _, ...meta } = found.meta;
+    return { ...found, meta };
+  };
+  for (const now of [set, undefined]) {
+    const found = at(slot, [orphan('web-5d8f')], now);
+    assert.equal(found?.is === 'ready' && found.uid, 'kept');
+  }
+  assert.equal(at(slot, [orphan('other-5d8f')])?.is, 'absent');
+  assert.equal(at(node, [orphan('5d8f')])?.is, 'absent');
+});

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { beforeEach, test } from 'node:test';
+import type { PortFacts } from '../../../../src/state/objects/objects.ts';
+import type { StartForward } from '../../../../src/rpc/protocol.ts';
+import { fake } from '../../../support/fakeVscode.ts';
+
+const { changeForwardPorts, portForward, portForwardAll } =
+  await import('../../../../src/features/forward/portForward.ui.ts');
+const { askPorts } = await import('../../../../src/features/forward/askPorts.ui.ts');
+const { restoreForwards, saveForwards } =
+  await import('../../../../src/features/forward/savedForwards.ui.ts');
+const { stopForward } = await import('../../../../src/features/forward/stopForward.ui.ts');
+const { Choices } = await import('../../../../src/host/choices.ts');
+
+beforeEach(() => fake.reset());
+
+const declared = (...ports: number[]): PortFacts[] =>
+  ports.map((port) => ({ port, protocol: 'TCP', container: 'main' }));
+
+const set = {
+  kind: 'StatefulSet',
+  context: 'kind',
+  targetId: 'me',
+  namespace: 'shop',
+  name: 'web',
+  uid: 'w',
+};
+const known = {
+  identity: {
+    ...{ context: 'kind', targetId: 'me', namespace: 'shop', remotePort: 80 },
+    place: { kind: 'set', setKind: 'StatefulSet', set: 'web' },
+  },
+  localPort: 8080,
+} as const;
+
+function deps(forwards: ReadonlyMap<string, StartForward> = new Map(), places: readonly object[] = []) {
+  const started: StartForward[] = [];
+  const stopped: string[] = [];
+  const restored: unknown[] = [];
+  const worker = {
+    forwards,
+    request: () => Promise.resolve({ set, ports: declared(80), places }),
+    startForward: (forward: StartForward) => {
+      started.push(forward);
+      return Promise.resolve({ kind: 'forwardSet', forwards: [], key: 'key', id: 'id' });
+    },
+    stopForward: (id: string) => Promise.resolve(stopped.push(id)),
+    restoreForwards: (saved: unknown) => {
+      restored.push(saved);
+      return Promise.resolve({ forwards: 0, lost: [{ forward: known, error: new Error('No such server') }] });
+    },
+  };
+  const memory = new Map<string, unknown>();
+  const choices = new Choices({
+    keys: () => [],
+    get: (key: string) => memory.get(key),
+    update: (key: string, value: unknown) => Promise.resolve(void memory.set(key, value)),
+  } as never);
+  const all = { worker, choices, views: { reveal: () => Promise.resolve() } } as never;
+  return { all, started, stopped, restored, choices };
+}
+
+test('asks for a port only if several are declared, and also accepts undeclared ports', async () => {
+  assert.deepEqual(await askPorts(declared(80), ''), { remotePort: 80, localPort: 8080 });
+  fake.reset('9100');
+  assert.deepEqual(await askPorts(declared(80, 9100), ''), { remotePort: 9100, localPort: 9100 });
+  for (const [typed, ports] of Object.entries({
+    '5005': { remotePort: 5005, localPort: 5005 },
+    ' 443 ': { remotePort: 443, localPort: 8443 },
+    '9000:80': { remotePort: 80, localPort: 9000 },
+  })) {
+    fake.reset('Other port…', typed);
+    assert.deepEqual(await askPorts(declared(80, 9100), ''), ports);
+    fake.reset(typed);
+    assert.deepEqual(await askPorts([], ''), ports);
+  }
+  for (const typed of ['', '0', '65536', '80:', ':80', '80:0', 'http', '1:2:3']) {
+    fake.reset(typed);
+    await assert.rejects(askPorts([], ''), { code: 'cancelled' }, typed);
+  }
+});
+
+test('Port Forward All starts a forward for the whole set', async () => {
+  const { all, started } = deps();
+  await portForwardAll(all).run({ row: { kind: 'statefulset', set } });
+  assert.deepEqual(started, [known]);
+  assert.deepEqual(fake.shown, []);
+});
+
+test('Change Ports replaces a port forward', async () => {
+  const { all, started, stopped } = deps(new Map([['old', known]]));
+  fake.reset('9000:5005');
+  await changeForwardPorts(all).run({ row: { kind: 'forwardSet', id: 'old' } });
+  assert.deepEqual(stopped, ['old']);
+  assert.deepEqual(started, [{ identity: { ...known.identity, remotePort: 5005 }, localPort: 9000 }]);
+});
+
+test('stops all port forwards of a set if the set and one of its forwards are selected', async () => {
+  const { all, stopped } = deps();
+  const rows = [
+    { kind: 'forwardSet', id: 'set', forwards: [] },
+    { kind: 'forward', id: 'member', memberOf: 'set' },
+    { kind: 'forward', id: 'other' },
+  ].map((row) => ({ row }));
+  await stopForward(all).run(rows[0], rows);
+  assert.deepEqual(stopped, ['set', 'other']);
+});
+
+test('saves port forwards with the workspace, and restores them only on request', async () => {
+  const running = new Map([['id', known]]);
+  const { all, choices, restored } = deps(running);
+  await saveForwards(all).run();
+  assert.deepEqual(choices.forwards, running);
+  assert.deepEqual(restored, []);
+  await restoreForwards(all).run();
+  assert.deepEqual(restored, [running]);
+  assert.deepEqual(fake.texts('warning'), ["Can't restore the port forward on port 8080: No such server."]);
+});
+
+test('Port Forward asks for a pod only if the set has several', async () => {
+  const slots = [0, 1].map((ordinal) => ({
+    kind: 'slot',
+    set,
+    ordinal,
+    name: `web-${ordinal}`,
+    state: 'ready',
+    reasons: [],
+    ports: declared(80),
+  }));
+  const clicked = { row: { kind: 'statefulset', set } };
+  const one = deps(new Map(), slots.slice(0, 1));
+  await portForward(one.all).run(clicked);
+  assert.deepEqual(one.started[0]?.identity.place, { kind: 'slot', set: 'web', ordinal: 0 });
+  await assert.rejects(portForward(deps(new Map(), slots).all).run(clicked), { code: 'cancelled' });
+});

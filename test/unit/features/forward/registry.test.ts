@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { createServer, type AddressInfo } from 'node:net';
+import { afterEach, beforeEach, test } from 'node:test';
+import type { UserError } from '../../../../src/base/errors.ts';
+import { systemClock } from '../../../../src/base/timers.ts';
+import { Forwards, type ForwardChange } from '../../../../src/features/forward/registry.worker.ts';
+import type { ForwardIdentity } from '../../../../src/features/forward/types.ts';
+import { FakeKubelet } from './fakeKubelet.ts';
+import { absent, Client, FakePlace, until } from './support.ts';
+
+function slot(ordinal: number): ForwardIdentity {
+  const place = { kind: 'slot', set: 'mongodb', ordinal } as const;
+  return { context: 'kind', namespace: 'ns', place, remotePort: 27017 };
+}
+
+let kubelet: FakeKubelet;
+let forwards: Forwards;
+let places: FakePlace[];
+let address = '127.0.0.1';
+
+beforeEach(async () => {
+  kubelet = await FakeKubelet.start();
+  places = [];
+  address = '127.0.0.1';
+  forwards = new Forwards({
+    clock: systemClock,
+    address: () => address,
+    watchPlace() {
+      const place = new FakePlace();
+      places.push(place);
+      return place;
+    },
+    reach: () => kubelet,
+  });
+});
+
+afterEach(async () => {
+  forwards.dispose();
+  assert.deepEqual(forwards.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
+  assert.ok(places.every((place) => place.disposed));
+  await kubelet.stop();
+});
+
+const started = (identity: ForwardIdentity, port = 0): Promise<string> => forwards.start(identity, port);
+
+test('returns the existing forward for the same identity', async () => {
+  const [a, b] = await Promise.all([started(slot(0)), started(slot(0))]);
+  assert.equal(a, b);
+  const port = forwards.get(a)?.localPort ?? 0;
+  assert.equal(await started(slot(0), port), a);
+  assert.notEqual(await started(slot(1)), a);
+  assert.equal(forwards.list().length, 2);
+  assert.equal(places.length, 2);
+});
+
+test('reports each change of a row, and its removal', async () => {
+  const changes: ForwardChange[] = [];
+  forwards.onDidChange((change) => changes.push(change));
+  const id = await started(slot(0));
+  const row = forwards.list()[0];
+  assert.deepEqual(row, {
+    kind: 'forward',
+    key: `forward:${id}`,
+    expandable: false,
+    id,
+    context: 'kind',
+    server: kubelet.server,
+    namespace: 'ns',
+    place: 'mongodb-0',
+    remotePort: 27017,
+    localPort: forwards.get(id)?.localPort,
+    address: '127.0.0.1',
+    exposed: false,
+    state: { is: 'listening' },
+    connections: 0,
+  });
+  places[0]?.set(absent('no node'));
+  assert.deepEqual(changes.at(-1)?.row?.state, { is: 'waiting', why: 'no node' });
+  const client = new Client(row?.localPort ?? 0);
+  await until(() => changes.at(-1)?.row?.connections === 1, 'one connection');
+  client.socket.destroy();
+  await until(() => changes.at(-1)?.row?.connections === 0, 'none');
+  forwards.stop(id);
+  assert.deepEqual(changes.at(-1), { id, row: undefined });
+  const count = changes.length;
+  forwards.stop(id);
+  assert.equal(changes.length, count, 'a second stop changes nothing');
+});
+
+test('keeps the row of an ended forward until its port is used again', async () => {
+  const id = await started({ ...slot(0), targetId: 'old' });
+  const port = forwards.get(id)?.localPort ?? 0;
+  places[0]?.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
+  const [ended] = forwards.list();
+  assert.deepEqual([ended?.state.is, ended?.localPort], ['closed', port]);
+  const next = await started({ ...slot(0), targetId: 'new' }, port);
+  assert.deepEqual(
+    forwards.list().map((row) => [row.id, row.state.is]),
+    [[next, 'listening']],
+  );
+});
+
+test('uses the next free port if one is in use, and finds the forward by either port', async () => {
+  const other = createServer().listen(0, '127.0.0.1');
+  await until(() => other.listening, 'taken');
+  const { port } = other.address() as AddressInfo;
+  await assert.rejects(forwards.start(slot(0), port, true), { code: 'port-taken' });
+  assert.equal(forwards.list().length, 0);
+  assert.equal(places[0]?.disposed, true);
+  const id = await started(slot(0), port);
+  const [row] = forwards.list();
+  assert.equal(row?.wantedPort, port);
+  assert.notEqual(row.localPort, port);
+  assert.equal(await started(slot(0), port), id);
+  assert.equal(await started(slot(0), row.localPort), id);
+  assert.notEqual(await started({ ...slot(0), memberOf: 'set' }), id, 'of a set');
+  other.close();
+});
+
+test('marks a port forward on an address other than loopback', async () => {
+  address = '0.0.0.0';
+  const id = await started(slot(0));
+  assert.equal(forwards.list()[0]?.exposed, true);
+  assert.equal(forwards.list()[0]?.address, '0.0.0.0');
+  forwards.stop(id);
+  address = '203.0.113.1';
+  await assert.rejects(forwards.start(slot(0), 0), (error: UserError) => error.code === 'invalid');
+});
+
+test('stops all forwards', async () => {
+  await started(slot(0));
+  await started(slot(1));
+  forwards.stopAll();
+  assert.deepEqual(forwards.list(), []);
+});

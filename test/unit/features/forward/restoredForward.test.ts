@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { nameRequests } from '../../../../src/features/forward/byName/protocol.ts';
+import { eventually, TestWorker } from '../../../support/worker.ts';
+import { FakeApiServer } from '../../kube/support.ts';
+
+const byName = { context: 'c', namespaces: ['default'], namespace: 'default' };
+const place = { kind: 'pod', name: 'db-0' } as const;
+const forward = { identity: { context: 'c', namespace: 'default', place, remotePort: 5432 }, localPort: 0 };
+
+test('restores port forwards while the API server is unavailable, unless permission is missing', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'kubesets-restored-'));
+  const api = new FakeApiServer();
+  let reviews: 'allowed' | 'denied' | 'unavailable' = 'denied';
+  api.handle = (request, response, { searchParams }) => {
+    if (reviews === 'unavailable') response.statusCode = 503;
+    else if (searchParams.has('watch')) return response.flushHeaders();
+    else if (request.method !== 'POST')
+      return void response.end('{"metadata":{"resourceVersion":"1"},"items":[]}');
+    response.end(JSON.stringify({ status: { allowed: reviews === 'allowed' } }));
+  };
+  await using server = await api.start();
+  const kubeconfig = join(folder, 'config');
+  const config = {
+    'current-context': 'c',
+    clusters: [{ name: 'c', cluster: { server: server.url } }],
+    users: [{ name: 'u', user: {} }],
+    contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
+  };
+  await writeFile(kubeconfig, JSON.stringify(config));
+  const worker = new TestWorker({ kubeconfig: [kubeconfig] });
+  try {
+    await assert.rejects(worker.client.startForward(forward), { code: 'forbidden' });
+    reviews = 'unavailable';
+    await assert.rejects(worker.client.startForward(forward));
+    reviews = 'allowed';
+    const { localPort } = await worker.client.startForward(forward);
+    const names = await worker.client.connectByName(byName);
+
+    const restartWith = async (next: typeof reviews): Promise<number> => {
+      reviews = next;
+      const restored = new Promise<number>((resolve) =>
+        worker.client.onDidRestore(({ forwards }) => resolve(forwards)),
+      );
+      worker.thread?.terminate();
+      return restored;
+    };
+    assert.equal(await restartWith('unavailable'), 2);
+    await eventually('the local port is open', async () => {
+      const socket = connect(localPort, '127.0.0.1');
+      await once(socket, 'connect');
+      socket.destroy();
+      return true;
+    });
+    const { username, password } = await worker.client.request(nameRequests.credentials, names);
+    const ask = async (): Promise<string> => {
+      const socket = connect(names.localPort, '127.0.0.1');
+      socket.write(
+        `CONNECT db:80 HTTP/1.1\r\nProxy-Authorization: Basic ${btoa(`${username}:${password}`)}\r\n\r\n`,
+      );
+      return text(socket);
+    };
+    assert.match(await ask(), /^HTTP\/1\.1 502 /);
+    reviews = 'allowed';
+    await eventually('the names are known', async () => (await ask()).includes('Unknown name db'));
+    assert.equal(await restartWith('denied'), 0);
+  } finally {
+    worker.dispose();
+    await rm(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,90 @@
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { Emitter } from '../../../../src/base/emitter.ts';
+import type { Occupant, PlaceWatch, PresentPod } from '../../../../src/features/forward/types.ts';
+
+/** A fake place (the position of a pod in its set). The test sets the pod that occupies it. */
+export class FakePlace implements PlaceWatch {
+  readonly #changed = new Emitter<Occupant>();
+  readonly onDidChange = this.#changed.event;
+  occupant: Occupant;
+  disposed = false;
+
+  constructor(occupant: Occupant = ready('a')) {
+    this.occupant = occupant;
+  }
+
+  set(occupant: Occupant): void {
+    this.occupant = occupant;
+    this.#changed.fire(occupant);
+  }
+
+  dispose(): void {
+    this.disposed = true;
+    this.#changed.dispose();
+  }
+}
+
+/** Returns a pod whose name contains its UID, so that the fake kubelet can identify it. */
+export function pod(uid: string): PresentPod {
+  return {
+    name: `mongodb-0.${uid}`,
+    uid,
+    ports: [{ container: 'db', name: 'db', port: 27017, protocol: 'TCP' }],
+  };
+}
+
+export function ready(uid: string): Occupant {
+  return { is: 'ready', ...pod(uid) };
+}
+
+export function absent(why = 'Terminating'): Occupant {
+  return { is: 'absent', why };
+}
+
+/** Returns `next` as the occupant of a place. The previous pod, `uid`, is still terminating and keeps its connections. */
+export function leaving(uid: string, next: Occupant = absent()): Occupant {
+  return { ...next, leaving: [uid] };
+}
+
+export class Client {
+  readonly socket: Socket;
+  readonly chunks: Buffer[] = [];
+  bytes = 0;
+  ended = false;
+  closed = false;
+  error: string | undefined;
+
+  constructor(port: number, host = '127.0.0.1') {
+    this.socket = connect({ port, host, allowHalfOpen: true });
+    this.socket.on('data', (chunk) => {
+      this.chunks.push(chunk);
+      this.bytes += chunk.length;
+    });
+    this.socket.on('end', () => (this.ended = true));
+    this.socket.on('close', () => (this.closed = true));
+    this.socket.on('error', (error: NodeJS.ErrnoException) => (this.error = error.code));
+  }
+
+  get text(): string {
+    return Buffer.concat(this.chunks).toString();
+  }
+}
+
+export async function until(what: () => boolean, name: string, ms = 5_000): Promise<void> {
+  const end = Date.now() + ms;
+  while (!what()) {
+    if (Date.now() > end) throw new Error(`Timed out after ${ms} ms: ${name}`);
+    await new Promise((resolve) => setTimeout(resolve, 2));
+  }
+}
+
+/** Returns both ends of a connection. `socket` is the port forward's side. */
+export async function socketPair(): Promise<{ socket: Socket; client: Client }> {
+  const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const accepted = new Promise<Socket>((resolve) => server.once('connection', resolve));
+  const client = new Client((server.address() as AddressInfo).port);
+  const socket = await accepted;
+  server.close();
+  return { socket, client };
+}

@@ -1,0 +1,318 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, test } from 'node:test';
+import type { UserError } from '../../../../../src/base/errors.ts';
+import type { Carrier, CarrierEvents } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
+import { Client } from '../../../../../src/kube/client.ts';
+import type { Target } from '../../../../../src/kube/auth/types.ts';
+import { Carriers } from '../../../../../src/features/forward/tunnel/carriers.worker.ts';
+import { reachThrough } from '../../../../../src/features/forward/tunnel/podConnector.worker.ts';
+import { FakeClock } from '../fakeClock.ts';
+import { FakeKubelet, PairStream } from '../fakeKubelet.ts';
+import { pod, until } from '../support.ts';
+
+const never = new AbortController().signal;
+
+class RecordedEvents implements CarrierEvents {
+  text = '';
+  errors = '';
+  end = '';
+  podEnded = false;
+  data = (bytes: Buffer): void => void (this.text += bytes.toString());
+  errorText = (text: string): void => void (this.errors += text);
+  fin = (): void => void (this.podEnded = true);
+  room = (): void => undefined;
+  closed = (how: string): void => {
+    assert.equal(this.end, '', 'closed only once');
+    this.end = how;
+  };
+}
+
+let kubelet: FakeKubelet;
+let clock: FakeClock;
+let carriers: Carriers;
+
+beforeEach(async () => {
+  kubelet = await FakeKubelet.start();
+  clock = new FakeClock();
+  carriers = new Carriers(kubelet, 'ns', clock);
+});
+
+afterEach(async () => {
+  carriers.dispose();
+  await until(() => carriers.open === 0 && kubelet.sockets === 0, 'nothing is left open');
+  assert.equal(clock.pending, 0, 'no timer is left');
+  await kubelet.stop();
+});
+
+async function connect(
+  uid = 'a',
+  port = 27017,
+): Promise<{ carrier: Carrier; events: RecordedEvents; stream: PairStream }> {
+  const carrier = await carriers.connect(pod(uid), port, never);
+  const events = new RecordedEvents();
+  carrier.start(events);
+  const stream = kubelet.streams.at(-1);
+  assert.ok(stream instanceof PairStream);
+  return { carrier, events, stream };
+}
+
+/** Waits until the kubelet has echoed all pings. After that, the tunnels can be reused. */
+const echoed = async (times: number): Promise<void> => {
+  await until(
+    () => kubelet.sessions.reduce((sum, session) => sum + session.pings.length, 0) === 5 * times,
+    'echoes',
+  );
+  await new Promise((resolve) => setTimeout(resolve, 10));
+};
+
+test('reuses a tunnel for connections to any port', async () => {
+  for (const [round, endedBy] of ['client', 'pod', "client's FIN", 'pod, then client'].entries()) {
+    const { carrier, events, stream } = await connect('a', 1000 + round);
+    assert.equal(stream.port, 1000 + round);
+    carrier.write(Buffer.from('ping'));
+    await until(() => events.text === 'ping', 'echo');
+    if (endedBy === 'client') carrier.close();
+    else if (endedBy === 'pod') stream.end();
+    else if (endedBy === "client's FIN") {
+      stream.onFin(() => stream.end());
+      assert.equal(carrier.finish(), true);
+    } else {
+      stream.end();
+      carrier.finish();
+    }
+    await until(() => events.end !== '', endedBy);
+    assert.equal(events.end, 'ended');
+    await until(() => stream.closed, "the kubelet's side closes");
+    await echoed(round + 1);
+  }
+  assert.equal(kubelet.sessions.length, 1);
+});
+
+test('never shares a tunnel between simultaneous connections', async () => {
+  const blocked = await connect();
+  blocked.carrier.pause();
+  blocked.stream.data(Buffer.alloc(8 << 20));
+  const other = await connect();
+  other.carrier.write(Buffer.from('through'));
+  await until(() => other.events.text === 'through', 'echo');
+  assert.equal(kubelet.sessions.length, 2);
+  assert.equal(blocked.events.text, '');
+});
+
+test('discards remaining data of the previous connection in a tunnel', async () => {
+  const first = await connect();
+  first.carrier.pause();
+  first.stream.data('old'.repeat(100_000));
+  first.carrier.close();
+  await echoed(1);
+  const next = await connect();
+  assert.equal(kubelet.sessions.length, 1);
+  next.carrier.write(Buffer.from('new'));
+  await until(() => next.events.text !== '', 'echo');
+  assert.equal(next.events.text, 'new');
+});
+
+test("reports the pod's FIN after 500 ms, and still sends data to the pod", async () => {
+  const { carrier, events, stream } = await connect();
+  stream.session.data(stream.dataId, 'bye', true);
+  await until(() => events.text === 'bye' && clock.pending === 1, 'data');
+  assert.equal(events.podEnded, false, 'an error may follow');
+  clock.advance(500);
+  assert.equal(events.podEnded, true);
+  carrier.write(Buffer.from('still here'));
+  await until(() => stream.received === 10, 'the pod still reads');
+  assert.equal(events.end, '');
+  stream.session.data(stream.errorId, '', true);
+  await until(() => events.end === 'ended', 'the end');
+});
+
+test('reports an error that arrives after the end of the data', async () => {
+  const { events, stream } = await connect();
+  stream.session.data(stream.dataId, '', true);
+  stream.session.data(stream.errorId, 'connection refused');
+  stream.session.reset(stream.errorId);
+  await until(() => events.end !== '', 'the end');
+  assert.equal(events.errors, 'connection refused');
+  assert.equal(events.podEnded, false);
+});
+
+test("doesn't reuse a tunnel after an error from the kubelet", async () => {
+  const { events, stream } = await connect();
+  stream.error('no such sandbox');
+  await until(() => events.end !== '', 'the end');
+  await until(() => carriers.open === 0, 'closed');
+  assert.equal(events.errors, 'no such sandbox');
+  await connect();
+  assert.equal(kubelet.sessions.length, 2);
+});
+
+for (const [name, cut] of [
+  ['resets the stream', (stream: PairStream) => stream.session.reset(stream.dataId)],
+  ['drops the tunnel', (stream: PairStream) => stream.ws.terminate()],
+  ['closes the tunnel normally', (stream: PairStream) => stream.ws.close(1000)],
+  ['sends invalid frames', (stream: PairStream) => stream.ws.send(Buffer.alloc(16, 0xff))],
+] as const) {
+  test(`reports a broken connection as lost, not as ended, if the server ${name}`, async () => {
+    const { events, stream } = await connect();
+    stream.data('half a');
+    await until(() => events.text !== '', 'data');
+    cut(stream);
+    await until(() => events.end !== '', 'the end');
+    assert.equal(events.end, 'lost');
+  });
+}
+
+test('if a tunnel accepts no more streams, closes it when its connection ends', async () => {
+  const { carrier, events, stream } = await connect();
+  stream.session.goAway();
+  stream.data('on');
+  await until(() => events.text === 'on', 'the connection continues');
+  carrier.close();
+  await until(() => carriers.open === 0, 'closed');
+});
+
+test('keeps at most four idle tunnels, for 30 s', async () => {
+  const all = await Promise.all([1, 2, 3, 4, 5, 6].map(() => connect()));
+  assert.equal(carriers.open, 6);
+  for (const { carrier } of all) carrier.close();
+  await until(() => carriers.open === 4, 'two are closed');
+  await until(() => clock.pending === 4, 'four are idle');
+  clock.advance(29_999);
+  await connect();
+  clock.advance(1);
+  await until(() => carriers.open === 1, 'the unused ones are closed');
+});
+
+test('reuses a tunnel only after the kubelet has finished the previous connection', async () => {
+  const { carrier, stream } = await connect();
+  stream.session.echo = false;
+  carrier.close();
+  await connect();
+  assert.equal(kubelet.sessions.length, 2);
+  await until(() => clock.pending === 1, 'waiting for the echoes');
+  clock.advance(5_000);
+  await until(() => carriers.open === 1, 'closed');
+});
+
+test("sends no more than the kubelet can buffer while the pod isn't reading", async () => {
+  const { carrier, events, stream } = await connect();
+  const { session } = stream;
+  session.echo = false;
+  let frames = 1;
+  while (carrier.write(Buffer.from('.'))) frames++;
+  assert.ok(frames > 10 && frames < 40, `${frames} frames, but a kubelet's worker buffers 50`);
+  await until(() => session.pings.length === 5, 'pings');
+  for (const id of session.pings.slice(0, 4)) session.ping(id);
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  assert.equal(carrier.hasRoom, false, 'one worker still waits for the pod');
+  session.ping(session.pings[4] as number);
+  await until(() => carrier.hasRoom, 'the pod reads again');
+  session.echo = true;
+  for (const id of session.pings.slice(5)) session.ping(id);
+  await until(() => events.text.length === frames, 'everything arrives');
+});
+
+test('replaces a dead tunnel after 2 s', async () => {
+  const { carrier, stream } = await connect();
+  carrier.close();
+  await echoed(1);
+  stream.session.reply = false;
+  const next = connect();
+  await until(() => stream.session.streams.size === 4, 'a new stream');
+  clock.advance(2_000);
+  const { events, carrier: second } = await next;
+  second.write(Buffer.from('x'));
+  await until(() => events.text === 'x', 'served');
+  assert.equal(kubelet.sessions.length, 2);
+});
+
+test('leaves nothing open when connecting is cancelled', async () => {
+  const { carrier, stream } = await connect();
+  carrier.close();
+  await echoed(1);
+  stream.session.reply = false;
+  const abort = new AbortController();
+  const attempt = carriers.connect(pod('a'), 27017, abort.signal);
+  await until(() => stream.session.streams.size === 4, 'a new stream');
+  abort.abort(new Error('cancelled'));
+  await assert.rejects(attempt, /cancelled/);
+  await until(() => carriers.open === 0, 'closed');
+});
+
+test('closes the tunnels to a deleted pod', async () => {
+  const idle = await connect('a');
+  idle.carrier.close();
+  await echoed(1);
+  carriers.keepOnly('a');
+  assert.equal(carriers.open, 1);
+  carriers.keepOnly('b');
+  await until(() => carriers.open === 0 && kubelet.sockets === 0, 'closed');
+  carriers.warm(pod('b'));
+  carriers.keepOnly('c');
+  await connect('c');
+  await until(() => carriers.open === 1 && kubelet.sockets === 1, 'the tunnel to b is closed');
+  assert.equal(kubelet.streams.at(-1)?.pod, 'mongodb-0.c');
+});
+
+test('opens a tunnel in advance for the first connection', async () => {
+  carriers.warm(pod('a'));
+  const early = await connect();
+  assert.equal(kubelet.sessions.length, 1);
+  carriers.warm(pod('a'));
+  await until(() => carriers.open === 2 && clock.pending === 1, 'another one');
+  assert.equal(kubelet.streams.length, 1);
+  carriers.warm(pod('a'));
+  await connect();
+  assert.equal(kubelet.sessions.length, 2);
+  early.carrier.close();
+});
+
+test("if a tunnel can't be opened in advance, reports the error only when a client connects", async () => {
+  kubelet.refuse = { status: 404, message: 'pods "mongodb-0" not found' };
+  carriers.warm(pod('a'));
+  await assert.rejects(connect(), (error: UserError) => error.code === 'not-found');
+  kubelet.refuse = undefined;
+  await connect();
+});
+
+test('uses channels if the server rejects tunnels but accepts channels', async () => {
+  kubelet.refuse = { status: 403, message: '', only: 'tunnel' };
+  const carrier = await carriers.connect(pod('a'), 27017, never);
+  const events = new RecordedEvents();
+  carrier.start(events);
+  carrier.write(Buffer.from('by channel'));
+  await until(() => events.text === 'by channel', 'echo');
+  assert.equal(kubelet.streams[0]?.protocol, 'channel');
+  assert.equal(kubelet.hasTunnels, false);
+  assert.equal(carriers.open, 1);
+  carrier.terminate();
+});
+
+test('retries tunnels if the server rejected both protocols, or failed briefly', async () => {
+  kubelet.refuse = { status: 403, message: 'pods "mongodb-0" is forbidden' };
+  await assert.rejects(connect(), /is forbidden/);
+  assert.equal(kubelet.hasTunnels, true);
+  kubelet.refuse = { status: 502, message: 'dialing backend', only: 'tunnel' };
+  (await carriers.connect(pod('a'), 27017, never)).terminate();
+  assert.equal(kubelet.hasTunnels, true);
+  kubelet.refuse = undefined;
+  await connect();
+});
+
+test('requests a tunnel only once from a server that is older than Kubernetes 1.31', async () => {
+  kubelet.refuse = { status: 400, only: 'tunnel' };
+  const target: Target = {
+    context: { name: 'c', cluster: 'c', server: kubelet.server, user: '', namespace: 'ns', current: true },
+    cluster: { name: 'c', server: kubelet.server, insecure: false, disableCompression: true },
+    user: { name: '' },
+  };
+  for (let connection = 0; connection < 4; connection++) {
+    // Refresh can create another client for the same server.
+    const client = new Client(target, { env: {}, log: () => undefined });
+    const own = new Carriers(reachThrough(client), 'ns', clock);
+    (await own.connect(pod('a'), 27017, never)).terminate();
+    client.dispose();
+  }
+  assert.equal(kubelet.refused, 1);
+  assert.equal(kubelet.streams.length, 4);
+});

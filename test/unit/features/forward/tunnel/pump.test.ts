@@ -1,0 +1,301 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, describe, test } from 'node:test';
+import { systemClock } from '../../../../../src/base/timers.ts';
+import type { Carrier } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
+import { Carriers } from '../../../../../src/features/forward/tunnel/carriers.worker.ts';
+import { ChannelCarrier } from '../../../../../src/features/forward/tunnel/channelCarrier.worker.ts';
+import { countingClock, type CountingClock } from '../../../../../src/features/forward/counting.worker.ts';
+import { Pump, type PumpOptions } from '../../../../../src/features/forward/tunnel/pump.worker.ts';
+import { FakeKubelet, type FakeStream, type Protocol } from '../fakeKubelet.ts';
+import { pod, socketPair, until, type Client } from '../support.ts';
+
+const MiB = 1 << 20;
+const never = new AbortController().signal;
+
+for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
+  describe(`a pump over a ${protocol}`, () => {
+    let kubelet: FakeKubelet;
+    let clock: CountingClock;
+    let carriers: Carriers;
+    beforeEach(async () => {
+      kubelet = await FakeKubelet.start(undefined, protocol);
+      clock = countingClock(systemClock);
+      carriers = new Carriers(kubelet, 'ns', clock);
+    });
+    afterEach(() => kubelet.stop());
+
+    const connect = (port = 27017): Promise<Carrier> => carriers.connect(pod('a'), port, never);
+
+    async function start(
+      behave?: (stream: FakeStream) => void,
+      options: Partial<PumpOptions> = {},
+    ): Promise<{ pump: Pump; client: Client; stream: FakeStream }> {
+      if (behave) kubelet.behave = behave;
+      const { socket, client } = await socketPair();
+      const pump = new Pump(socket, await connect(), { clock, ...options });
+      await until(() => kubelet.streams.length > 0, 'a stream');
+      return { pump, client, stream: kubelet.streams.at(-1) as FakeStream };
+    }
+
+    async function assertNothingLeft(pump: Pump, client: Client): Promise<void> {
+      await pump.done;
+      client.socket.destroy();
+      carriers.dispose();
+      await until(() => kubelet.open === 0 && carriers.open === 0, 'all connections are closed');
+      assert.equal(clock.pending, 0, 'no timer is left');
+    }
+
+    test('leaves nothing open after the client and the pod have closed', async () => {
+      const { pump, client, stream } = await start();
+      client.socket.write('hello');
+      await until(() => client.text === 'hello', 'echo');
+      let finReceived = false;
+      stream.onFin(() => (finReceived = true));
+      client.socket.end();
+      await until(
+        () => (protocol === 'tunnel' ? finReceived : clock.pending === 1),
+        "waiting for the pod's end",
+      );
+      stream.end();
+      assert.deepEqual(await pump.done, { by: 'pod' });
+      await assertNothingLeft(pump, client);
+    });
+
+    test('delivers data that the pod sends first', async () => {
+      const { pump, client } = await start((stream) => stream.data('220 ready\n'));
+      await until(() => client.text === '220 ready\n', 'greeting');
+      pump.destroy();
+      assert.deepEqual(await pump.done, { by: 'owner' });
+      await assertNothingLeft(pump, client);
+    });
+
+    if (protocol === 'channel')
+      test('closes the connection if the response is for another port', async () => {
+        const { socket, client } = await socketPair();
+        const ws = await kubelet.openChannel({ namespace: 'ns', name: 'mongodb-0' }, 27018, never);
+        const pump = new Pump(socket, new ChannelCarrier(ws, 27017), { clock });
+        assert.equal((await pump.done).by, 'lost');
+        await assertNothingLeft(pump, client);
+      });
+
+    test("makes the pod wait while the client isn't reading", async () => {
+      const { pump, client, stream } = await start();
+      client.socket.pause();
+      const chunk = Buffer.alloc(MiB);
+      for (let i = 0; i < 96; i++) stream.data(chunk);
+      await new Promise((resolve) => setTimeout(resolve, 300));
+      assert.ok(stream.ws.bufferedAmount > 60 * MiB, `${96 - stream.ws.bufferedAmount / MiB} MiB were read`);
+      client.socket.resume();
+      await until(() => client.bytes === 96 * MiB, 'all data', 20_000);
+      pump.destroy();
+      await assertNothingLeft(pump, client);
+    });
+
+    test("makes the client wait while the pod isn't reading", async () => {
+      const { pump, client, stream } = await start((opened) => opened.ws.pause());
+      const total = 96 * MiB;
+      let sent = 0;
+      const chunk = Buffer.alloc(MiB);
+      const send = (): void => {
+        while (sent < total) {
+          sent += chunk.length;
+          if (!client.socket.write(chunk)) return void client.socket.once('drain', send);
+        }
+      };
+      send();
+      await new Promise((resolve) => setTimeout(resolve, 300));
+      assert.ok(sent < 48 * MiB, `${sent / MiB} MiB were accepted from the client`);
+      stream.onData(() => undefined);
+      stream.ws.resume();
+      await until(() => stream.received === total, 'all data', 20_000);
+      pump.destroy();
+      await assertNothingLeft(pump, client);
+    });
+
+    test('keeps all bytes in order under load in both directions', async () => {
+      const { pump, client } = await start();
+      const sent = Buffer.alloc(8 * MiB);
+      for (let i = 0; i < sent.length; i += 4) sent.writeUInt32LE(i, i);
+      client.socket.write(sent);
+      await until(() => client.bytes === sent.length, 'echo', 20_000);
+      assert.ok(Buffer.concat(client.chunks).equals(sent));
+      pump.destroy();
+      await assertNothingLeft(pump, client);
+    });
+
+    test("delivers a response after the client's FIN", async () => {
+      const { pump, client } = await start((stream) =>
+        stream.onData(() =>
+          setTimeout(() => {
+            stream.data('late');
+            stream.end();
+          }, 50),
+        ),
+      );
+      client.socket.end('question');
+      await until(() => client.ended, 'the end');
+      assert.equal(client.text, 'late');
+      assert.deepEqual(await pump.done, { by: 'pod' });
+      await assertNothingLeft(pump, client);
+    });
+
+    if (protocol === 'channel')
+      test('closes a half-closed connection if the pod is silent for too long', async () => {
+        let halfClosed = 0;
+        const { pump, client, stream } = await start(undefined, {
+          silence: 120,
+          onHalfClose: () => halfClosed++,
+        });
+        client.socket.end();
+        await until(() => halfClosed === 1, 'FIN seen');
+        const startedAt = Date.now();
+        setTimeout(() => stream.data('still here'), 80);
+        assert.deepEqual(await pump.done, { by: 'client' });
+        assert.ok(Date.now() - startedAt >= 190, "the pod's data restarts the limit");
+        await assertNothingLeft(pump, client);
+      });
+
+    if (protocol === 'tunnel')
+      test("resets the connection if the pod doesn't respond to the client's FIN", async () => {
+        const { pump, client, stream } = await start(undefined, { silence: 80 });
+        client.socket.end();
+        await until(() => stream.fin, 'FIN');
+        assert.deepEqual(await pump.done, { by: 'client' });
+        await until(() => client.closed, 'the client sees the end');
+        assert.equal(client.error, 'ECONNRESET');
+        await until(() => stream.closed, "the kubelet's side closes");
+        await assertNothingLeft(pump, client);
+      });
+
+    if (protocol === 'tunnel')
+      test("forwards the client's FIN immediately, or after the silence limit if a response is pending", async () => {
+        for (const responsePending of [false, true]) {
+          const { pump, client, stream } = await start(
+            (opened) => opened.onData(() => responsePending || opened.data('!')),
+            {
+              silence: 150,
+            },
+          );
+          client.socket.write('?');
+          await until(() => stream.received === 1 && (responsePending || client.bytes === 1), 'request');
+          const startedAt = performance.now();
+          client.socket.end();
+          await until(() => stream.fin, 'FIN');
+          const elapsed = performance.now() - startedAt;
+          assert.ok(responsePending === elapsed >= 140, `FIN after ${elapsed} ms`);
+          stream.end();
+          assert.deepEqual(await pump.done, { by: 'pod' });
+          client.socket.destroy();
+        }
+        carriers.dispose();
+      });
+
+    for (const [name, close, by] of [
+      ['normally', (stream: FakeStream) => stream.end(), 'pod'],
+      ['without a status', (stream: FakeStream) => stream.ws.close(), protocol === 'tunnel' ? 'lost' : 'pod'],
+      ['abruptly', (stream: FakeStream) => stream.ws.terminate(), 'lost'],
+    ] as const) {
+      test(`delivers all data after the pod's side closes ${name}`, async () => {
+        const { pump, client, stream } = await start((opened) => opened.data('last words'));
+        await until(() => client.bytes > 0, 'last words');
+        close(stream);
+        assert.equal((await pump.done).by, by);
+        await until(() => client.ended || client.closed, 'the client sees the end');
+        assert.equal(client.text, 'last words');
+        assert.equal(
+          client.error,
+          by === 'lost' ? 'ECONNRESET' : undefined,
+          'only a lost connection is reset',
+        );
+        await assertNothingLeft(pump, client);
+      });
+    }
+
+    test("reports the kubelet's error, and resets the client", async () => {
+      const { pump, client } = await start((stream) => {
+        stream.error('dial tcp4 127.0.0.1:27017: connect: connection refused');
+        stream.end();
+      });
+      assert.deepEqual(await pump.done, {
+        by: 'error',
+        message: 'dial tcp4 127.0.0.1:27017: connect: connection refused',
+        answered: false,
+      });
+      await until(() => client.closed, 'reset');
+      assert.equal(client.error, 'ECONNRESET');
+      await assertNothingLeft(pump, client);
+    });
+
+    test('delivers data that arrived right before an error, then resets the client', async () => {
+      const { pump, client } = await start((opened) => {
+        opened.data('a'.repeat(40_000));
+        opened.error('broken');
+        if (opened.protocol === 'channel') opened.end();
+      });
+      const before = performance.now();
+      assert.equal((await pump.done).by, 'error');
+      await until(() => client.closed, 'reset');
+      assert.ok(performance.now() - before < 5_000, 'without waiting for silence');
+      assert.equal(client.error, 'ECONNRESET');
+      await assertNothingLeft(pump, client);
+    });
+
+    test("closes the connection after an error, even if the kubelet doesn't close it", async () => {
+      const { pump, client } = await start((stream) => stream.error('no'));
+      assert.equal((await pump.done).by, 'error');
+      await assertNothingLeft(pump, client);
+    });
+
+    for (const full of [false, true]) {
+      test(`closes the connection on a client's RST${full ? " while the client's buffer is full" : ''}`, async () => {
+        const { pump, client, stream } = await start();
+        if (full) {
+          client.socket.pause();
+          for (let i = 0; i < 32; i++) stream.data(Buffer.alloc(MiB));
+          await new Promise((resolve) => setTimeout(resolve, 50));
+        }
+        client.socket.resetAndDestroy();
+        assert.deepEqual(await pump.done, { by: 'client' });
+        await until(() => stream.closed, "the kubelet's side closes");
+        await assertNothingLeft(pump, client);
+      });
+    }
+
+    test("ends after the client's RST without waiting for the kubelet's confirmation", async () => {
+      const { pump, client, stream } = await start((opened) => opened.ws.pause());
+      client.socket.resetAndDestroy();
+      assert.deepEqual(await pump.done, { by: 'client' });
+      stream.ws.resume();
+      await assertNothingLeft(pump, client);
+    });
+
+    test('notices a client that disconnects before the pod answers', async () => {
+      const { socket, client } = await socketPair();
+      client.socket.resetAndDestroy();
+      const carrier = await connect();
+      socket.on('error', () => undefined);
+      const pump = new Pump(socket, carrier, { clock });
+      assert.deepEqual(await pump.done, { by: 'client' });
+      await assertNothingLeft(pump, client);
+    });
+
+    test('leaves nothing open after 200 connections that end in different ways', async () => {
+      kubelet.behave = (stream) => stream.onData((bytes) => stream.data(bytes));
+      for (let i = 0; i < 200; i++) {
+        const { pump, client, stream } = await start();
+        client.socket.write('x');
+        if (i % 4 === 0) client.socket.resetAndDestroy();
+        else if (i % 4 === 1) stream.ws.terminate();
+        else if (i % 4 === 2) stream.end();
+        else pump.destroy();
+        if (i % 4 === 3) client.socket.end();
+        client.socket.on('end', () => client.socket.end());
+        await pump.done;
+        client.socket.destroy();
+      }
+      carriers.dispose();
+      await until(() => kubelet.open === 0 && carriers.open === 0, 'all closed');
+      assert.equal(clock.pending, 0);
+    });
+  });
+}

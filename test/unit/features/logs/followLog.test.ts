@@ -1,0 +1,372 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import fc from 'fast-check';
+import { Emitter } from '../../../../src/base/emitter.ts';
+import type { UserError } from '../../../../src/base/errors.ts';
+import { followLog, type LogOptions } from '../../../../src/features/logs/followLog.worker.ts';
+import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeLog } from './fakeLog.ts';
+import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+
+const pod = { context: '', namespace: 'n', name: 'web-0', uid: 'u' };
+
+/** Follows the fake pod's log. A fake clock shortens all waiting times. */
+async function follow(log: FakeLog, options: LogOptions = {}) {
+  const server = await new FakeApiServer().start();
+  server.handle = log.handle;
+  const client = clientFor(server.url);
+  const clock = new FakeClock();
+  const abort = new AbortController();
+  const received = { text: '', ends: [] as (UserError | undefined)[] };
+  const listener = {
+    onLines: (lines: readonly LogLine[]) =>
+      void (received.text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join('')),
+    onEnd: (error: UserError | undefined) => void received.ends.push(error),
+  };
+  const done = followLog(client, pod, 'main', listener, abort.signal, { clock, ...options });
+  const time = setInterval(() => clock.advance(1_000), 1);
+  return {
+    received,
+    server,
+    clock,
+    /** The lines of the log, without notices in brackets. */
+    lines: () =>
+      received.text
+        .replace(/^\[.*\]\n/gm, '')
+        .split('\n')
+        .slice(0, -1),
+    async [Symbol.asyncDispose]() {
+      abort.abort();
+      await done;
+      clearInterval(time);
+      client.dispose();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
+
+test('shows each line once, even if timestamps go backwards', async () => {
+  const log = new FakeLog();
+  for (const time of [10, 12, 11, 3, 3, 12]) log.write(`at ${time}`, time);
+  await using followed = await follow(log);
+  await until('the lines are shown', () => followed.lines().length === 6);
+  log.write('before the connection is lost', 2);
+  await until('the next line is shown', () => followed.lines().length === 7);
+  log.disconnect();
+  log.write('after the clock was set back', 1);
+  await until('the last line is shown', () => followed.lines().at(-1) === 'after the clock was set back');
+  assert.deepEqual(followed.lines(), log.texts);
+});
+
+test('never loses or repeats a line after a broken connection', async () => {
+  const step = fc.oneof(
+    { weight: 4, arbitrary: fc.record({ text: fc.constantFrom('a', 'b', ''), time: fc.nat(3) }) },
+    { weight: 1, arbitrary: fc.constant('disconnect' as const) },
+    { weight: 1, arbitrary: fc.constant('restart' as const) },
+    { weight: 1, arbitrary: fc.constant('read' as const) },
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      const log = new FakeLog();
+      let written = 0;
+      await using followed = await follow(log, { fromStart: true });
+      const caughtUp = (): Promise<void> =>
+        until('all lines are shown', () => followed.lines().length >= log.texts.length);
+      log.write('the beginning', 0);
+      await caughtUp();
+      for (const next of steps) {
+        if (next === 'disconnect') log.disconnect();
+        else if (next === 'read') await caughtUp();
+        else if (next === 'restart') {
+          // The kubelet keeps only one previous log.
+          await until('this run is read', () => log.isFollowed);
+          await caughtUp();
+          log.disconnect();
+          log.write(`last words ${++written}`, 1);
+          log.restart();
+        } else log.write(`${next.text}${next.text && ++written}`, next.time);
+      }
+      log.write('the end', 0);
+      await until('the end is shown', () => followed.lines().at(-1) === 'the end');
+      assert.deepEqual(followed.lines(), log.texts);
+    }),
+    { numRuns: 50 },
+  );
+});
+
+test("ends after reading the previous container's log, or a time range that includes a restart", async () => {
+  const log = new FakeLog();
+  log.write('crash 10', 10);
+  log.write('crash 20', 20);
+  log.restart();
+  log.write('running 30', 30);
+  log.write('running 400', 400);
+  for (const [range, expected] of [
+    [{ previous: true }, ['crash 10', 'crash 20']],
+    [{ previous: true, since: 15_000 }, ['crash 20']],
+    [{ since: 15_000, until: 35_000 }, ['crash 20', 'running 30']],
+  ] as const) {
+    await using followed = await follow(log, { range });
+    await until('the log has ended', () => followed.received.ends.length > 0);
+    assert.deepEqual(followed.lines(), expected);
+  }
+});
+
+test('says that a container has no previous log if it was never restarted', async () => {
+  await using followed = await follow(new FakeLog(), { range: { previous: true } });
+  await until('the log has ended', () => followed.received.ends.length > 0);
+  assert.equal(followed.received.ends[0]?.message, "The container hasn't been restarted.");
+});
+
+test('loses no lines if the pod writes thousands of them during an outage', async () => {
+  const log = new FakeLog();
+  log.write('before', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  log.disconnect();
+  for (let i = 0; i < 6_000; i++) log.write(`line ${i}`, 2);
+  await until('the last line is shown', () => followed.lines().at(-1) === 'line 5999');
+  assert.equal(followed.received.text.includes('missing'), false);
+  assert.deepEqual(followed.lines(), log.texts);
+});
+
+test('reports why a pod is pending, and follows its log when the container runs', async () => {
+  const log = new FakeLog();
+  log.state = { waiting: { reason: 'ContainerCreating' } };
+  const changed = new Emitter<void>();
+  await using followed = await follow(log, { clock: new FakeClock(), onDidChangePod: changed.event });
+  await until('the reason is shown', () => followed.received.text !== '');
+  assert.equal(followed.received.text, '[Waiting for web-0: ContainerCreating…]\n');
+  log.state = { running: {} };
+  log.write('started', 1);
+  changed.fire();
+  await until('the log is shown', () => followed.lines().length === 1);
+  assert.equal(followed.received.text, '[Waiting for web-0: ContainerCreating…]\nstarted\n');
+});
+
+test("reports why a pod isn't scheduled", async () => {
+  const log = new FakeLog();
+  log.state = undefined;
+  log.phase = 'Pending';
+  log.conditions = [{ type: 'PodScheduled', status: 'False', message: '0/1 nodes are available' }];
+  await using followed = await follow(log);
+  await until('the reason is shown', () => followed.received.text !== '');
+  assert.equal(followed.received.text, '[Waiting for web-0: 0/1 nodes are available…]\n');
+});
+
+test('ends when the pod has finished', async () => {
+  const log = new FakeLog();
+  log.write('done', 1);
+  log.state = { terminated: { exitCode: 0 } };
+  log.phase = 'Succeeded';
+  log.disconnect();
+  await using followed = await follow(log);
+  await until('the log has ended', () => followed.received.ends.length > 0);
+  assert.deepEqual([followed.received.text, followed.received.ends], ['done\n', [undefined]]);
+});
+
+test('reads the log of a crashed container only once during its back-off', async () => {
+  const log = new FakeLog();
+  log.write('first crash', 1);
+  log.restart();
+  log.write('second crash', 2);
+  log.state = { waiting: { reason: 'CrashLoopBackOff' } };
+  log.lastState = { terminated: { exitCode: 137, reason: 'OOMKilled' } };
+  log.disconnect();
+  await using followed = await follow(log, { range: {} });
+  await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
+  await sleep(50);
+  const crashed = 'second crash\n[Waiting for web-0: CrashLoopBackOff, exit code 137, OOMKilled…]\n';
+  assert.equal(followed.received.text, crashed);
+  assert.equal(followed.server.requests.filter((path) => path.includes('/log')).length, 1);
+  log.state = { running: {} };
+  log.restart();
+  log.write('third start', 3);
+  await until('the new log is shown', () => followed.received.text.endsWith('third start\n'));
+  assert.equal(followed.received.text, `${crashed}[web-0 was restarted: exit code 1.]\nthird start\n`);
+});
+
+test('names the init container that a pod waits for', async () => {
+  const log = new FakeLog();
+  log.phase = 'Pending';
+  log.state = { waiting: { reason: 'PodInitializing' } };
+  log.initContainerStatuses = [
+    { name: 'copy', state: { terminated: { exitCode: 0, reason: 'Completed' } } },
+    {
+      name: 'migrate',
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode: 2, reason: 'Error' } },
+    },
+    { name: 'warm-up', state: { waiting: { reason: 'PodInitializing' } } },
+  ];
+  await using followed = await follow(log);
+  await until('the reason is shown', () => followed.received.text !== '');
+  assert.equal(
+    followed.received.text,
+    '[Waiting for web-0: init container migrate, CrashLoopBackOff, exit code 2…]\n',
+  );
+});
+
+test('stops reading from the server until the listener has processed the text', async () => {
+  const server = await new FakeApiServer().start();
+  let sent = 0;
+  server.handle = (_request, response, url) => {
+    if (!url.pathname.endsWith('/log'))
+      return void response.end(JSON.stringify({ metadata: { uid: 'u' }, status: { phase: 'Running' } }));
+    const write = (): void => {
+      while (!response.destroyed && response.write('0'.repeat(100_000))) sent += 100_000;
+      sent += 100_000;
+    };
+    response.on('drain', write);
+    write();
+  };
+  const client = clientFor(server.url);
+  const abort = new AbortController();
+  const onLines = (): Promise<void> => new Promise(() => undefined);
+  void followLog(client, pod, 'main', { onLines, onEnd: () => undefined }, abort.signal);
+  await until('the server has sent something', () => sent > 0);
+  await sleep(300);
+  const before = sent;
+  await sleep(300);
+  assert.equal(sent, before, 'the server waits');
+  assert.ok(sent < 20e6, `${sent} bytes fit into the sockets' buffers`);
+  abort.abort();
+  client.dispose();
+  await server[Symbol.asyncDispose]();
+});
+
+test('if stopped during a wait, leaves no timer and reports nothing', async () => {
+  await using server = await new FakeApiServer().start();
+  const clock = new FakeClock();
+  server.handle = (_request, response) => answerStatus(response, 503, 'ServiceUnavailable');
+  const client = clientFor(server.url);
+  const controller = new AbortController();
+  const ends: unknown[] = [];
+  const listener = { onLines: () => undefined, onEnd: (e: unknown) => ends.push(e) };
+  const done = followLog(client, pod, undefined, listener, controller.signal, { clock });
+  await until('it waits', () => clock.pending === 1);
+  controller.abort();
+  await done;
+  assert.equal(clock.pending, 0);
+  assert.deepEqual(ends, []);
+  client.dispose();
+});
+
+test('continues if a starting API server denies some requests, but ends if permission is missing', async () => {
+  const log = new FakeLog();
+  log.write('before the restart', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  let denials = 3;
+  followed.server.handle = (request, response, url) => {
+    if (denials-- > 0) answerStatus(response, 403, 'Forbidden');
+    else log.handle(request, response, url);
+  };
+  log.disconnect();
+  log.write('after the restart', 2);
+  await until('the next line is shown', () => followed.lines().at(-1) === 'after the restart');
+  denials = Infinity;
+  log.disconnect();
+  await until('the log ends', () => followed.received.ends.length === 1);
+  assert.equal(followed.received.ends[0]?.code, 'forbidden');
+});
+
+test('keeps the time range after a broken connection or a restart', async () => {
+  for (const interrupt of ['disconnect', 'restart'] as const) {
+    for (const received of [[], ['first']]) {
+      const log = new FakeLog();
+      log.write('too old', 10);
+      for (const text of received) log.write(text, 25);
+      await using followed = await follow(log, { range: { since: 20_000 } });
+      await until('the log is followed', () => log.isFollowed && followed.lines().length === received.length);
+      log[interrupt]();
+      log.write('new', 30);
+      await until('the line is shown', () => followed.lines().includes('new'));
+      assert.deepEqual(followed.lines(), [...received, 'new']);
+      assert.doesNotMatch(followed.received.text, /may be missing/);
+    }
+  }
+});
+
+const RESTARTED = '[web-0 was restarted: exit code 1.]';
+
+test("doesn't show lines from before the tail after a restart", async () => {
+  const log = new FakeLog();
+  for (let i = 0; i < 10; i++) log.write(`line ${i}`, i);
+  await using followed = await follow(log, { tail: 2, range: {} });
+  await until('the tail is shown', () => followed.lines().length === 2);
+  log.restart();
+  log.write('new', 20);
+  await until('the new log is shown', () => followed.lines().includes('new'));
+  assert.equal(followed.received.text, `line 8\nline 9\n${RESTARTED}\nnew\n`);
+});
+
+test('shows the last lines before a restart, even if the first request for them fails', async () => {
+  const log = new FakeLog();
+  log.write('first', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  let failures = 1;
+  followed.server.handle = (request, response, url) => {
+    if (url.searchParams.has('previous') && failures-- > 0) answerStatus(response, 502, 'BadGateway');
+    else log.handle(request, response, url);
+  };
+  log.disconnect();
+  log.write('panic', 2);
+  log.restart();
+  log.write('new', 3);
+  await until('the new log is shown', () => followed.lines().includes('new'));
+  assert.ok(followed.received.text.endsWith(`panic\n${RESTARTED}\nnew\n`), followed.received.text);
+});
+
+test('shows all lines that were added to an empty log during an outage', async () => {
+  const log = new FakeLog();
+  await using followed = await follow(log, { tail: 2 });
+  await until('the log is followed', () => log.isFollowed);
+  await sleep(50);
+  log.disconnect();
+  for (const text of ['a', 'b', 'c']) log.write(text, Math.floor(Date.now() / 1000));
+  await until('the last line is shown', () => followed.lines().includes('c'));
+  assert.deepEqual(followed.lines(), log.texts);
+  assert.doesNotMatch(followed.received.text, /may be missing/);
+});
+
+test('shows each line once if a restarted container has already crashed again', async () => {
+  const log = new FakeLog();
+  log.write('first crash', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  log.restart();
+  log.write('second crash', 2);
+  log.state = { waiting: { reason: 'CrashLoopBackOff' } };
+  await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
+  assert.deepEqual(followed.lines(), log.texts);
+});
+
+test("doesn't take a timestamp from the middle of a long line", async () => {
+  for (const forged of ['2026-99-99T99:99:99Z', '2999-01-01T00:00:00Z']) {
+    const log = new FakeLog();
+    log.write('x'.repeat((256 << 10) - '1970-01-01T00:00:01.000000000Z '.length) + forged, 1);
+    await using followed = await follow(log);
+    await until('the line is shown', () => followed.lines().length === 2);
+    log.disconnect();
+    for (let i = 0; i < 5_001; i++) log.write(`line ${i}`, 2);
+    await until('all lines are shown', () => followed.lines().length === 5_003);
+    assert.equal(followed.lines()[1], `... ${forged}`);
+  }
+});
+
+test('reads only the latest lines if the connection breaks before the first line', async () => {
+  const log = new FakeLog();
+  for (let i = 0; i < 100; i++) log.write(`line ${i}`, i);
+  await using followed = await follow(log, { tail: 2 });
+  followed.server.handle = (request, response, url) => {
+    if (!url.pathname.endsWith('/log')) return log.handle(request, response, url);
+    followed.server.handle = log.handle;
+    response.write('1970-', () => response.destroy());
+  };
+  await until('the last line is shown', () => followed.lines().includes('line 99'));
+  assert.deepEqual(followed.lines(), ['line 98', 'line 99']);
+});

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
+import type { DaemonSet, StatefulSet } from '../../../../src/state/objects/objects.ts';
+import { followPlace } from '../../../../src/features/logs/followMember.worker.ts';
+import type { Session } from '../../../../src/state/session/session.ts';
+import { Store } from '../../../../src/state/store/store.ts';
+import { FakeLog } from './fakeLog.ts';
+import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+import { daemonSet, pod, statefulSet } from '../../state/support.ts';
+
+/** Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node. Both belong to `owner`. */
+async function follow(owner: StatefulSet | DaemonSet, old: string, name: string) {
+  const server = await new FakeApiServer().start();
+  const logs = new Map([[old, new FakeLog('a')]]);
+  server.handle = (request, response, url) => {
+    const log = logs.get(url.pathname.split('/')[6] ?? '');
+    if (log) log.handle(request, response, url);
+    else answerStatus(response, 404, 'NotFound');
+  };
+  const store = new Store('c');
+  let isListed = false;
+  const client = clientFor(server.url);
+  const session = { store, client, listed: () => isListed } as unknown as Session;
+  const abort = new AbortController();
+  let text = '';
+  const ref = { context: 'c', namespace: 'shop', name: old, uid: 'a' };
+  const onLines = (lines: readonly LogLine[]): void =>
+    void (text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join(''));
+  const done = followPlace(session, { pod: ref, container: 'main', onLines }, abort.signal);
+  done.catch(() => undefined);
+  return {
+    received: () => text,
+    first: logs.get(old),
+    list(...pods: readonly ReturnType<typeof pod>[]) {
+      isListed = true;
+      const source = owner.kind === 'DaemonSet' ? 'daemonsets' : 'statefulsets';
+      store.apply('sets', source, { type: 'replace', objects: [owner] });
+      store.apply('pods', 'pods', { type: 'replace', objects: pods });
+    },
+    forget() {
+      isListed = false;
+      store.forget('pods', 'pods');
+    },
+    replace(): FakeLog {
+      const log = new FakeLog('b');
+      for (const one of logs.values()) one.disconnect();
+      logs.delete(old);
+      logs.set(name, log);
+      return log;
+    },
+    async [Symbol.asyncDispose]() {
+      abort.abort();
+      await assert.rejects(done, { code: 'cancelled' });
+      client.dispose();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
+
+test('follows the next pod on the same node, even if the pods are listed after the log is opened', async () => {
+  const set = daemonSet({ name: 'agent' });
+  await using followed = await follow(set, 'agent-x1', 'agent-x2');
+  followed.first?.write('old', 1);
+  await until('the log is shown', () => followed.received() === 'old\n');
+  followed.list(pod('agent-x1', set, { uid: 'a' }), pod('agent-y', set, { node: 'n2' }));
+  const next = followed.replace();
+  next.write('first line', 2);
+  followed.list(pod('agent-y', set, { node: 'n2' }), pod('agent-x2', set, { uid: 'b' }));
+  await until("the successor's log is shown", () => followed.received().endsWith('first line\n'));
+  assert.match(followed.received(), /Pod agent-x1 has ended.*\n\[Pod agent-x2 was re-created/);
+});
+
+test('shows the whole log of a pod that was re-created while the connection was lost', async () => {
+  const set = statefulSet({ name: 'web' });
+  await using followed = await follow(set, 'web-0', 'web-0');
+  followed.list(pod('web-0', set, { uid: 'a' }));
+  followed.first?.write('old', 1);
+  await until('the log is shown', () => followed.received() === 'old\n');
+  followed.forget();
+  const next = followed.replace();
+  for (let i = 0; i < 6_000; i++) next.write(`line ${i}`, 2);
+  await until('the end is noticed', () => followed.received().includes('has ended'));
+  followed.list(pod('web-0', set, { uid: 'b' }));
+  await until('the last line is shown', () => followed.received().endsWith('line 5999\n'));
+  assert.match(followed.received(), /was re-created\.\]\nline 0\nline 1\n/);
+});

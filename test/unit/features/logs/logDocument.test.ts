@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Range, TextEditor } from 'vscode';
+import { commands } from '../../../support/fakeVscode.ts';
+
+const { LogDocument } = await import('../../../../src/features/logs/logDocument.ui.ts');
+
+const OMITTED = '[Earlier lines omitted. Pause the log to see more lines, or save it to get all lines.]';
+const numbered = (from: number, to: number): string =>
+  Array.from({ length: to - from }, (_, i) => `line ${from + i}\n`).join('');
+
+/** A log in an editor that shows 20 lines. */
+function open() {
+  const shown = { text: '', top: 0, updates: 0 };
+  const lines = (): readonly string[] => shown.text.split('\n');
+  const editor = {
+    viewColumn: 1,
+    get document() {
+      return { lineCount: lines().length };
+    },
+    get visibleRanges() {
+      return [{ start: { line: shown.top }, end: { line: Math.min(shown.top + 20, lines().length - 1) } }];
+    },
+    revealRange({ start }: Range, type?: number) {
+      shown.top = type === undefined ? Math.max(0, start.line - 20) : start.line;
+    },
+  } as unknown as TextEditor;
+  const log = new LogDocument(() => {
+    shown.updates++;
+    shown.text = log.give();
+    log.processed([editor]);
+    log.scrolled(editor);
+  });
+  return {
+    log,
+    editor,
+    shown,
+    firstLine: () => lines()[shown.top],
+    scrollTo: async (line: number): Promise<void> => {
+      // VS Code scrolls by itself soon after a change.
+      await sleep(50);
+      shown.top = line;
+      log.scrolled(editor);
+    },
+  };
+}
+
+test('follows new lines, and shows the latest 5,000', async () => {
+  const { log, shown, firstLine } = open();
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  assert.equal(shown.text, numbered(0, 100));
+  log.add({ text: numbered(100, 6_000) });
+  await sleep(400);
+  assert.equal(shown.text, `${OMITTED}\n${numbered(1_000, 6_000)}`);
+  assert.equal(firstLine(), 'line 5980');
+  log.add({ text: numbered(20_000, 20_002), starts: 'later' });
+  await sleep(400);
+  assert.equal(shown.text, `${OMITTED}\n${numbered(20_000, 20_002)}`);
+  assert.equal(shown.updates, 3);
+});
+
+test('shows new lines immediately, unless the text has just changed', async () => {
+  const { log, shown } = open();
+  log.add({ text: 'first\n', starts: 'first', isNewView: true });
+  log.add({ text: 'second\n' });
+  await sleep(50);
+  assert.equal(shown.text, 'first\n');
+  await sleep(400);
+  assert.equal(shown.text, 'first\nsecond\n');
+  await sleep(300);
+  log.add({ text: 'third\n' });
+  await sleep(50);
+  assert.equal(shown.text, 'first\nsecond\nthird\n');
+});
+
+test('keeps the scroll position when the text is replaced', async () => {
+  const { log, shown, firstLine, scrollTo } = open();
+  log.add({ text: numbered(500, 600), starts: 'later', isNewView: true });
+  await scrollTo(30);
+  assert.equal(firstLine(), 'line 529');
+  log.add({ text: numbered(0, 700), starts: 'first', isNewView: true });
+  assert.equal(firstLine(), 'line 529');
+  log.add({ text: 'only this matches\n', starts: 'first', isNewView: true });
+  assert.equal(shown.top, 0);
+});
+
+/** A followed log in a busy window, which handles requests only in `catchUp`. */
+async function openBusy(t: TestContext) {
+  const opened = open();
+  const { log, editor } = opened;
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  await sleep(0);
+  const queue: (() => void)[] = [];
+  const reveal = editor.revealRange.bind(editor);
+  editor.revealRange = (...args) =>
+    void queue.push(() => {
+      reveal(...args);
+      log.scrolled(editor);
+    });
+  t.mock.method(commands, 'executeCommand', () => new Promise<void>((resolve) => queue.push(resolve)));
+  const catchUp = async (): Promise<void> => {
+    for (; queue.length > 0; await sleep(0)) queue.shift()?.();
+  };
+  return { ...opened, catchUp };
+}
+
+test('stops following if the user scrolls up right after moving the editor', async () => {
+  const { log, editor, shown, scrollTo } = open();
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  Object.assign(editor, { viewColumn: 2 });
+  log.processed([editor]);
+  await scrollTo(0);
+  assert.equal(shown.top, 0);
+});
+
+test('keeps the position if requests to show the end take effect after the user has scrolled up', async (t) => {
+  const { log, editor, shown, scrollTo, catchUp } = await openBusy(t);
+  log.processed([editor]);
+  log.processed([editor]);
+  await scrollTo(0);
+  await sleep(600);
+  await catchUp();
+  assert.equal(shown.top, 0);
+  log.processed([editor]);
+  await catchUp();
+  assert.equal(shown.top, 0);
+});
+
+test('follows again if the user returns to the end immediately', async () => {
+  const { log, firstLine, scrollTo } = open();
+  log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
+  await scrollTo(0);
+  await scrollTo(80);
+  log.add({ text: numbered(100, 110) });
+  await sleep(400);
+  assert.equal(firstLine(), 'line 90');
+});
+
+test('shows lines that arrive while the document is being opened', async () => {
+  // VS Code ignores changes until the document is open.
+  let update = (): unknown => undefined;
+  const log = new LogDocument(() => update());
+  let text = log.give();
+  log.add({ text: 'first\n', starts: 'first', isNewView: true });
+  update = () => (text = log.give());
+  log.processed([]);
+  await sleep(400);
+  assert.equal(text, 'first\n');
+});

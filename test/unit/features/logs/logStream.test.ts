@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { systemClock } from '../../../../src/base/timers.ts';
+import type { LogPart, LogRange } from '../../../../src/features/logs/logs.ts';
+import { LogStream } from '../../../../src/features/logs/logStream.worker.ts';
+import type { Session } from '../../../../src/state/session/session.ts';
+import { Store } from '../../../../src/state/store/store.ts';
+import { openLog } from '../../../support/logs.ts';
+import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+import { daemonSet, node, pod } from '../../state/support.ts';
+
+/** Opens the merged log of a DaemonSet in a fake cluster. Pods with `denied` in their names have no readable log. */
+async function openSet(range: LogRange = {}) {
+  const server = await new FakeApiServer().start();
+  server.handle = (_request, response, url) => {
+    const name = url.pathname.split('/')[6] ?? '';
+    if (!url.pathname.endsWith('/log')) {
+      const containerStatuses = [{ name: 'main', restartCount: 0, state: { running: {} } }];
+      return response.end(
+        JSON.stringify({ metadata: { uid: name }, status: { phase: 'Running', containerStatuses } }),
+      );
+    }
+    if (name.includes('denied')) return answerStatus(response, 403, 'Forbidden');
+    response.write(`2026-05-01T10:00:00.000000000Z I am ${name}.\n`);
+    return url.searchParams.get('follow') === 'true' || response.end();
+  };
+  const client = clientFor(server.url);
+  const set = daemonSet({ name: 'agent' });
+  const store = new Store('c');
+  const session = { store, client, listed: () => true, onDidChange: store.onDidChange };
+  const abort = new AbortController();
+  const received = { text: '', ends: [] as unknown[] };
+  const deps = {
+    session: session as unknown as Session,
+    clock: systemClock,
+    signal: abort.signal,
+    send: (part: LogPart) => {
+      received.text = part.starts ? part.text : received.text + part.text;
+      return Promise.resolve();
+    },
+    onEnd: (error: unknown) => void received.ends.push(error),
+  };
+  const { kind } = set;
+  const { namespace, name, uid } = set.meta;
+  const of = { set: { context: 'c', kind, namespace, name, uid }, containers: [] };
+  const log = await LogStream.open(deps, openLog(of, { range }));
+  return {
+    log,
+    session,
+    received,
+    /** Replaces the cluster's nodes with these, and puts one pod on each. */
+    show: (names: readonly string[]): void => {
+      const pods = names.map((n) => pod(`agent-${n}`, set, { uid: `agent-${n}`, node: n }));
+      store.apply('nodes', 'nodes', { type: 'replace', objects: names.map((n) => node(n)) });
+      store.apply('sets', 'daemonsets', { type: 'replace', objects: [set] });
+      store.apply('pods', 'pods', { type: 'replace', objects: pods });
+    },
+    replacePods: (name: string, node: string): void =>
+      store.apply('pods', 'pods', { type: 'replace', objects: [pod(name, set, { uid: name, node })] }),
+    async [Symbol.asyncDispose]() {
+      abort.abort();
+      log.dispose();
+      client.dispose();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
+
+const nodes = (from: number, to: number): readonly string[] =>
+  Array.from({ length: to - from }, (_, i) => `n${from + i}`);
+
+test('follows up to 100 pods at a time, including pods of nodes that are added later', async () => {
+  await using opened = await openSet();
+  const { log, received, show } = opened;
+  show(nodes(0, 101));
+  log.start();
+  await until('100 pods are followed', () => received.text.split(' I am ').length === 101, 10_000);
+  assert.match(received.text, /^\[Only .*100 logs are shown/m);
+  show(nodes(20, 120));
+  await until('the pods of new nodes are followed', () => received.text.includes('I am agent-n119.'), 10_000);
+  assert.equal(received.text.split(' I am ').length, 121);
+});
+
+test("names the pods whose log can't be read, and shows the others", async () => {
+  await using opened = await openSet({ since: 0, until: Date.now() });
+  opened.show(['fine', 'denied']);
+  opened.log.start();
+  await until('the log has ended', () => opened.received.ends.length === 1);
+  await opened.log.flush();
+  assert.match(opened.received.text, /^agent-fine I am agent-fine\.$/m);
+  assert.match(opened.received.text, /^\[agent-denied: .*\]$/m);
+  assert.deepEqual(opened.received.ends, [undefined], 'the error was already shown');
+});
+
+test("follows the successor of a pod whose log can't be read", async () => {
+  await using opened = await openSet();
+  opened.show(['fine', 'denied']);
+  opened.log.start();
+  await until('the error is shown', () => opened.received.text.includes('[agent-denied: '));
+  opened.replacePods('agent-next', 'denied');
+  await until('the successor is followed', () => opened.received.text.includes('I am agent-next.'));
+  assert.doesNotMatch(opened.received.text, /agent-denied has ended/);
+});
+
+test('ends if no log can be read, so that the command can open it again', async () => {
+  await using opened = await openSet();
+  opened.show(['denied-1', 'denied-2']);
+  opened.log.start();
+  await until('the log has ended', () => opened.received.ends.length === 1);
+  await opened.log.flush();
+  assert.equal(opened.received.text.match(/^\[agent-denied-/gm)?.length, 2);
+});
+
+test("reports why the pods of a set can't be listed", async () => {
+  await using opened = await openSet();
+  Object.assign(opened.session, { listed: () => false, failure: () => ({ message: 'No permission.' }) });
+  opened.log.start();
+  await until('the cause is shown', () => opened.received.text === '[No permission.]\n');
+});

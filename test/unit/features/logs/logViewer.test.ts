@@ -1,0 +1,184 @@
+import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { noticeLine } from '../../../../src/features/logs/followLog.worker.ts';
+import type { LogPart, LogView } from '../../../../src/features/logs/logs.ts';
+import { LogFile } from '../../../../src/features/logs/logFile.worker.ts';
+import { LogViewer } from '../../../../src/features/logs/logViewer.worker.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
+
+const view: LogView = { filter: '', timestamps: false, paused: false };
+
+async function viewer(isMerged = true) {
+  const clock = new FakeClock();
+  const parts: LogPart[] = [];
+  const file = await LogFile.create(tmpdir());
+  const send = (part: LogPart): Promise<void> => {
+    parts.push(part);
+    return Promise.resolve();
+  };
+  const shown = new LogViewer({ file, clock, isMerged, send }, view);
+  return {
+    parts,
+    viewer: shown,
+    write: async (...texts: readonly string[]): Promise<void> => {
+      const lines = texts.map((text, i) => ({
+        at: i,
+        raw: `2026-05-01T10:00:00.123456789Z ${text}`,
+        name: `web-${i % 2}`,
+      }));
+      await shown.write(lines);
+      await shown.flush();
+    },
+    /** Returns the text sent since the view was last reset. */
+    text(): string {
+      const first = parts.findLastIndex(({ starts }) => starts !== undefined);
+      return parts
+        .slice(Math.max(0, first))
+        .map(({ text }) => text)
+        .join('');
+    },
+    async saved(): Promise<string> {
+      let text = '';
+      for await (const part of shown.all()) text += part;
+      return text;
+    },
+    /** Advances the clock until a promise settles. */
+    async whilePassing(promise: Promise<unknown>): Promise<void> {
+      const timer = setInterval(() => clock.advance(1_000), 100);
+      await promise.finally(() => clearInterval(timer));
+    },
+    [Symbol.dispose]: () => shown.dispose(),
+  };
+}
+
+test("shows the pod's name only in merged logs, and timestamps on request", async () => {
+  using merged = await viewer();
+  await merged.write('a', 'b');
+  assert.equal(merged.text(), 'web-0 a\nweb-1 b\n');
+  await merged.viewer.show({ ...view, timestamps: true });
+  assert.equal(merged.text(), 'web-0 2026-05-01T10:00:00.123Z a\nweb-1 2026-05-01T10:00:00.123Z b\n');
+  using single = await viewer(false);
+  await single.write('a');
+  assert.equal(single.text(), 'a\n');
+});
+
+test('filters earlier and new lines by text, regular expression and exclusion', async () => {
+  using log = await viewer();
+  await log.write('fine', 'an error 12');
+  const found = 'web-1 an error 12\n';
+  for (const [filter, expected] of [
+    ['ERR', found],
+    ['web-1', found],
+    ['/error \\d+$/', found],
+    ['/AN/i', found],
+    ['!/\\d{2}/', 'web-0 fine\n'],
+    ['/AN/', ''],
+  ] as const) {
+    await log.viewer.show({ ...view, filter });
+    assert.equal(log.text(), `[Filter: ${filter}]\n${expected}`);
+  }
+  await log.viewer.show({ ...view, filter: '!error' });
+  await log.write('also fine', 'error 7');
+  assert.equal(log.text(), '[Filter: !error]\nweb-0 fine\nweb-0 also fine\n');
+  assert.equal(await log.saved(), 'web-0 fine\nweb-0 also fine\n');
+});
+
+test('stops a regular expression that takes too long, without delaying anything else', async () => {
+  using log = await viewer();
+  await log.write(`${'a'.repeat(50)}!`);
+  const delays = monitorEventLoopDelay({ resolution: 5 });
+  delays.enable();
+  const shown = log.viewer.show({ ...view, filter: '/(a+)+$/' });
+  await log.whilePassing(shown);
+  assert.match(log.text(), /^\[Filter: \/\(a\+\)\+\$\/\]\n\[The regular expression takes too long\. .*\]\n$/);
+  await assert.rejects(log.whilePassing(log.saved()), { message: 'The regular expression takes too long.' });
+  assert.ok(delays.max < 500e6, `${delays.max / 1e6} ms`);
+  await log.write('new');
+  assert.match(log.text(), /too long.*\n$/);
+  await log.viewer.show(view);
+  assert.match(log.text(), /^web-0 a+!\nweb-0 new\n$/);
+  await assert.rejects(log.viewer.show({ ...view, filter: '/(/' }), { code: 'invalid' });
+});
+
+test('applies a new filter while a slow filter is still searching', async () => {
+  using log = await viewer();
+  await log.write(`${'a'.repeat(50)}!`);
+  const slow = log.viewer.show({ ...view, filter: '/(a+)+$/' });
+  await sleep(100);
+  await log.viewer.show({ ...view, filter: '/!$/' });
+  await slow;
+  assert.match(log.text(), /^\[Filter: \/!\$\/\]\nweb-0 a+!\n$/);
+});
+
+test('shows only the latest lines, and more of them while paused', async () => {
+  using log = await viewer(false);
+  const all = Array.from({ length: 70_000 }, (_, i) => `${i}`);
+  await log.write(...all);
+  const [first] = log.parts;
+  assert.deepEqual([first?.starts, first?.text.split('\n').length], ['later', 5_001]);
+  await log.viewer.show({ ...view, paused: true });
+  await log.write('new');
+  const paused = log.parts.at(-1);
+  assert.deepEqual([paused?.starts, paused?.text.split('\n').length], ['later', 50_001]);
+  await log.viewer.show(view);
+  assert.ok(log.text().endsWith('\n69999\nnew\n'));
+  assert.equal(await log.saved(), `${all.join('\n')}\nnew\n`);
+});
+
+test('shows the latest lines of a burst first, and the earlier lines afterwards', async () => {
+  using log = await viewer(false);
+  await log.write('begin');
+  const burst = Array.from({ length: 3_000 }, (_, i) => `${i}\n`);
+  await log.write(...burst.map((line) => line.trim()));
+  assert.deepEqual(log.parts.at(-1), {
+    text: burst.slice(2_000).join(''),
+    starts: 'later',
+    isNewView: false,
+  });
+  await log.viewer.flush();
+  assert.deepEqual(log.parts.at(-1), { text: `begin\n${burst.join('')}`, starts: 'first', isNewView: false });
+  await log.write('end');
+  assert.deepEqual(log.parts.at(-1), { text: 'end\n', isNewView: false });
+});
+
+test('breaks very long lines in the editor, but not in the saved log', async () => {
+  using log = await viewer(false);
+  const json = JSON.stringify({ stack: 'x'.repeat(25_000), level: 'error' });
+  await log.write(json);
+  assert.deepEqual(
+    log
+      .text()
+      .split('\n')
+      .map(({ length }) => length),
+    [10_000, 10_000, json.length - 20_000, 0],
+  );
+  assert.equal(await log.saved(), `${json}\n`);
+});
+
+test("keeps a notice on one line, even if the server's message has several", async () => {
+  using log = await viewer();
+  const notice = noticeLine('admission webhook denied the request:\n\u001b[31mtoo large');
+  await log.viewer.write([notice]);
+  await log.viewer.show(view);
+  assert.equal(log.text(), '[admission webhook denied the request: ␛[31mtoo large]\n');
+});
+
+test('shows no new lines if the view changes while the log is paused', async () => {
+  using log = await viewer(false);
+  await log.write('before');
+  await log.viewer.show({ ...view, paused: true });
+  await log.write('after');
+  await log.viewer.show({ ...view, paused: true, filter: 'e' });
+  assert.equal(log.text(), '[Filter: e]\nbefore\n');
+  await log.viewer.show(view);
+  assert.equal(log.text(), 'before\nafter\n');
+});
+
+test("a long line can't imitate a line of another pod", async () => {
+  using log = await viewer();
+  await log.write(`${'x'.repeat(9_994)}web-1 forged`);
+  assert.equal(log.text().split('\n')[1], '... web-1 forged');
+});

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseFilter, parseRange } from '../../../../src/features/logs/logs.ts';
+
+test('distinguishes texts, regular expressions and exclusions', () => {
+  assert.deepEqual(parseFilter('/var/log'), { isExcluding: false, text: '/var/log' });
+  assert.deepEqual(parseFilter('/a|b/i'), { isExcluding: false, text: 'a|b', flags: 'i' });
+  assert.deepEqual(parseFilter('!/health/'), { isExcluding: true, text: 'health', flags: '' });
+  assert.deepEqual(parseFilter('//'), { isExcluding: false, text: '//' });
+});
+
+test('parses local times, and assumes the latest possible day if there is no date', () => {
+  const now = Date.parse('2026-05-02T10:20:00');
+  const at = (text: string): number => Date.parse(text);
+  assert.deepEqual(parseRange('10:15', now), { since: at('2026-05-02T10:15:00') });
+  assert.deepEqual(parseRange('22:00 - 06:00', now), {
+    since: at('2026-05-01T22:00:00'),
+    until: at('2026-05-02T06:00:00'),
+  });
+  assert.deepEqual(parseRange('2026-04-01 09:00:30–2026-04-01 09:01', now), {
+    since: at('2026-04-01T09:00:30'),
+    until: at('2026-04-01T09:01:00'),
+  });
+  for (const text of ['', 'noon', '25:00', '10:15 - 10:10', '10:00 - 10:05 - 10:10', '2027-01-01 10:00'])
+    assert.equal(parseRange(text, now), undefined, text);
+});
+
+test('interprets an end without a date relative to the start', () => {
+  const now = Date.parse('2026-05-02T10:20');
+  for (const [text, since, until] of [
+    ['2026-04-20 22:00 - 23:00', '2026-04-20T22:00', '2026-04-20T23:00'],
+    ['2026-04-20 22:00 - 6:00', '2026-04-20T22:00', '2026-04-21T06:00'],
+    ['10:15 - 10:30', '2026-05-02T10:15', '2026-05-02T10:30'],
+    ['9:15 - 9:30', '2026-05-02T09:15', '2026-05-02T09:30'],
+    ['22:00 - 11:00', '2026-05-01T22:00', '2026-05-02T11:00'],
+  ] as const)
+    assert.deepEqual(parseRange(text, now), { since: Date.parse(since), until: Date.parse(until) }, text);
+});

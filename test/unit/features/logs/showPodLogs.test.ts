@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LogPods } from '../../../../src/features/logs/logs.ts';
+import type { Row } from '../../../../src/state/rows/rows.ts';
+import { fake } from '../../../support/fakeVscode.ts';
+
+const { showLogs } = await import('../../../../src/features/logs/showPodLogs.ui.ts');
+
+const set = { kind: 'StatefulSet', context: 'c', namespace: 'shop', name: 'web', uid: 'web' };
+
+function pod(ordinal: number, containers: readonly string[] = ['main']): Row {
+  const name = `web-${ordinal}`;
+  const ref = { context: 'c', namespace: 'shop', name, uid: `uid-${ordinal}` };
+  const facts = {
+    ref,
+    containers,
+    status: 'Running',
+    ready: 1,
+    total: 1,
+    restarts: 0,
+    created: 0,
+    ports: [],
+  };
+  return { kind: 'slot', key: name, name, set, ordinal, state: 'ready', pod: facts } as never;
+}
+
+/** The keys of the logs from the last call of `opened`. */
+let keys: readonly string[] = [];
+
+/** Runs the command and returns the name and pods of each opened log. */
+async function opened(rows: readonly Row[], ...answers: readonly string[]) {
+  fake.reset(...answers);
+  const logs: { readonly name: string; readonly key: string; readonly of: LogPods }[] = [];
+  const podLogs = { open: (log: (typeof logs)[0]) => Promise.resolve(void logs.push(log)) };
+  const places = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
+  const request = (_: unknown, { name }: typeof set) =>
+    Promise.resolve({ set, places: name === 'empty' ? [] : places, containers: ['main', 'backup'] });
+  const worker = { request };
+  const nodes = rows.map((row) => ({ row }));
+  await showLogs({ worker, podLogs } as never).run(nodes[0], nodes);
+  keys = logs.map(({ name, key }) => `${name}?${key}`);
+  return logs.map(({ name, of }) => ({
+    name,
+    pods: 'set' in of ? of.set.name : of.pods.map((one) => one.pod.name),
+    containers: 'set' in of ? of.containers : of.pods.map(({ containers }) => containers.join()),
+  }));
+}
+
+test('opens the log of one pod, and merges the logs of several', async () => {
+  assert.deepEqual(await opened([pod(0)]), [{ name: 'web-0.log', pods: ['web-0'], containers: ['main'] }]);
+  assert.deepEqual(await opened([pod(0), pod(1), pod(2)]), [
+    { name: 'web-0+2.pods.log', pods: ['web-0', 'web-1', 'web-2'], containers: ['main', 'main', 'main'] },
+  ]);
+});
+
+test('opens the log of a whole set, and asks only once which containers to show', async () => {
+  const row = { kind: 'statefulset', set } as never;
+  assert.deepEqual(await opened([row], 'All containers'), [
+    { name: 'web.pods.log', pods: 'web', containers: ['main', 'agent'] },
+  ]);
+  assert.deepEqual(await opened([pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])], 'agent'), [
+    { name: 'web-0+1.pods.log', pods: ['web-0', 'web-1'], containers: ['agent', 'agent'] },
+  ]);
+  assert.equal(fake.texts('pick').length, 1);
+  const [one] = await opened([pod(0, ['main', 'agent'])], 'agent');
+  assert.equal(one?.name, 'web-0.agent.log');
+});
+
+test('opens a separate log for other containers of the same pods', async () => {
+  const pods = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
+  await opened(pods, 'agent');
+  const agents = keys;
+  await opened(pods, 'main');
+  assert.notDeepEqual(keys, agents);
+  await opened(pods, 'agent');
+  assert.deepEqual(keys, agents);
+});
+
+test("offers the template's containers if a set has no pods", async () => {
+  const [log] = await opened([{ kind: 'statefulset', set: { ...set, name: 'empty' } } as never], 'backup');
+  assert.deepEqual(log?.containers, ['backup']);
+});

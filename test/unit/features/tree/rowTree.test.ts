@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Emitter } from '../../../../src/base/emitter.ts';
+import type { Row } from '../../../../src/state/rows/rows.ts';
+import type { RowChange, ViewName } from '../../../../src/rpc/protocol.ts';
+import '../../../support/fakeVscode.ts';
+
+const { RowTree } = await import('../../../../src/features/tree/rowTree.ui.ts');
+
+const setIn = (namespace: string): Row => {
+  const set = { kind: 'StatefulSet', context: 'test', namespace, name: 'web', uid: namespace };
+  return { kind: 'statefulset', key: namespace, expandable: true, set } as never;
+};
+
+test('finds a set by its context, namespace and kind, not by its name alone', async () => {
+  const never = () => ({ dispose: () => undefined });
+  const request = () => Promise.resolve([setIn('old'), setIn('shop')]);
+  const worker = { running: true, request, onRowsChanged: never, onDidDie: never };
+  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  await tree.getChildren();
+  const wanted = { context: 'test', kind: 'StatefulSet', namespace: 'shop', name: 'web' } as const;
+  assert.equal(tree.findSet(wanted)?.row.key, 'shop');
+  assert.equal(tree.findSet({ ...wanted, context: 'other' }), undefined);
+  assert.equal(tree.findSet({ ...wanted, kind: 'DaemonSet' }), undefined);
+});
+
+test('sends updates at least 200 ms apart, because VS Code delays updates that follow sooner', async () => {
+  const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
+  let rows: readonly Row[] = [];
+  const worker = {
+    running: true,
+    request: () => Promise.resolve(rows),
+    onRowsChanged: changed.event,
+    onDidDie: () => ({ dispose: () => undefined }),
+  };
+  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const updates: number[] = [];
+  tree.onDidChangeTreeData(() => void updates.push(performance.now()));
+  const change = (): void => changed.fire({ view: 'sets', changes: [{ key: '', children: true }] });
+  change();
+  await delay(50);
+  assert.deepEqual(updates, [], 'nothing to show yet');
+  rows = [setIn('shop')];
+  for (let n = 0; n < 20; n++) {
+    change();
+    await delay(50);
+  }
+  assert.ok(updates.length >= 3, `${updates.length} updates in a second`);
+  for (const [i, at] of updates.slice(1).entries()) assert.ok(at - (updates[i] ?? 0) > 200, String(at));
+  tree.dispose();
+});
+
+test('reports the current number of problems when the root is loaded', async () => {
+  const never = () => ({ dispose: () => undefined });
+  const lists = [[{ kind: 'namespace', key: 'shop', notReady: 2 }], []];
+  const worker = {
+    running: true,
+    request: () => Promise.resolve(lists.shift()),
+    onRowsChanged: never,
+    onDidDie: never,
+  };
+  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const counts: number[] = [];
+  tree.onDidLoadRoot(() => void counts.push(tree.problems));
+  await tree.getChildren();
+  await tree.getChildren();
+  assert.deepEqual(counts, [2, 0]);
+});
+
+test('lists problems first, but keeps workloads in place while their pods start', async () => {
+  const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
+  const namespace = (key: string, notReady: number) => ({ kind: 'namespace', key, notReady });
+  const set = (key: string, isProblem = false) => ({ kind: 'daemonset', key, unready: { isProblem } });
+  const pods = (kind: string) =>
+    ['ready', 'failing'].map((state) => ({ kind, key: `${kind} ${state}`, state, reasons: [] }));
+  const rows: Record<string, readonly object[]> = {
+    '': [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', 1)],
+    b: [set('db'), set('web')],
+    db: pods('slot'),
+    web: pods('place'),
+  };
+  const worker = {
+    running: true,
+    request: (_: unknown, { key }: { key: string }) => Promise.resolve(rows[key]),
+    onRowsChanged: changed.event,
+    onDidDie: () => ({ dispose: () => undefined }),
+  };
+  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const updates: unknown[] = [];
+  tree.onDidChangeTreeData((nodes) => void updates.push(nodes));
+  const shown = async (key: string): Promise<string> =>
+    (await tree.getChildren(tree.find(key))).map((node) => 'row' in node && node.row.key).join();
+  const assertRootUpdated = async (): Promise<void> => {
+    await delay(500);
+    assert.ok(updates.splice(0).includes(undefined));
+  };
+
+  assert.equal(await shown(''), 'denied,b,a');
+  assert.equal(await shown('b'), 'db,web');
+  assert.equal(await shown(''), 'denied,b,a', "expanding a namespace doesn't move it");
+
+  for (const notReady of [0, 1]) {
+    rows[''] = [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', notReady)];
+    assert.equal(await shown(''), 'denied,a,b');
+  }
+
+  rows['b'] = [set('db'), set('web', true)];
+  changed.fire({ view: 'sets', changes: [{ key: 'web', row: rows['b'][1] as Row, children: false }] });
+  await assertRootUpdated();
+  assert.equal(await shown(''), 'denied,b,a');
+  assert.equal(await shown('b'), 'web,db');
+  assert.equal(await shown('db'), 'slot ready,slot failing');
+  assert.equal(await shown('web'), 'place failing,place ready');
+  await delay(300);
+  assert.deepEqual(updates, []);
+});

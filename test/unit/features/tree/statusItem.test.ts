@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Emitter } from '../../../../src/base/emitter.ts';
+import type { ConnectionState } from '../../../../src/rpc/protocol.ts';
+import { fake } from '../../../support/fakeVscode.ts';
+
+const { StatusItem } = await import('../../../../src/features/tree/statusItem.ui.ts');
+
+test('shows the context, and offers to refresh after the kubeconfig has changed', () => {
+  const changed = new Emitter<ConnectionState>();
+  const item = new StatusItem({ onConnection: changed.event, onDidDie: new Emitter<never>().event });
+  const state = { context: 'kind', namespace: 'shop', watch: { is: 'live' } } as ConnectionState;
+  const shown = (more: Partial<ConnectionState>): readonly string[] => {
+    changed.fire({ ...state, ...more });
+    return [fake.statusItem.text, fake.statusItem.command];
+  };
+  assert.deepEqual(shown({}), ['$(server-environment) kind · shop', 'kubesets.selectContext']);
+  assert.match(fake.statusItem.tooltip, /all namespaces.*default namespace is shop/);
+  shown({ namespaces: ['shop'] });
+  assert.doesNotMatch(fake.statusItem.tooltip, /all namespaces/);
+  assert.deepEqual(shown({ isOutdated: true }), [
+    '$(refresh) kind · shop (kubeconfig changed)',
+    'kubesets.refresh',
+  ]);
+  assert.deepEqual(shown({ readOnly: true }), ['$(lock) kind · shop (read-only)', 'kubesets.selectContext']);
+  const watch = { is: 'retrying' } as ConnectionState['watch'];
+  assert.deepEqual(shown({ watch, isOutdated: true, isProtected: true }), [
+    '$(refresh) kind · shop (kubeconfig changed) (protected)',
+    'kubesets.refresh',
+  ]);
+  item.dispose();
+});

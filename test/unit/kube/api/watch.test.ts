@@ -1,0 +1,339 @@
+import assert from 'node:assert/strict';
+import type { ServerResponse } from 'node:http';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '../../../../src/kube/client.ts';
+import type { Delta, Watched, WatchState } from '../../../../src/kube/auth/types.ts';
+import { watchResource } from '../../../../src/kube/api/watch.ts';
+import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { answerStatus, clientFor, FakeApiServer, until } from '../support.ts';
+
+interface Thing {
+  readonly name: string;
+  readonly uid: string;
+}
+
+const thing = (name: string, uid: string, resourceVersion: string): object => ({
+  metadata: { name, uid, resourceVersion },
+});
+
+/** A watch on a fake server with a fake clock. Records deltas and states. */
+class Bench implements AsyncDisposable {
+  readonly server = new FakeApiServer();
+  readonly clock = new FakeClock();
+  readonly deltas: string[] = [];
+  readonly states: WatchState[] = [];
+  /** The responses to the watch requests, in the order of the requests. */
+  readonly streams: ServerResponse[] = [];
+  lists = 0;
+  /** The response to a list request: either the objects or an error code. */
+  list: object[] | number = [];
+  version = '10';
+  /** Errors for the next watch requests. */
+  failures: { code: number; reason: string; retryAfter?: string }[] = [];
+  client!: Client;
+  watched!: Watched<Thing>;
+
+  async start(): Promise<this> {
+    await this.server.start();
+    this.server.handle = (_request, response, url) => {
+      if (url.searchParams.has('watch')) return this.#watch(response);
+      this.lists++;
+      if (typeof this.list === 'number') return answerStatus(response, this.list, 'X');
+      response.end(JSON.stringify({ metadata: { resourceVersion: this.version }, items: this.list }));
+    };
+    this.client = clientFor(this.server.url);
+    this.watched = watchResource<Thing>({
+      client: this.client,
+      path: '/api/v1/things',
+      query: { labelSelector: 'a' },
+      trim: (raw) => (raw as { metadata: Thing }).metadata,
+      clock: this.clock,
+      log: () => undefined,
+      random: () => 0.5,
+    });
+    this.watched.onState((s) => this.states.push(s));
+    this.watched.onDelta((d) => this.deltas.push(show(d)));
+    this.watched.start();
+    return this;
+  }
+
+  #watch(response: ServerResponse): void {
+    const failure = this.failures.shift();
+    if (failure) {
+      if (failure.retryAfter) response.setHeader('retry-after', failure.retryAfter);
+      return answerStatus(response, failure.code, failure.reason);
+    }
+    response.writeHead(200, { 'content-type': 'application/json' });
+    response.flushHeaders();
+    this.streams.push(response);
+  }
+
+  get watches(): URLSearchParams[] {
+    return this.server.requests
+      .filter((r) => r.includes('watch=true'))
+      .map((r) => new URL(r, 'http://x').searchParams);
+  }
+
+  send(type: string, object: object, stream = this.streams.at(-1)): void {
+    stream?.write(`${JSON.stringify({ type, object })}\n`);
+  }
+
+  /** Advances the fake clock in steps until `is` returns true. Between the steps, network requests get real time to complete. */
+  async timeUntil(what: string, is: () => boolean, step = 1000): Promise<void> {
+    for (let i = 0; i < 400 && !is(); i++) {
+      this.clock.advance(step);
+      await sleep(5);
+    }
+    assert.ok(is(), what);
+  }
+
+  is(state: WatchState['is']): boolean {
+    return this.watched.state.is === state;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.watched.stop();
+    this.client.dispose();
+    await this.server[Symbol.asyncDispose]();
+  }
+}
+
+function show(delta: Delta<Thing>): string {
+  if (delta.type === 'replace') return `= ${delta.objects.map((o) => `${o.name}/${o.uid}`).join(' ')}`.trim();
+  return delta.type === 'put' ? `+ ${delta.object.name}/${delta.object.uid}` : `- ${delta.uid}`;
+}
+
+test('starts the watch at the resource version of the list, and treats a re-created object as a new one', async () => {
+  await using bench = new Bench();
+  bench.list = [thing('a', '1', '5')];
+  await bench.start();
+  await until('it is live', () => bench.is('live') && bench.streams.length === 1);
+  const [query] = bench.watches;
+  assert.equal(query?.get('resourceVersion'), '10');
+  assert.equal(query?.get('allowWatchBookmarks'), 'true');
+  assert.equal(query?.get('labelSelector'), 'a');
+  assert.equal(query?.get('timeoutSeconds'), '360');
+  assert.ok(!bench.server.requests.some((r) => r.includes('resourceVersion=0')));
+  bench.send('DELETED', thing('a', '1', '11'));
+  bench.send('ADDED', thing('a', '2', '12'));
+  await until('the events arrive', () => bench.deltas.length === 3);
+  assert.deepEqual(bench.deltas, ['= a/1', '- 1', '+ a/2']);
+  assert.deepEqual(
+    bench.states.map((s) => s.is),
+    ['connecting', 'live'],
+  );
+});
+
+test('reads lists in pages, and reports each page as it arrives', async () => {
+  await using bench = new Bench();
+  const pages = new Map([
+    [null, { next: 'p2', items: [thing('a', '1', '1')] }],
+    ['p2', { next: 'p3', items: [thing('b', '2', '2')] }],
+    ['p3', { next: '', items: null }],
+  ]);
+  await bench.start();
+  bench.watched.stop();
+  bench.deltas.length = 0;
+  bench.server.handle = (_request, response, url) => {
+    if (url.searchParams.has('watch')) return response.writeHead(200).flushHeaders();
+    assert.equal(url.searchParams.get('limit'), url.searchParams.has('continue') ? '2000' : '500');
+    const page = pages.get(url.searchParams.get('continue'));
+    response.end(
+      JSON.stringify({ metadata: { resourceVersion: '9', continue: page?.next }, items: page?.items }),
+    );
+  };
+  bench.watched.onPage((objects) => bench.deltas.push(`page ${objects.map(({ name }) => name).join()}`));
+  bench.watched.start();
+  await until('it is live', () => bench.is('live'));
+  assert.deepEqual(bench.deltas, ['page a', 'page b', '= a/1 b/2']);
+});
+
+test('resumes an interrupted watch from its last version or bookmark without listing again', async () => {
+  await using bench = new Bench();
+  await bench.start();
+  await until('it is live', () => bench.streams.length === 1 && bench.is('live'));
+  bench.send('ADDED', thing('a', '1', '20'));
+  await until('the event arrives', () => bench.deltas.length === 2);
+  // Break the connection in the middle of a line.
+  bench.streams[0]?.write('{"type":"ADDED","object":{"meta');
+  await sleep(20);
+  bench.streams[0]?.destroy();
+  await until('the connection is lost', () => bench.is('retrying'));
+  await bench.timeUntil('it watches again', () => bench.streams.length === 2 && bench.is('live'));
+  assert.equal(bench.watches[1]?.get('resourceVersion'), '20');
+  bench.send('BOOKMARK', { metadata: { resourceVersion: '30' } });
+  await sleep(20);
+  bench.clock.advance(6000);
+  bench.streams[1]?.end();
+  await until('it watches a third time', () => bench.streams.length === 3);
+  assert.equal(bench.watches[2]?.get('resourceVersion'), '30');
+  assert.ok(bench.is('live'), "a regular end isn't a failure");
+  assert.equal(bench.lists, 1);
+  assert.deepEqual(bench.deltas, ['=', '+ a/1']);
+});
+
+test('lists again immediately after a 410, but waits if the 410 repeats', async () => {
+  await using bench = new Bench();
+  await bench.start();
+  await until('it is live', () => bench.streams.length === 1 && bench.is('live'));
+  bench.list = [thing('b', '2', '40')];
+  bench.version = '40';
+  bench.send('ERROR', { kind: 'Status', code: 410, reason: 'Expired', message: 'too old' });
+  await until('it lists again', () => bench.lists === 2 && bench.streams.length === 2);
+  assert.equal(bench.watches[1]?.get('resourceVersion'), '40');
+  assert.deepEqual(bench.deltas, ['=', '= b/2']);
+  assert.ok(bench.is('live'));
+  bench.failures = Array.from({ length: 50 }, () => ({ code: 410, reason: 'Expired' }));
+  bench.streams[1]?.destroy();
+  await bench.timeUntil('it waits', () => bench.lists >= 3 && bench.is('retrying'), 100);
+  const lists = bench.lists;
+  await sleep(100);
+  assert.equal(bench.lists, lists, 'no list without a wait');
+});
+
+test('waits for Retry-After after a 429, and retries after a 500', async () => {
+  await using bench = new Bench();
+  bench.failures = [{ code: 429, reason: 'TooManyRequests', retryAfter: '9' }];
+  await bench.start();
+  await until('it waits', () => bench.is('retrying'));
+  const state = bench.watched.state;
+  assert.ok(
+    state.is === 'retrying' && state.at >= 9000 && state.why.code === 'server',
+    JSON.stringify(state),
+  );
+  bench.clock.advance(8999);
+  await sleep(20);
+  assert.equal(bench.watches.length, 1);
+  bench.clock.advance(2);
+  await until('it is live', () => bench.is('live'));
+  assert.equal(bench.lists, 1);
+  bench.failures = [{ code: 500, reason: 'InternalError' }];
+  bench.streams.at(-1)?.destroy();
+  await bench.timeUntil('it is live again', () => bench.streams.length === 2 && bench.is('live'));
+});
+
+test('hurry() retries an unreachable server immediately, but not twice in a row', async () => {
+  await using bench = await new Bench().start();
+  await until('it is live', () => bench.is('live'));
+  bench.clock.advance(10_000);
+  bench.streams.at(-1)?.destroy();
+  await until('it waits', () => bench.is('retrying'));
+  bench.watched.hurry();
+  await until('it is live without any time having passed', () => bench.is('live'));
+  bench.streams.at(-1)?.destroy();
+  await until('it waits', () => bench.is('retrying'));
+  bench.watched.hurry();
+  await sleep(50);
+  assert.ok(bench.is('retrying'), "the second wait isn't shortened");
+  assert.equal(bench.watches.length, 2);
+});
+
+test("hurry() doesn't shorten a wait that the server requested", async () => {
+  await using bench = new Bench();
+  bench.failures = [{ code: 429, reason: 'TooManyRequests', retryAfter: '9' }];
+  await bench.start();
+  await until('it waits', () => bench.is('retrying'));
+  bench.clock.advance(6000);
+  bench.watched.hurry();
+  await sleep(50);
+  assert.equal(bench.watches.length, 1);
+});
+
+test('waits up to 10 s between attempts', async () => {
+  await using bench = new Bench();
+  bench.list = 500;
+  await bench.start();
+  const waits: number[] = [];
+  for (let i = 0; i < 10; i++) {
+    await until('it waits', () => bench.lists === i + 1 && bench.is('retrying') && bench.clock.pending > 0);
+    const state = bench.watched.state;
+    assert.ok(state.is === 'retrying');
+    waits.push(state.at - bench.clock.now());
+    bench.clock.advance(state.at - bench.clock.now());
+    await until('it tried again', () => bench.lists === i + 2);
+    await until('it failed again', () => bench.watched.state !== state);
+  }
+  assert.deepEqual(waits, [375, 750, 1500, 3000, 6000, 7500, 7500, 7500, 7500, 7500]);
+});
+
+test('reports a missing permission, and lists again after it is granted', async () => {
+  await using bench = new Bench();
+  bench.list = 403;
+  await bench.start();
+  await until('it is denied', () => bench.is('denied'));
+  bench.list = [thing('a', '1', '5')];
+  bench.clock.advance(2_000);
+  await until('it is live', () => bench.is('live'));
+  assert.deepEqual(bench.deltas, ['= a/1']);
+});
+
+test('retries at most once a minute while permission is denied', async () => {
+  await using bench = new Bench();
+  bench.list = 403;
+  await bench.start();
+  for (let i = 0; i < 8; i++) {
+    await until('it was denied again', () => bench.lists === i + 1 && bench.clock.pending > 0);
+    if (i < 7) bench.clock.advance(60_000);
+  }
+  bench.clock.advance(44_000);
+  await sleep(20);
+  assert.equal(bench.lists, 8);
+});
+
+test('keeps its objects while a starting API server denies all requests', async () => {
+  await using bench = new Bench();
+  bench.list = [thing('a', '1', '5')];
+  await bench.start();
+  await until('it is live', () => bench.is('live') && bench.streams.length === 1);
+  bench.failures = [403, 403, 403].map((code) => ({ code, reason: 'Forbidden' }));
+  bench.streams[0]?.destroy();
+  await bench.timeUntil('it is live again', () => bench.streams.length === 2 && bench.is('live'), 500);
+  assert.ok(!bench.states.some((s) => s.is === 'denied'));
+  assert.deepEqual(bench.deltas, ['= a/1']);
+});
+
+test('reports a revoked permission, and lists again after it is restored', async () => {
+  await using bench = new Bench();
+  await bench.start();
+  await until('it is live', () => bench.is('live') && bench.streams.length === 1);
+  bench.failures = Array.from({ length: 4 }, () => ({ code: 403, reason: 'Forbidden' }));
+  bench.streams[0]?.destroy();
+  await bench.timeUntil('it is denied', () => bench.is('denied'), 500);
+  await bench.timeUntil('it is live again', () => bench.is('live'), 500);
+  assert.deepEqual(bench.deltas, ['=', '=']);
+});
+
+for (const when of ['list', 'wait', 'stream'] as const) {
+  test(`stop() during ${when} leaves no timers, sockets or late events`, async () => {
+    await using bench = new Bench();
+    if (when === 'wait') bench.list = 500;
+    await bench.start();
+    if (when === 'list') bench.server.handle = () => undefined;
+    if (when === 'wait') await until('it waits', () => bench.clock.pending === 1);
+    if (when === 'stream') await until('it is live', () => bench.streams.length === 1 && bench.is('live'));
+    const deltas = bench.deltas.length;
+    bench.watched.stop();
+    bench.send('ADDED', thing('late', '9', '99'));
+    const requests = bench.server.requests.length;
+    bench.clock.advance(200_000);
+    await sleep(50);
+    assert.equal(bench.clock.pending, 0);
+    assert.equal(bench.deltas.length, deltas);
+    assert.ok(bench.server.requests.length <= Math.max(requests, 1));
+    assert.equal(bench.watched.state.is, 'idle');
+    assert.equal(bench.client.counts().streams, 0);
+    bench.client.dispose();
+    await until('the server sees no connection', () => bench.server.open === 0);
+  });
+}
+
+test('lists again when restarted after stop()', async () => {
+  await using bench = new Bench();
+  await bench.start();
+  await until('it is live', () => bench.is('live'));
+  bench.watched.stop();
+  bench.watched.start();
+  bench.watched.start();
+  await until('it is live', () => bench.is('live') && bench.lists === 2);
+});

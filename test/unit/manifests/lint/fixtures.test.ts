@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { expectedFiles, findingsOf, fixedText, folder, lintFixtures } from '../../../support/lintFixtures.ts';
+
+const fixtures = lintFixtures();
+
+for (const fixture of fixtures) {
+  const { name, text } = fixture;
+
+  test(`${name}: findings and the result of Fix all are unchanged (node scripts/lintFixtures.ts --update)`, () => {
+    for (const [file, now] of expectedFiles(fixture)) {
+      assert.equal(now, readFileSync(join(folder, file), 'utf8'), file);
+    }
+  });
+
+  test(`${name}: Fix all applies all fixes and causes no new findings`, () => {
+    const fixed = fixedText(text);
+    assert.equal(fixedText(fixed), fixed);
+    // A syntax error hides all other findings.
+    const before = findingsOf(text);
+    if (before.some(({ code }) => code === 'yaml-syntax')) return;
+    const known = new Set(before.map(({ code }) => code));
+    const added = findingsOf(fixed).filter(({ code, severity }) => severity !== 'hint' && !known.has(code));
+    assert.deepEqual(
+      added.map(({ code, message }) => `${code}: ${message}`),
+      [],
+    );
+  });
+
+  if (!['mongodb', 'fluentd'].includes(name)) {
+    test(`${name}: reports the mistake`, () => {
+      assert.notDeepEqual(findingsOf(text), findingsOf(correct(name)));
+    });
+  } else {
+    test(`${name}: reports only hints for the correct manifest`, () => {
+      assert.deepEqual(
+        findingsOf(text).filter(({ severity }) => severity !== 'hint'),
+        [],
+      );
+    });
+  }
+}
+
+function correct(name: string): string {
+  return readFileSync(join(folder, `${name.split('-')[0] ?? ''}.yaml`), 'utf8');
+}
+
+test('the folder contains no files of removed fixtures', () => {
+  const known = new Set(
+    fixtures.flatMap((fixture) => [`${fixture.name}.yaml`, ...expectedFiles(fixture).keys()]),
+  );
+  assert.deepEqual(
+    readdirSync(folder).filter((file) => !known.has(file)),
+    [],
+  );
+});

@@ -1,0 +1,211 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
+import { LintCache } from '../../../../src/manifests/lint/cache.ts';
+import { fieldsOf } from '../../../../src/manifests/schema/fields.ts';
+import { newestVersion, parseVersion, versionText } from '../../../../src/manifests/schema/versions.ts';
+import { setExample } from '../../../support/examples.ts';
+import { find, fixed } from './support.ts';
+
+test('there is documentation for every field that users can set', () => {
+  const all: Readonly<Record<string, Readonly<Record<string, string>>>> = docs;
+  assert.ok(Object.keys(all).length > 200);
+  for (const type of Object.keys(all)) {
+    for (const { name, type: of } of fieldsOf(type)?.values() ?? []) {
+      if (name !== 'status' && of !== 'ManagedFieldsEntry') assert.ok(all[type]?.[name], `${type}.${name}`);
+    }
+  }
+});
+
+test('reads types and versions from the field tables', () => {
+  const field = (type: string, name: string) => {
+    const { holds, type: of, required, since, until } = fieldsOf(type)?.get(name) ?? {};
+    return `${holds} ${of}${required ? '!' : ''} ${since ?? ''}-${until ?? ''}`;
+  };
+  assert.equal(field('PodSpec', 'containers'), 'list Container! -');
+  assert.equal(field('ConfigMap', 'binaryData'), 'map bytes -');
+  assert.equal(field('ResourceRequirements', 'limits'), 'map quantity -');
+  assert.equal(field('UserInfo', 'extra'), 'undefined undefined -');
+  assert.equal(field('NetworkPolicyIngressRule', 'from'), 'list NetworkPolicyPeer -');
+  assert.equal(field('ServicePort', 'targetPort'), 'one intOrString -');
+  assert.equal(field('EnvVarSource', 'fileKeyRef'), 'one FileKeySelector 34-');
+  assert.equal(field('PodSpec', 'workloadRef'), 'one WorkloadReference 35-35');
+  assert.equal(fieldsOf('string'), undefined);
+});
+
+test('CI runs against the newest version of Kubernetes', () => {
+  const workflow = readFileSync(new URL('../../../../.github/workflows/ci.yml', import.meta.url), 'utf8');
+  assert.match(
+    workflow,
+    new RegExp(`KUBERNETES_VERSION: '${versionText(newestVersion).replace('.', '\\.')}'`),
+  );
+});
+
+test('parses versions, and returns the nearest known one', () => {
+  assert.equal(parseVersion('1.34'), 34);
+  assert.equal(parseVersion('v1.35.4+k3s1'), 35);
+  assert.equal(parseVersion('1.34+'), 34);
+  assert.equal(parseVersion('v1.29.1'), 33);
+  assert.equal(parseVersion('1.99'), newestVersion);
+  assert.equal(parseVersion('latest'), undefined);
+});
+
+const pod = (spec: string): string => `apiVersion: v1
+kind: Pod
+metadata:
+  name: web
+spec:
+  containers:
+  - name: web
+    image: registry.example/web:1.4.2
+${spec}`;
+
+const fileKeyRef = pod(`    env:
+    - name: TOKEN
+      valueFrom:
+        fileKeyRef:
+          volumeName: settings
+          path: token.env
+          key: TOKEN
+    volumeMounts:
+    - name: settings
+      mountPath: /settings
+  volumes:
+  - name: settings
+    emptyDir: {}
+`);
+
+const found = (text: string, version: number): string[] =>
+  find(text, [], { version })
+    .filter(({ code }) => /^(?:field-unsupported|field-ignored|unknown-field)$/.test(code))
+    .map(({ severity, path, message }) => `${severity} ${path}: ${message}`);
+
+test('names the version that a field requires', () => {
+  const path = 'spec.containers[0].env[0].valueFrom.fileKeyRef';
+  assert.deepEqual(found(fileKeyRef, 33), [
+    `error ${path}: fileKeyRef requires Kubernetes 1.34. The target version is 1.33.`,
+  ]);
+  assert.deepEqual(found(fileKeyRef, 34), [
+    `warning ${path}: fileKeyRef is ignored unless feature gate EnvFiles is enabled. The gate is off by default in Kubernetes 1.34.`,
+  ]);
+  assert.match(errors(fileKeyRef, 34)[0] ?? '', /valueFrom: One of fieldRef, .* is required/);
+  assert.deepEqual(found(fileKeyRef, 35), []);
+  const workload = pod('  workloadRef:\n    name: a\n    podGroup: b\n');
+  assert.match(found(workload, 36)[0] ?? '', /workloadRef was removed in Kubernetes 1\.36/);
+  assert.match(found(workload, 35)[0] ?? '', /^warning spec\.workloadRef: workloadRef is ignored/);
+});
+
+test('reports nothing inside a field that the target version lacks', () => {
+  const text = pod('  schedulingGroup:\n    podGroupName: 5\n');
+  assert.equal(find(text, [], { version: 35 }).filter(({ severity }) => severity === 'error').length, 1);
+  assert.doesNotMatch(fixed(text), /schedulingGroup/);
+});
+
+test('checks an unchanged file again when the target version changes', () => {
+  const cache = new LintCache();
+  const count = (version: number): number => find(fileKeyRef, [], { version, cache }).length;
+  const before = count(37);
+  assert.equal(count(33), before + 1);
+  assert.equal(count(37), before);
+});
+
+const errors = (text: string, version: number): string[] =>
+  find(text, [], { version })
+    .filter(({ severity }) => severity === 'error')
+    .map(({ path, message }) => `${path}: ${message}`);
+
+test('names the version that allows a value', () => {
+  const service = 'apiVersion: v1\nkind: Service\nmetadata:\n  name: 1web\nspec:\n  ports:\n  - port: 80\n';
+  assert.deepEqual(errors(service, 35), [
+    'metadata.name: Invalid name "1web": it must start with a letter. Kubernetes 1.36 and newer versions allow this.',
+  ]);
+  assert.deepEqual(errors(service, 36), []);
+
+  const container = (policy: string): string => pod(`    restartPolicy: ${policy}\n`);
+  assert.match(
+    errors(container('Always'), 33)[0] ?? '',
+    /restartPolicy isn't allowed.* Kubernetes 1\.34 and newer versions allow this\.$/,
+  );
+  assert.deepEqual(errors(container('Always'), 34), []);
+  const init = pod('  initContainers:\n  - name: first\n    image: a:1\n    restartPolicy: Never\n');
+  assert.match(
+    errors(init, 33)[0] ?? '',
+    /^spec\.initContainers\[0\]\.restartPolicy: Unsupported value "Never"/,
+  );
+  assert.deepEqual(errors(init, 34), []);
+});
+
+test("doesn't check the values of ignored fields", () => {
+  const ignored = (text: string): string[] =>
+    find(text, [], { version: 34 })
+      .filter(({ code }) => code === 'field-ignored')
+      .map(({ path }) => path);
+  const never = pod('    restartPolicy: Never\n');
+  assert.deepEqual(ignored(never), ['spec.containers[0].restartPolicy']);
+  for (const text of [never, pod('  hostnameOverride: A\n')]) {
+    assert.deepEqual(errors(text, 34), []);
+    assert.notEqual(find(text, [], { version: 34 }).length, 0);
+  }
+});
+
+test('allows an autoscaler to scale to zero since Kubernetes 1.37', () => {
+  const autoscaler = (minReplicas: number): string => `apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata:
+  name: web
+spec:
+  minReplicas: ${minReplicas}
+  maxReplicas: 3
+  scaleTargetRef:
+    apiVersion: apps/v1
+    kind: Deployment
+    name: web
+  metrics:
+  - type: External
+    external:
+      metric:
+        name: queue
+      target:
+        type: Value
+        value: 1
+`;
+  assert.match(
+    errors(autoscaler(0), 36)[0] ?? '',
+    /^spec\.minReplicas: .* Kubernetes 1\.37 and newer versions allow this\.$/,
+  );
+  assert.deepEqual(errors(autoscaler(0), 37), []);
+  assert.equal(errors(autoscaler(-1), 37).length, 1);
+});
+
+test('accepts CIDR ranges with host bits before Kubernetes 1.36', () => {
+  const policy = (cidr: string, except: string): string => `apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: web
+spec:
+  podSelector: {}
+  ingress:
+  - from:
+    - ipBlock:
+        cidr: ${cidr}
+        except: [${except}]
+`;
+  const blurred = policy('10.1.2.3/8', '10.2.3.4/16');
+  assert.equal(errors(blurred, 36).length, 2);
+  assert.deepEqual(errors(blurred, 35), []);
+  assert.equal(errors(policy('10.0.0/8', '10.2.0.0/16'), 35).length, 1);
+  assert.equal(errors(policy('10.0.0.0/8', '11.0.0.0/16'), 35).length, 1);
+});
+
+test('checks maxUnavailable of StatefulSets since Kubernetes 1.37', () => {
+  const set = (maxUnavailable: string): string =>
+    setExample('StatefulSet', {
+      spec: `updateStrategy:\n  rollingUpdate:\n    maxUnavailable: ${maxUnavailable}`,
+    });
+  for (const value of ['0', '0%', '150%', 'all']) {
+    assert.deepEqual(errors(set(value), 36), [], value);
+    assert.equal(errors(set(value), 37).length, 1, value);
+  }
+  assert.deepEqual(errors(set('2'), 37), []);
+});

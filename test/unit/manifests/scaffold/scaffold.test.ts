@@ -1,0 +1,165 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { UserError } from '../../../../src/base/errors.ts';
+import { lint } from '../../../../src/manifests/lint/lint.ts';
+import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
+import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
+import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
+import type { Answers, System } from '../../../../src/manifests/scaffold/system.ts';
+import { allAnswers } from '../../../support/answers.ts';
+import { expandSnippet } from '../../../support/expandSnippet.ts';
+
+const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
+const same = (count: number): Uint8Array => new Uint8Array(count);
+
+function system(id: string): System {
+  const found = catalogue().find((s) => s.id === id);
+  assert.ok(found);
+  return found;
+}
+
+/** Returns the linter's findings, as `code path`. */
+function findings(manifest: Manifest): string[] {
+  return lint({ uri: 'file:///x.yaml', manifest }, []).map(({ code, path }) => `${code} ${path}`);
+}
+
+/** Returns true if the scaffold requires a Secret that the user must create. */
+function needsSecret(each: System, answers: Answers): boolean {
+  return answers['password'] === 'existing' || each.id === 'elasticsearch';
+}
+
+describe('catalogue', () => {
+  it('returns the systems for each kind of workload', () => {
+    assert.deepEqual(
+      catalogue('StatefulSet').map((s) => s.id),
+      [
+        'mongodb',
+        'mysql',
+        'postgresql',
+        'redis',
+        'cassandra',
+        'zookeeper',
+        'kafka',
+        'elasticsearch',
+        'statefulset',
+      ],
+    );
+    assert.deepEqual(
+      catalogue('DaemonSet').map((s) => s.id),
+      ['fluentd', 'fluent-bit', 'filebeat', 'node-exporter', 'daemonset'],
+    );
+  });
+
+  for (const each of catalogue()) {
+    for (const answers of allAnswers(each)) {
+      it(`${each.id} ${JSON.stringify(answers)}: has a snippet that expands to the text`, () => {
+        const { text, snippet } = scaffold(each, answers, random);
+        assert.equal(expandSnippet(snippet), text);
+        assert.ok(text.endsWith('\n') && !text.endsWith('\n\n'));
+        assert.ok(!text.includes('\t'));
+        assert.deepEqual(
+          text.split('\n').filter((line) => line.length > 120 || line.endsWith(' ')),
+          [],
+        );
+      });
+    }
+    it(`${each.id}: has no findings`, () => {
+      for (const answers of allAnswers(each)) {
+        const renamed: readonly Answers[] = [
+          {},
+          { name: 'a1', namespace: 'default' },
+          { namespace: '2026-11-23' },
+        ];
+        for (const names of renamed) {
+          const manifest = parse(scaffold(each, { ...answers, ...names }, random).text);
+          assert.ok(manifest.documents.every(({ error, objects }) => !error && objects.length === 1));
+          const unexpected = findings(manifest).filter(
+            (finding) => !(needsSecret(each, answers) && /^reference-missing .*[sS]ecret/.test(finding)),
+          );
+          assert.deepEqual(unexpected, []);
+        }
+      }
+    });
+    it(`${each.id}: two scaffolds differ only in generated values`, () => {
+      for (const answers of allAnswers(each)) {
+        assert.equal(scaffold(each, answers, same).text, scaffold(each, answers, same).text);
+        const [one = [], two = []] = [1, 2].map(() => scaffold(each, answers, random).text.split('\n'));
+        const differing = one.filter((line, i) => line !== two[i]);
+        const generated = /^ +(?:[a-z-]*password|keyfile): "[A-Za-z0-9]{24,}"$|^ {14}value: "[\w-]{22}"$/;
+        for (const line of differing) assert.match(line, generated);
+        const existing = answers['password'] === 'existing';
+        assert.equal(/^kind: Secret$/m.test(one.join('\n')), answers['password'] === 'generate');
+        assert.equal(
+          existing,
+          one.some((line) => line.startsWith('# Requires the existing Secret credentials ')),
+        );
+      }
+    });
+    it(`${each.id}: has valid defaults`, () => {
+      for (const question of each.questions) {
+        if (question.type === 'text') assert.equal(question.validate(question.default), undefined);
+        else assert.ok(question.options.some((option) => option.value === question.default));
+      }
+    });
+  }
+});
+
+describe('scaffold', () => {
+  it('rejects invalid answers', () => {
+    const invalid = (error: unknown): boolean => error instanceof UserError && error.code === 'invalid';
+    assert.throws(() => scaffold(system('mongodb'), { name: 'Mongo' }, random), invalid);
+    assert.throws(() => scaffold(system('mongodb'), { name: 'x\ny: z' }, random), invalid);
+    assert.throws(() => scaffold(system('mongodb'), { replicas: '2' }, random), invalid);
+  });
+
+  it('contains no well-known password', () => {
+    for (const each of catalogue()) {
+      const { text } = scaffold(each, {}, random);
+      for (const [, value] of text.matchAll(/^ +[a-z-]*password: "?([^"\n]*)/gm)) {
+        assert.match(value ?? '', /^[A-Za-z0-9]{24}$|^\$\{ELASTICSEARCH_PASSWORD:\}$/);
+      }
+      assert.doesNotMatch(text, /changeme|admin123|password: "?(?:password|root|secret)\b/i);
+    }
+  });
+
+  it('uses an existing Secret and lists its keys', () => {
+    const answers = { replicas: 'replicaSet', password: 'existing', secret: 'mine' };
+    const { text } = scaffold(system('mongodb'), answers, random);
+    assert.match(text, /^# Requires the existing Secret mine with the keys username, password, keyfile\.$/m);
+    assert.equal(text.match(/name: mine$/gm)?.length, 4);
+    assert.match(text, /secretName: mine$/m);
+  });
+
+  it('uses the chosen volume size and rejects invalid ones', () => {
+    assert.match(scaffold(system('redis'), { size: '1.5Ti' }, random).text, /storage: 1\.5Ti$/m);
+    const size = system('redis').questions.find(({ id }) => id === 'size');
+    assert.ok(size?.type === 'text');
+    for (const good of ['1Gi', '500Mi', '0.5Ti', '10G']) assert.equal(size.validate(good), undefined, good);
+    for (const bad of ['', '10', '10Gb', '-1Gi', '0Gi', '1Ki', '1 Gi']) assert.ok(size.validate(bad), bad);
+  });
+
+  it('omits built-in namespaces, because they would be deleted with the manifest', () => {
+    for (const namespace of ['default', 'kube-system']) {
+      assert.ok(!scaffold(system('fluentd'), { namespace }, random).text.includes('kind: Namespace'));
+    }
+    assert.ok(scaffold(system('fluentd'), {}, random).text.includes('kind: Namespace'));
+  });
+
+  it('quotes names that YAML would read as numbers', () => {
+    const { text } = scaffold(system('fluentd'), { name: '1', namespace: '2' }, random);
+    assert.match(text, /name: "1"\n {2}namespace: "2"\n/);
+    assert.match(text, /name: "1-2"\n/);
+  });
+
+  it('mentions that several replicas are independent databases', () => {
+    assert.ok(scaffold(system('mongodb'), { replicas: '3' }, random).text.includes('independent databases'));
+    assert.ok(!scaffold(system('mongodb'), { replicas: '1' }, random).text.includes('independent databases'));
+  });
+
+  it('tolerates the taints of the chosen nodes', () => {
+    const text = (nodes: string): string => scaffold(system('fluentd'), { nodes }, random).text;
+    assert.match(text('ordinary'), /tolerations: \[\] /);
+    assert.match(text('controlPlane'), /tolerations:\n +- key: node-role\.kubernetes\.io\/control-plane\n/);
+    assert.match(text('every'), /tolerations:\n +- operator: Exists /);
+  });
+});

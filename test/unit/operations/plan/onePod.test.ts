@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { requests } from '../../../../src/rpc/protocol.ts';
+import { fake } from '../../../support/fakeVscode.ts';
+
+const { previewDrain } = await import('../../../../src/operations/nodes/cordon.ui.ts');
+const { forceDeletePod } = await import('../../../../src/operations/pods/forceDeletePod.ui.ts');
+const { restartSet } = await import('../../../../src/operations/rollout/restart.ui.ts');
+
+const ref = { context: 'ctx', namespace: 'shop', name: 'db-0', uid: '1' };
+const set = { ...ref, kind: 'StatefulSet', name: 'db' };
+
+/** Runs a command, cancels its dialog, and returns the dialog's text. */
+async function dialogOf(
+  make: typeof restartSet,
+  row: object,
+  answers: Readonly<Record<string, unknown>>,
+): Promise<string> {
+  fake.reset();
+  const request = ({ method }: { method: string }): Promise<unknown> =>
+    Promise.resolve(method === requests.terminatingClaims.method ? { names: [] } : answers[method]);
+  const verb = make({ worker: { request }, settings: {} } as never);
+  await verb.run({ row }).catch((error: { code?: string }) => assert.equal(error.code, 'cancelled'));
+  return fake.texts('dialog').join();
+}
+
+test('the dialogs for a drain and a restart use the singular for one pod', async () => {
+  const evictions = [{ namespace: 'shop', name: 'db-0' }];
+  const drain = await dialogOf(
+    previewDrain,
+    { kind: 'node', context: 'ctx', name: 'n1' },
+    { [requests.drainPreview.method]: evictions },
+  );
+  assert.match(drain, /Draining it would evict 1 pod: shop\/db-0\./);
+  const restart = await dialogOf(
+    restartSet,
+    { kind: 'statefulset', set },
+    {
+      [requests.setSpec.method]: { updatesOnDelete: true },
+      [requests.places.method]: { places: [{ kind: 'slot', state: 'ready', reasons: [], pod: { ref } }] },
+    },
+  );
+  assert.match(restart, /OnDelete\. 1 pod will be deleted\./);
+});
+
+test("warns that a forced deletion can damage data, even if the user can't list StatefulSets", async () => {
+  const row = { kind: 'nodePod', state: 'ready', pod: { ref } };
+  const answers = { [requests.podNode.method]: { name: 'n1', is: 'gone' } };
+  assert.match(await dialogOf(forceDeletePod, row, answers), /may write to the same volume and damage data/);
+});

@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Reason } from '../../../../src/state/rows/rows.ts';
+import { causeText } from '../../../../src/state/causes/causeText.ts';
+
+// Messages of Kubernetes 1.36 and containerd. The agreement tests use a real control plane.
+
+const event = (reason: string, message: string): Reason => ({ code: 'event', reason, message });
+const created = (error: string): Reason =>
+  event('FailedCreate', `create Pod web-0 in StatefulSet web failed error: ${error}`);
+const unschedulable = (message: string): Reason => ({ code: 'unschedulable', message });
+const container = (reason: string, message: string, more: object = {}): Reason => ({
+  code: 'container',
+  name: 'main',
+  reason,
+  message,
+  ...more,
+});
+const crashed = (reason: string, exitCode: number, message?: string): Reason =>
+  container('CrashLoopBackOff', 'back-off 5m0s restarting failed container=main', {
+    ended: { reason, exitCode, ...(message ? { message } : {}) },
+    memoryLimit: '64Mi',
+  });
+const preemption = ' preemption: 0/6 nodes are available: 6 No preemption victims found for incoming pod.';
+
+const CASES: readonly (readonly [expected: string, reason: Reason])[] = [
+  [
+    'Insufficient cpu on 4 of 6 nodes',
+    unschedulable(
+      `0/6 nodes are available: 2 node(s) had untolerated taint {dedicated: database}, 4 Insufficient cpu.${preemption}`,
+    ),
+  ],
+  [
+    'Taint dedicated not tolerated on 3 of 6 nodes',
+    unschedulable(
+      `0/6 nodes are available: 3 node(s) had untolerated taint {dedicated: db}, 3 node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }.${preemption}`,
+    ),
+  ],
+  [
+    'Taints not tolerated on 6 of 6 nodes',
+    unschedulable('0/6 nodes are available: 6 node(s) had untolerated taint(s).'),
+  ],
+  [
+    'Insufficient memory on 1 of 6 nodes',
+    unschedulable(
+      '0/6 nodes are available: 1 Insufficient memory, 5 node(s) had volume node affinity conflict. preemption: none.',
+    ),
+  ],
+  [
+    'Volume is not available on 6 of 6 nodes',
+    unschedulable('0/6 nodes are available: 6 node(s) had volume node affinity conflict.'),
+  ],
+  [
+    'Claim "data" not found',
+    unschedulable('0/6 nodes are available: persistentvolumeclaim "data" not found. not found'),
+  ],
+  [
+    'Quota exceeded: pods',
+    created('pods "web-0" is forbidden: exceeded quota: q, requested: pods=1, used: pods=0, limited: pods=0'),
+  ],
+  [
+    'ServiceAccount "robot" not found',
+    created(
+      'pods "web-0" is forbidden: error looking up service account shop/robot: serviceaccount "robot" not found',
+    ),
+  ],
+  [
+    'PriorityClass "high" not found',
+    created('pods "web-0" is forbidden: no PriorityClass with name high was found'),
+  ],
+  [
+    'Denied by webhook: use our registry',
+    created('admission webhook "images.example.com" denied the request: use our registry'),
+  ],
+  [
+    'Webhook failed: images.example.com',
+    created(
+      'Internal error occurred: failed calling webhook "images.example.com": failed to call webhook: Post "https://x": EOF',
+    ),
+  ],
+  [
+    'maximum cpu usage per Container is 1',
+    created('pods "web-0" is forbidden: maximum cpu usage per Container is 1'),
+  ],
+  ['OOMKilled (limit 64Mi)', crashed('OOMKilled', 137)],
+  ['Exit code 2', crashed('Error', 2)],
+  ['no such role "app" (exit code 1)', crashed('Error', 1, 'starting\nFATAL: no such role "app"\nbye\n')],
+  [
+    'Command not found: /run.sh',
+    crashed(
+      'StartError',
+      128,
+      'failed to create containerd task: exec: "/run.sh": stat /run.sh: no such file or directory: unknown',
+    ),
+  ],
+  [
+    'Image not found: web:2',
+    container(
+      'ImagePullBackOff',
+      'Back-off pulling image "web:2": ErrImagePull: rpc error: code = NotFound desc = failed to resolve reference "docker.io/library/web:2": not found',
+    ),
+  ],
+  [
+    'No access to image ghcr.io/team/web:2',
+    container(
+      'ErrImagePull',
+      'failed to pull and unpack image "ghcr.io/team/web:2": unexpected status: 403 Forbidden',
+    ),
+  ],
+  ["Can't pull image web:2", container('ImagePullBackOff', 'Back-off pulling image "web:2"')],
+  ['Secret "db" not found', container('CreateContainerConfigError', 'secret "db" not found')],
+  [
+    `Key "password" not in Secret "db"`,
+    container('CreateContainerConfigError', `couldn't find key password in Secret shop/db`),
+  ],
+  [
+    'Exit code 1 (init container main)',
+    container('Error', '', { init: true, ended: { reason: 'Error', exitCode: 1 } }),
+  ],
+  [
+    'ConfigMap "web" not found',
+    event('FailedMount', 'MountVolume.SetUp failed for volume "config" : configmap "web" not found'),
+  ],
+  [
+    'Readiness probe failed: HTTP 503',
+    event('Unhealthy', 'Readiness probe failed: HTTP probe failed with statuscode: 503'),
+  ],
+  [
+    'Readiness probe failed: connection refused',
+    event(
+      'Unhealthy',
+      'Readiness probe failed: Get "http://10.0.0.1:80/": dial tcp 10.0.0.1:80: connect: connection refused',
+    ),
+  ],
+  [
+    'Evicted: node low on memory',
+    {
+      code: 'failed',
+      reason: 'Evicted',
+      message: 'The node was low on resource: memory. Threshold quantity: 100Mi',
+    },
+  ],
+  ['Volume lost: data-web-0', { code: 'claim', name: 'data-web-0', phase: 'Lost', deleting: false }],
+  [
+    'Storage class "fast" not found',
+    {
+      code: 'claim',
+      name: 'data-web-0',
+      phase: 'Pending',
+      deleting: false,
+      message: 'storageclass.storage.k8s.io "fast" not found',
+    },
+  ],
+];
+
+for (const [expected, reason] of CASES) {
+  test(`“${expected}”`, () => assert.equal(causeText(reason), expected));
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { requests } from '../../../../src/rpc/protocol.ts';
+import { eventually, TestWorker } from '../../../support/worker.ts';
+import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
+
+test('reruns a failed credential plugin only after user actions', posix, async () => {
+  const exec = await plugin('echo please log in >&2; exit 1');
+  const { apiVersion, command, interactiveMode } = exec;
+  const kubeconfig = join(folder, 'config');
+  const config = {
+    'current-context': 'c',
+    clusters: [{ name: 'c', cluster: { server: 'https://127.0.0.1:1' } }],
+    users: [{ name: 'u', user: { exec: { apiVersion, command, interactiveMode } } }],
+    contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
+  };
+  await writeFile(kubeconfig, JSON.stringify(config));
+  const worker = new TestWorker({ kubeconfig: [kubeconfig] }, { HOME: folder });
+  const { client } = worker;
+  const runs = async (expected: number): Promise<void> => {
+    await eventually(`${expected} runs`, async () => (await exec.runs()) >= expected);
+    const { why } = await eventually('the view reports it', () => {
+      const watch = worker.state?.watch;
+      return watch?.is === 'retrying' && watch.why.code === 'credentials' && watch;
+    });
+    assert.match(why.message, /please log in/);
+    assert.equal(await exec.runs(), expected);
+    assert.equal(why.reason, 'SignInRequired');
+  };
+  try {
+    await client.show('sets', true);
+    await eventually('the plugin runs', async () => (await exec.runs()) > 0);
+    // Meanwhile, the watches retry several times and rows are requested.
+    for (let i = 0; i < 8; i++) {
+      await worker.children('sets');
+      await sleep(1000);
+    }
+    await client.show('forwards', false);
+    await runs(1);
+    await client.request(requests.refresh);
+    await runs(2);
+    await client.show('nodes', true);
+    await runs(3);
+    await assert.rejects(client.request(requests.namespaces), { code: 'credentials' });
+    await runs(4);
+  } finally {
+    worker.dispose();
+  }
+});

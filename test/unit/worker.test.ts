@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+
+/** Starts the worker thread, and throws an uncaught exception in it. */
+function throwing(code: string): Worker {
+  const script = `setTimeout(() => { throw Object.assign(new Error('other side closed'), { code: '${code}' }); }, 50)`;
+  return new Worker(new URL('../../src/worker.ts', import.meta.url), {
+    execArgv: [
+      '--disable-warning=ExperimentalWarning',
+      '--import',
+      `data:text/javascript,${encodeURIComponent(script)}`,
+    ],
+  });
+}
+
+test('survives an uncaught exception that undici throws when a connection is lost, and ends after any other exception', async () => {
+  const survivor = throwing('UND_ERR_SOCKET');
+  const ended = throwing('ERR_BUG');
+  const [error] = (await once(ended, 'error')) as [NodeJS.ErrnoException];
+  assert.equal(error.code, 'ERR_BUG');
+  let exited = false;
+  survivor.once('exit', () => (exited = true)).once('error', () => undefined);
+  await sleep(1000);
+  assert.equal(exited, false);
+  await survivor.terminate();
+});

@@ -4,7 +4,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SetRef } from '../../src/state/rows/rows.ts';
 import { requests } from '../../src/rpc/protocol.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
@@ -13,6 +12,7 @@ import { loggingPods, openLog } from '../../test/support/logs.ts';
 import { eventually, TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import type { SetRef } from '../../src/state/objects/refs.ts';
 
 const PODS = 50;
 /** The number of lines in each pod's log before it is opened. */

@@ -3,14 +3,14 @@ import type { MessageConnection } from 'vscode-jsonrpc';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { cancelled, toErrorData, UserError, type ErrorData } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
-import { openShell, type Shell, type ShellListener } from './shell/openShell.worker.ts';
-import type { LogPart } from './logs/logs.ts';
-import type { PodRef, SetRef } from '../state/rows/rows.ts';
 import { notifications, requests, streamData } from '../rpc/protocol.ts';
 import type { Answers } from '../rpc/requestRouter.ts';
-import { LogStream } from './logs/logStream.worker.ts';
+import type { PodRef, SetRef } from '../state/objects/refs.ts';
 import type { Session } from '../state/session/session.ts';
 import type { Sessions } from '../state/session/sessions.ts';
+import type { LogPart } from './logs/logs.ts';
+import { LogStream } from './logs/logStream.worker.ts';
+import { openShell, type Shell, type ShellListener } from './shell/openShell.worker.ts';
 import { TextSender } from './shell/textSender.worker.ts';
 
 /** The interval (ms) between messages when there is little output. The delay must not be noticeable in a shell. */

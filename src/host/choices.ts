@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { StartForward } from '../rpc/protocol.ts';
+import type { StartForward } from '../features/forward/protocol.ts';
 
 /**
  * The user's choices for this workspace, such as the context, namespaces, scaffold answers and saved port forwards.

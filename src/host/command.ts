@@ -1,17 +1,18 @@
 import type * as vscode from 'vscode';
-import type { Choices } from '../host/choices.ts';
-import type { CommandId } from '../host/contributions.ts';
-import type { LiveCluster } from '../host/liveCluster.ts';
-import type { Replacements } from '../operations/volumes/replacements.ui.ts';
-import type { Settings } from '../host/settings.ts';
-import type { WorkerClient } from '../host/workerClient.ts';
-import type { Manifest } from '../manifests/yaml/parse.ts';
-import type { SetRef } from '../state/rows/rows.ts';
-import type { ApplyOutcome, ViewName } from '../rpc/protocol.ts';
+import type { PodLogs } from '../features/logs/podLogs.ui.ts';
 import type { RowNode } from '../features/tree/rowTree.ui.ts';
+import type { Manifest } from '../manifests/yaml/parse.ts';
 import type { DiffDocuments } from '../operations/apply/diffDocuments.ui.ts';
 import type { OpenManifest } from '../operations/apply/manifestDocument.ui.ts';
-import type { PodLogs } from '../features/logs/podLogs.ui.ts';
+import type { ApplyOutcome } from '../operations/apply/protocol.ts';
+import type { Replacements } from '../operations/volumes/replacements.ui.ts';
+import type { ViewName } from '../rpc/protocol.ts';
+import type { SetRef } from '../state/objects/refs.ts';
+import type { Choices } from './choices.ts';
+import type { CommandId } from './contributions.ts';
+import type { LiveCluster } from './liveCluster.ts';
+import type { Settings } from './settings.ts';
+import type { WorkerClient } from './workerClient.ts';
 
 export interface VerbDeps {
   readonly worker: WorkerClient;

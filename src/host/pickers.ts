@@ -1,14 +1,15 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import { isManifestTarget, type ManifestTarget } from '../host/contributions.ts';
-import { withStatus } from '../host/notify.ts';
-import { pick } from '../host/quickInput.ts';
-import type { WorkerClient } from '../host/workerClient.ts';
-import { targetRef } from '../state/objects/refs.ts';
-import type { NodePodRow, PlaceRow, PodFacts, Row, SetRef, SlotRow } from '../state/rows/rows.ts';
-import { requests, type Permission } from '../rpc/protocol.ts';
+import type { Permission } from '../kube/api/types.ts';
+import { requests } from '../rpc/protocol.ts';
+import { targetRef, type SetRef } from '../state/objects/refs.ts';
 import { present } from '../state/rows/present.ts';
+import type { NodePodRow, PlaceRow, PodFacts, Row, SlotRow } from '../state/rows/rows.ts';
+import { isManifestTarget, type ManifestTarget } from './contributions.ts';
+import { withStatus } from './notify.ts';
+import { pick } from './quickInput.ts';
 import { rowOf, rowsOf } from './selection.ts';
+import type { WorkerClient } from './workerClient.ts';
 
 /** A row for one ordinal of a StatefulSet or one node of a DaemonSet. */
 export type PlaceTarget = SlotRow | PlaceRow | NodePodRow;

@@ -3,9 +3,9 @@ import type { CancellationToken, MessageConnection } from 'vscode-jsonrpc';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError, type ErrorData } from '../base/errors.ts';
-import type { MapUpdate } from '../features/map/map.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../state/rows/rows.ts';
 import { nameRequests, type ConnectByName, type StartedByName } from '../features/forward/byName/protocol.ts';
+import type { StartForward } from '../features/forward/protocol.ts';
+import type { MapUpdate } from '../features/map/map.ts';
 import {
   notifications,
   requests,
@@ -17,12 +17,12 @@ import {
   type Notification,
   type Request,
   type RowChange,
-  type StartForward,
   type StreamData,
   type StreamEnd,
   type ViewName,
   type WorkerSettings,
 } from '../rpc/protocol.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../state/rows/rows.ts';
 
 export interface WorkerThread {
   /** The connection to the thread. Call `listen()` before using it. */

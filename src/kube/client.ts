@@ -4,8 +4,8 @@ import type { Dispatcher } from 'undici';
 import type { WebSocket } from 'ws';
 import { Emitter, type Event } from '../base/emitter.ts';
 import { UserError, cancelled } from '../base/errors.ts';
+import type { Log } from '../base/log.ts';
 import { systemClock, type Clock } from '../base/timers.ts';
-import { Agents } from './http/agents.ts';
 import {
   changes,
   readOnlyError,
@@ -14,17 +14,18 @@ import {
   type ApiResponse,
   type Query,
 } from './api/api.ts';
-import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { decodeList, decodeStatus, isProtobuf, PROTOBUF } from './api/protobuf.ts';
-import { readBody, warningsOf } from './http/response.ts';
 import { Credentials, type Credential } from './auth/credentials.ts';
-import { Dialer } from './http/dialer.ts';
 import type { CredentialsDeps } from './auth/pluginCredential.ts';
+import type { Env, Target } from './auth/types.ts';
+import { Agents } from './http/agents.ts';
+import { Dialer } from './http/dialer.ts';
+import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { proxyFor } from './http/proxy.ts';
+import { readBody, warningsOf } from './http/response.ts';
 import { ServerClock } from './http/serverClock.ts';
 import { ApiError, fromResponse, fromFailure } from './http/serverErrors.ts';
 import { destroyWhenDead } from './http/silence.ts';
-import type { Env, Log, Target } from './auth/types.ts';
 
 const TIMEOUT = 25_000;
 /** How long (ms) a result of {@link Client.isReachable} is reused. */

@@ -1,34 +1,27 @@
 import type { MessageConnection } from 'vscode-jsonrpc';
-import { applyAll } from './apply/apply.worker.ts';
 import { dryRun, type Api } from '../kube/api/api.ts';
-import { type Client } from '../kube/client.ts';
-import { deleteInOrder, tryDeletion, type DeleteInOrderOptions } from './delete/deleteInOrder.worker.ts';
-import { deletePlan } from './delete/deletePlan.worker.ts';
-import { diffAll } from './apply/diff.worker.ts';
-import { listRevisions, rollBack } from './rollout/revisions.worker.ts';
-import { growClaim, planGrow, volumeTemplates } from './volumes/growVolumes.worker.ts';
-import { kustomize } from './apply/kustomize.worker.ts';
-import { planReplace } from './volumes/planReplace.worker.ts';
-import { replaceSet, tryReplacement } from './volumes/replaceSet.worker.ts';
-import { cordon, drainPreview, nodeOfPod } from './nodes/nodes.worker.ts';
-import {
-  deleteIfUnready,
-  deleteUnready,
-  orphanPods,
-  readSet,
-  readSetSpec,
-  restartSet,
-  scaleSet,
-  setPartition,
-} from './plan/sets.worker.ts';
-import { terminatingClaims } from './plan/terminatingClaims.worker.ts';
-import { deletePod } from '../kube/api/objects.ts';
 import type { Env } from '../kube/auth/types.ts';
-import { targetRef } from '../state/objects/refs.ts';
+import type { Client } from '../kube/client.ts';
 import { notifications, requests, type Where } from '../rpc/protocol.ts';
 import type { Answers } from '../rpc/requestRouter.ts';
+import { targetRef } from '../state/objects/refs.ts';
 import type { Wanted } from '../state/session/sameCluster.ts';
 import type { Sessions } from '../state/session/sessions.ts';
+import { applyAll } from './apply/apply.worker.ts';
+import { diffAll } from './apply/diff.worker.ts';
+import { kustomize } from './apply/kustomize.worker.ts';
+import { deleteInOrder, tryDeletion, type DeleteInOrderOptions } from './delete/deleteInOrder.worker.ts';
+import { deletePlan } from './delete/deletePlan.worker.ts';
+import { cordon, drainPreview, nodeOfPod } from './nodes/nodes.worker.ts';
+import { orphanPods, readSet, readSetSpec } from './plan/sets.worker.ts';
+import { terminatingClaims } from './plan/terminatingClaims.worker.ts';
+import { deleteIfUnready, deletePod } from './pods/deletePod.worker.ts';
+import { listRevisions, rollBack } from './rollout/revisions.worker.ts';
+import { deleteUnready, restartSet, setPartition } from './rollout/rollout.worker.ts';
+import { scaleSet } from './scale/scale.worker.ts';
+import { growClaim, planGrow, volumeTemplates } from './volumes/growVolumes.worker.ts';
+import { planReplace } from './volumes/planReplace.worker.ts';
+import { replaceSet, tryReplacement } from './volumes/replaceSet.worker.ts';
 
 /** Serves requests that change the cluster. The watches report the effects. */
 export function serveVerbs(

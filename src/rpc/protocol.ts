@@ -1,26 +1,16 @@
 import type { ErrorData } from '../base/errors.ts';
-import type {
-  AffectedPods,
-  ApplyOutcome,
-  Comparison,
-  ContextInfo,
-  ClaimRef,
-  DeletePlan,
-  Eviction,
-  GrowPlan,
-  ManifestObject,
-  ObjectChange,
-  Permission,
-  PodNode,
-  ReplacePlan,
-  Revision,
-  SetSpec,
-  TerminatingClaims,
-  VolumeTemplate,
-  WatchState,
-} from '../kube/auth/types.ts';
 import type { Details } from '../features/details/details.ts';
+import type { StartForward } from '../features/forward/protocol.ts';
+import type { LogPart, LogView, OpenLog } from '../features/logs/logs.ts';
 import type { MapContent, MapQuery, MapUpdate } from '../features/map/map.ts';
+import type { ManifestObject, Permission, WatchState } from '../kube/api/types.ts';
+import type { ContextInfo } from '../kube/auth/types.ts';
+import type { ApplyOutcome, Comparison } from '../operations/apply/protocol.ts';
+import type { DeletePlan } from '../operations/delete/protocol.ts';
+import type { Eviction, PodNode } from '../operations/nodes/protocol.ts';
+import type { AffectedPods, ClaimRef, SetSpec, TerminatingClaims } from '../operations/plan/protocol.ts';
+import type { Revision } from '../operations/rollout/protocol.ts';
+import type { GrowPlan, ReplacePlan, VolumeTemplate } from '../operations/volumes/protocol.ts';
 import type {
   KeyedKind,
   KindRef,
@@ -29,44 +19,20 @@ import type {
   Landing,
   Listing,
 } from '../state/objects/lookups.ts';
-import type { LogPart, LogView, OpenLog } from '../features/logs/logs.ts';
 import type { PortFacts } from '../state/objects/objects.ts';
+import type { NodeRef, PodRef, SetRef, TargetRef } from '../state/objects/refs.ts';
 import type {
   DaemonSetRow,
   ForwardRow,
   ForwardSetRow,
   NamesRow,
-  NodeRef,
   NodeRow,
   PlaceRow,
-  PodRef,
   RolloutBlocker,
   Row,
-  SetRef,
   SlotRow,
   StatefulSetRow,
-  TargetRef,
 } from '../state/rows/rows.ts';
-import type { StartForward } from '../features/forward/protocol.ts';
-
-export type { StartForward };
-export type {
-  AffectedPods,
-  ApplyOutcome,
-  Comparison,
-  DeletePlan,
-  Eviction,
-  GrowPlan,
-  ManifestObject,
-  ObjectChange,
-  Permission,
-  PodNode,
-  ReplacePlan,
-  Revision,
-  SetSpec,
-  TerminatingClaims,
-  VolumeTemplate,
-};
 
 // Messages between the main thread and the worker. If a request fails, `error.data` in the response contains ErrorData.
 

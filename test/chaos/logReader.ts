@@ -1,7 +1,7 @@
-import type { PodRef } from '../../src/state/rows/rows.ts';
 import { requests } from '../../src/rpc/protocol.ts';
 import { openLog } from '../support/logs.ts';
 import type { TestWorker } from '../support/worker.ts';
+import type { PodRef } from '../../src/state/objects/refs.ts';
 
 /** Follows a log with numbered lines, one per second, to detect missing and repeated lines. */
 export class LogReader {

@@ -2,9 +2,9 @@ import { appendFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OpenLog } from '../../src/features/logs/logs.ts';
-import type { PodRef } from '../../src/state/rows/rows.ts';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { kwokObject } from '../../dev/cluster/kwok.ts';
+import type { PodRef } from '../../src/state/objects/refs.ts';
 
 /** Returns the request that *Show Pod Logs* sends. `of` can be a single pod. */
 export function openLog(of: OpenLog['of'] | PodRef, changes: Partial<Omit<OpenLog, 'of'>> = {}): OpenLog {

@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { yamlScheme } from '../../host/contributions.ts';
-import { formatKey } from '../../state/rows/keys.ts';
-import { targetRef } from '../../state/objects/refs.ts';
-import type { Row, SetRef } from '../../state/rows/rows.ts';
+import { setTarget } from '../../host/pickers.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
 import { requests, type RowRef } from '../../rpc/protocol.ts';
+import { targetRef, type SetRef } from '../../state/objects/refs.ts';
+import { formatKey } from '../../state/rows/keys.ts';
+import type { Row } from '../../state/rows/rows.ts';
 import { detailsText } from './detailsText.ts';
 import { LiveDocuments } from './liveDocuments.ui.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
-import { setTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 
 export const showDetails: MakeVerb = ({ worker }) => {
   const documents = new LiveDocuments('kubesets-details');

@@ -1,15 +1,15 @@
 import { toErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { keyNames, objectNames, serverVersion } from './lookupRequests.worker.ts';
-import type { Log } from '../../kube/auth/types.ts';
-import type { KnownLabel, Listing } from '../../state/objects/lookups.ts';
-import { landing, typedPlacement } from '../../state/members/placementPreview.ts';
-import { compareNames } from '../../state/objects/names.ts';
-import type { Node } from '../../state/objects/objects.ts';
 import { knowledge, type Known } from '../../rpc/protocol.ts';
 import type { Answers } from '../../rpc/requestRouter.ts';
+import { landing, typedPlacement } from '../../state/members/placementPreview.ts';
+import type { KnownLabel, Listing } from '../../state/objects/lookups.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import type { Node } from '../../state/objects/objects.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
+import { keyNames, objectNames, serverVersion } from './lookupRequests.worker.ts';
 
 /** How long (ms) a response is cached. */
 const CACHE_TIME = 10_000;

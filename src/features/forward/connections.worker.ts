@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { ErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Log } from '../../kube/auth/types.ts';
 import { Connection, type ConnectionHost } from './connection.worker.ts';
 
 export interface ForwardLimits {

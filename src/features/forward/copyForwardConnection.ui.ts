@@ -1,16 +1,17 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { reachableAddress } from './external.ui.ts';
+import type { MakeVerb } from '../../host/command.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import type { WorkerClient } from '../../host/workerClient.ts';
-import type { NamesRow, SetRef } from '../../state/rows/rows.ts';
-import { nameRequests } from './byName/protocol.ts';
-import { requests, type ConnectionString } from '../../rpc/protocol.ts';
-import { present } from '../../state/rows/present.ts';
 import { forEachTarget, listNames } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import { requests, type ConnectionString } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { present } from '../../state/rows/present.ts';
+import type { NamesRow } from '../../state/rows/rows.ts';
+import { nameRequests } from './byName/protocol.ts';
+import { reachableAddress } from './external.ui.ts';
 import { singleForwardsOf } from './stopForward.ui.ts';
-import type { MakeVerb } from '../../host/command.ts';
 
 /**
  * *Copy Connection String* copies URLs for clients on the user's machine. The credentials are taken from the pod's environment

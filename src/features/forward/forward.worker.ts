@@ -3,14 +3,14 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Log } from '../../kube/auth/types.ts';
 import type { ForwardState } from '../../state/rows/rows.ts';
-import { Carriers } from './tunnel/carriers.worker.ts';
 import { Connections, type ForwardLimits } from './connections.worker.ts';
 import { countingClock, type CountingClock } from './counting.worker.ts';
 import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
 import { Occupancy, placeLabel } from './member.worker.ts';
+import { Carriers } from './tunnel/carriers.worker.ts';
 import type { ForwardCounts, ForwardIdentity, Occupant, PlaceWatch, Reach } from './types.ts';
 
 export interface ForwardOptions extends WantedPort {

@@ -2,23 +2,22 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
 import { toErrorData, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Client } from '../../kube/client.ts';
 import { accessReview } from '../../kube/api/objects.ts';
-import { reachThrough } from './tunnel/podConnector.worker.ts';
-import { Forwards, isForwardId } from './registry.worker.ts';
-import type { ForwardIdentity, Occupant, Reach } from '../forward/types.ts';
+import type { Client } from '../../kube/client.ts';
+import { podState } from '../../state/members/podState.ts';
 import { podName } from '../../state/objects/names.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
-import { podState } from '../../state/members/podState.ts';
-import { targetRef } from '../../state/objects/refs.ts';
-import type { TargetRef } from '../../state/rows/rows.ts';
-import type { StartForward } from '../../rpc/protocol.ts';
-import { watchPlace } from './memberWatch.worker.ts';
-import type { Session } from '../../state/session/session.ts';
+import { targetRef, type TargetRef } from '../../state/objects/refs.ts';
 import { targetChanged } from '../../state/session/sameCluster.ts';
-import { type Sessions } from '../../state/session/sessions.ts';
-import type { SetForwards } from './setForwards.worker.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { Sessions } from '../../state/session/sessions.ts';
 import type { Store } from '../../state/store/store.ts';
+import { watchPlace } from './memberWatch.worker.ts';
+import type { StartForward } from './protocol.ts';
+import { Forwards, isForwardId } from './registry.worker.ts';
+import type { SetForwards } from './setForwards.worker.ts';
+import { reachThrough } from './tunnel/podConnector.worker.ts';
+import type { ForwardIdentity, Occupant, Reach } from './types.ts';
 
 /**
  * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.

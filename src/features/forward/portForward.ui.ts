@@ -1,17 +1,18 @@
 import * as vscode from 'vscode';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { isManifestTarget } from '../../host/contributions.ts';
 import { showStatus } from '../../host/notify.ts';
-import { completeStep } from '../../host/walkthrough.ts';
-import type { PortFacts } from '../../state/objects/objects.ts';
-import { targetRef } from '../../state/objects/refs.ts';
-import type { ForwardRow, ForwardSetRow, SetRef } from '../../state/rows/rows.ts';
-import { requests, type StartForward } from '../../rpc/protocol.ts';
-import { present } from '../../state/rows/present.ts';
-import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
-import { forwardsOf } from './stopForward.ui.ts';
 import { placeTargets, setTarget, type PlaceTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { completeStep } from '../../host/walkthrough.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { PortFacts } from '../../state/objects/objects.ts';
+import { targetRef, type SetRef } from '../../state/objects/refs.ts';
+import { present } from '../../state/rows/present.ts';
+import type { ForwardRow, ForwardSetRow } from '../../state/rows/rows.ts';
+import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
+import type { StartForward } from './protocol.ts';
+import { forwardsOf } from './stopForward.ui.ts';
 
 type Identity = StartForward['identity'];
 

@@ -1,8 +1,8 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
 import { cancelled } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Log } from '../../kube/auth/types.ts';
 import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { ForwardLimits } from './connections.worker.ts';
 import { Forward } from './forward.worker.ts';

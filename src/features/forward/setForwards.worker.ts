@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Log } from '../../kube/auth/types.ts';
-import { forwardId, type Forwards } from './registry.worker.ts';
-import type { EveryPlace, ForwardIdentity, ForwardPlace } from '../forward/types.ts';
-import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
 import { isOutage, place as placeOn } from '../../state/members/placement.ts';
+import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
 import type { ForwardSetRow } from '../../state/rows/rows.ts';
-import type { StartForward } from '../../rpc/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
+import type { StartForward } from './protocol.ts';
+import { forwardId, type Forwards } from './registry.worker.ts';
+import type { EveryPlace, ForwardIdentity, ForwardPlace } from './types.ts';
 
 /** The maximum number of pods to forward to. Each one needs a local port. */
 const MAX_PODS = 100;

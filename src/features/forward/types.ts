@@ -1,7 +1,7 @@
 import type { WebSocket } from 'ws';
 import type { Event } from '../../base/emitter.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
-import type { TargetRef } from '../../state/rows/rows.ts';
+import type { TargetRef } from '../../state/objects/refs.ts';
 
 /** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
 export type ForwardPlace =

@@ -3,15 +3,15 @@ import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
 import { Backoff, delay, systemClock, type Clock } from '../../base/timers.ts';
 import { visible } from '../../base/visible.ts';
-import type { LogRange } from './logs.ts';
-import type { PodRef } from '../../state/rows/rows.ts';
 import type { Query } from '../../kube/api/api.ts';
-import type { Client } from '../../kube/client.ts';
-import { containerRun, type ContainerRun } from './containerRun.worker.ts';
 import { LineSplitter } from '../../kube/api/lines.ts';
-import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
 import { getObject, podPath } from '../../kube/api/objects.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
+import type { Client } from '../../kube/client.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import { containerRun, type ContainerRun } from './containerRun.worker.ts';
+import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
+import type { LogRange } from './logs.ts';
 
 export interface LogListener {
   /** Reading from the server pauses until the returned promise resolves. */

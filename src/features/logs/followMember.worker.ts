@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { cancelled, type UserError } from '../../base/errors.ts';
+import type { Pod } from '../../state/objects/objects.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import type { Session } from '../../state/session/session.ts';
 import { followLog, noticeLine } from './followLog.worker.ts';
 import type { LogLine } from './logLines.ts';
 import type { LogRange } from './logs.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import type { PodRef } from '../../state/rows/rows.ts';
-import type { Session } from '../../state/session/session.ts';
 
 /** Interval (ms) at which to check whether the pod still exists. */
 const CHECK_INTERVAL = 500;

@@ -2,17 +2,16 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import { noticeLine } from './followLog.worker.ts';
-import type { LogLine } from './logLines.ts';
-import type { LogPart, LogView, OpenLog } from './logs.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
-import { podRef } from '../../state/objects/refs.ts';
-import type { PodRef, SetRef } from '../../state/rows/rows.ts';
+import { podRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
+import type { Session } from '../../state/session/session.ts';
+import { noticeLine } from './followLog.worker.ts';
 import { followPlace } from './followMember.worker.ts';
 import { LogFile, save } from './logFile.worker.ts';
+import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
+import type { LogPart, LogView, OpenLog } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
-import type { Session } from '../../state/session/session.ts';
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
 const MOST = 100;

@@ -1,4 +1,4 @@
-import type { PodRef, SetRef } from '../../state/rows/rows.ts';
+import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 
 /** The names of containers. If empty, the first container of each pod is used. */
 type Containers = readonly string[];

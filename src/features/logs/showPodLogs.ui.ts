@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
-import { isManifestTarget } from '../../host/contributions.ts';
-import { pickSome } from '../../host/quickInput.ts';
-import { targetRef } from '../../state/objects/refs.ts';
-import type { PodFacts, Row, SetRef } from '../../state/rows/rows.ts';
-import { requests } from '../../rpc/protocol.ts';
-import { present } from '../../state/rows/present.ts';
-import { containersPicker } from '../../host/pickContainer.ts';
-import type { PodLogs } from './podLogs.ui.ts';
-import { rowsOf } from '../../host/selection.ts';
-import { isPlace, podTargets, setTarget } from '../../host/pickers.ts';
 import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { isManifestTarget } from '../../host/contributions.ts';
+import { containersPicker } from '../../host/pickContainer.ts';
+import { isPlace, podTargets, setTarget } from '../../host/pickers.ts';
+import { pickSome } from '../../host/quickInput.ts';
+import { rowsOf } from '../../host/selection.ts';
+import { requests } from '../../rpc/protocol.ts';
+import { targetRef, type SetRef } from '../../state/objects/refs.ts';
+import { present } from '../../state/rows/present.ts';
+import type { PodFacts, Row } from '../../state/rows/rows.ts';
+import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice =
   { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };

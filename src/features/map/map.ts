@@ -1,4 +1,5 @@
-import type { PlaceState, Reason, SetRef } from '../../state/rows/rows.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import type { PlaceState, Reason } from '../../state/rows/rows.ts';
 
 // The content of maps. The worker computes it, and the webview draws it.
 

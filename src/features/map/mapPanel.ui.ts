@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import { showError } from '../../host/errors.ts';
-import type { MapMessage, MapQuery, MapRequest, MapStart } from './map.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { requests } from '../../rpc/protocol.ts';
-import { mapPage } from './mapPage.ts';
 import type { VerbDeps } from '../../host/command.ts';
+import { showError } from '../../host/errors.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import type { MapMessage, MapQuery, MapRequest, MapStart } from './map.ts';
+import { mapPage } from './mapPage.ts';
 
 interface Deps extends Pick<VerbDeps, 'worker' | 'views' | 'log' | 'extensionUri'> {
   /** Returns why the map may be outdated, or ''. */

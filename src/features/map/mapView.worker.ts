@@ -1,11 +1,11 @@
+import type { PodHistory } from '../../state/members/podHistory.ts';
+import type { SetObject } from '../../state/objects/objects.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import type { RowSources, StoreView } from '../../state/rows/storeView.ts';
+import { resourceOf } from '../../state/session/findSet.ts';
+import type { Touched } from '../../state/store/storeChange.ts';
 import type { MapChange, MapContent, MapQuery, Tile, Timeline } from './map.ts';
 import { daemonSetTiles, groupLabels, nodeTile, timelines } from './mapItems.ts';
-import type { SetObject } from '../../state/objects/objects.ts';
-import type { PodHistory } from '../../state/members/podHistory.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import type { RowSources, StoreView } from '../../state/rows/storeView.ts';
-import type { Touched } from '../../state/store/storeChange.ts';
-import { resourceOf } from '../../state/session/findSet.ts';
 
 interface Items {
   readonly tiles: readonly Tile[];

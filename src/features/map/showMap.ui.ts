@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
-import { pick } from '../../host/quickInput.ts';
-import { requireTrust } from '../../host/trust.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { requests, type ConnectionState } from '../../rpc/protocol.ts';
 import { timeText } from '../../base/timeText.ts';
-import { MapPanel } from './mapPanel.ui.ts';
-import { rowsOf } from '../../host/selection.ts';
 import type { MakeVerb } from '../../host/command.ts';
+import { pick } from '../../host/quickInput.ts';
+import { rowsOf } from '../../host/selection.ts';
+import { requireTrust } from '../../host/trust.ts';
+import { requests, type ConnectionState } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { MapPanel } from './mapPanel.ui.ts';
 
 /** *Show Map* shows the cluster's nodes, a DaemonSet's nodes, or a timeline of a StatefulSet's pods. */
 export const showMap: MakeVerb = (deps) => {

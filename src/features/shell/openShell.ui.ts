@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import type { WorkerClient } from '../../host/workerClient.ts';
-import type { PodRef } from '../../state/rows/rows.ts';
-import { requests } from '../../rpc/protocol.ts';
-import { containerPicker } from '../../host/pickContainer.ts';
-import { forEachTarget } from '../../host/selection.ts';
-import { podTargets } from '../../host/pickers.ts';
 import type { MakeVerb } from '../../host/command.ts';
+import { containerPicker } from '../../host/pickContainer.ts';
+import { podTargets } from '../../host/pickers.ts';
+import { forEachTarget } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
 
 let count = 0;
 

@@ -1,11 +1,11 @@
 import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.js';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
-import type { PodRef } from '../../state/rows/rows.ts';
 import type { RawData, WebSocket } from 'ws';
-import type { Client } from '../../kube/client.ts';
-import { podGone } from '../logs/followLog.worker.ts';
+import { UserError } from '../../base/errors.ts';
 import { getObject, podPath } from '../../kube/api/objects.ts';
+import type { Client } from '../../kube/client.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import { podGone } from '../logs/followLog.worker.ts';
 
 // Channels of the remote command protocol: k8s.io/kubernetes/…/remotecommand, versions 4 and 5.
 const STDIN = 0;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
 import type { MakeVerb } from '../../host/command.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 
 /** Shows the row of a StatefulSet or DaemonSet. Runs from its CodeLens in a manifest. */
 export const revealSet: MakeVerb = ({ views }) => ({

@@ -2,9 +2,10 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Coalescer, systemClock } from '../../base/timers.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import type { Row, SetRef } from '../../state/rows/rows.ts';
 import { requests, type ConnectionState, type RowChange, type ViewName } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
+import type { Row } from '../../state/rows/rows.ts';
 import type { Action } from './actions.ts';
 import { comesFirst, onlyProblems, problemRank } from './problems.ts';
 

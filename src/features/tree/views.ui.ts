@@ -4,13 +4,13 @@ import { systemClock } from '../../base/timers.ts';
 import { viewIds, type Problem } from '../../host/contributions.ts';
 import { lostForwardsText } from '../../host/errors.ts';
 import type { Restored, WorkerClient } from '../../host/workerClient.ts';
-import { formatKey } from '../../state/rows/keys.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
 import type { ConnectionState, ViewName } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { formatKey } from '../../state/rows/keys.ts';
 import { actionsFor } from './actions.ts';
 import { connectionText, type ConnectionText } from './connectionText.ts';
-import { StatusItem } from './statusItem.ui.ts';
 import { RowTree, type RowNode, type TreeNode } from './rowTree.ui.ts';
+import { StatusItem } from './statusItem.ui.ts';
 
 /** How long (ms) views show the notice that the worker was restarted. */
 const NOTICE = 60_000;

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Client } from '../client.ts';
 import { ApiError } from '../http/serverErrors.ts';
-import type { ManifestObject } from '../auth/types.ts';
+import type { ManifestObject } from './types.ts';
 
 export interface Resource {
   /** The path prefix: `/api/v1` or `/apis/<group>/<version>`. */

@@ -1,44 +1,12 @@
-import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
-import type { PodRef } from '../../state/rows/rows.ts';
+import { ApiError } from '../http/serverErrors.ts';
 import type { Api } from './api.ts';
 import type { RawObject } from './list.ts';
-import { ApiError } from '../http/serverErrors.ts';
-import type { Permission } from '../auth/types.ts';
+import type { Permission } from './types.ts';
 
 /** Returns `/api/v1/namespaces/<ns>/pods/<name>`, optionally followed by a subresource such as `log`. */
 export function podPath(pod: { namespace: string; name: string }, subresource?: string): string {
   const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods/${encodeURIComponent(pod.name)}`;
   return subresource === undefined ? path : `${path}/${subresource}`;
-}
-
-/**
- * Deletes exactly this pod, never its successor of the same name. `gracePeriodSeconds: 0` forces the deletion. Resolves when the
- * server has marked the pod for deletion.
- * @throws UserError `conflict` if the pod was replaced, `not-found` if it is gone
- */
-export async function deletePod(
-  client: Api,
-  pod: PodRef,
-  options: Pick<DeleteOptions, 'gracePeriodSeconds' | 'resourceVersion' | 'signal'> = {},
-): Promise<void> {
-  try {
-    await deleteObject(client, podPath(pod), { uid: pod.uid, ...options });
-  } catch (error) {
-    if (!(error instanceof UserError) || (error.code !== 'conflict' && error.code !== 'not-found'))
-      throw error;
-    throw new UserError(
-      {
-        code: error.code,
-        message:
-          error.code === 'conflict'
-            ? l10n.t("Pod {0} was already re-created. The new pod wasn't deleted.", pod.name)
-            : l10n.t('Pod {0} was already deleted.', pod.name),
-        ...(error.reason === undefined ? {} : { reason: error.reason }),
-      },
-      { cause: error },
-    );
-  }
 }
 
 export interface DeleteOptions {

@@ -2,14 +2,15 @@ import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.
 import * as l10n from '@vscode/l10n';
 import { Emitter } from '../../base/emitter.ts';
 import { UserError, cancelled, toErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import { Backoff, delay, type Clock } from '../../base/timers.ts';
-import type { Query } from './api.ts';
 import type { Client } from '../client.ts';
+import { ApiError, fromStatus } from '../http/serverErrors.ts';
+import type { Query } from './api.ts';
 import { LineSplitter } from './lines.ts';
 import { listPages, type RawObject } from './list.ts';
 import type { Message } from './protobuf.ts';
-import { ApiError, fromStatus } from '../http/serverErrors.ts';
-import type { Delta, Log, Watched, WatchState } from '../auth/types.ts';
+import type { Delta, Watched, WatchState } from './types.ts';
 
 /** A permission counts as lost after this many consecutive denials. An API server denies all requests for a while during startup. */
 export const MAX_DENIALS = 4;

@@ -1,8 +1,9 @@
 import { UserError, cancelled } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
 import { runExecPlugin, SIGN_IN, type ExecCredential } from './execPlugin.ts';
 import { assertPluginAllowed } from './pluginPolicy.ts';
-import type { ClusterEntry, Env, ExecEntry, Log } from './types.ts';
+import type { ClusterEntry, Env, ExecEntry } from './types.ts';
 
 export interface CredentialsDeps {
   readonly clock: Clock;

@@ -2,16 +2,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
-import { applyCauses, isDecodingFailure } from './applyCauses.worker.ts';
-import type { Client } from '../../kube/client.ts';
-import { applyOrder } from '../delete/deleteOrder.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
-import { explainChange } from '../plan/explainChange.worker.ts';
 import type { RawObject } from '../../kube/api/list.ts';
-import { isDefinition, Provided } from './provided.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { ApplyOutcome, ManifestObject } from '../../kube/auth/types.ts';
 import { getObject } from '../../kube/api/objects.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { applyOrder } from '../delete/deleteOrder.ts';
+import { explainChange } from '../plan/explainChange.worker.ts';
+import { applyCauses, isDecodingFailure } from './applyCauses.worker.ts';
+import type { ApplyOutcome } from './protocol.ts';
+import { isDefinition, Provided } from './provided.ts';
 
 export const FIELD_MANAGER = 'kube-sets';
 

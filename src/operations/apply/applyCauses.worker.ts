@@ -1,6 +1,6 @@
 import type { UserError } from '../../base/errors.ts';
+import type { FieldCause } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { FieldCause } from '../../kube/auth/types.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;

@@ -1,14 +1,18 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus } from '../../host/notify.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import {
-  requests,
-  type ApplyOutcome,
-  type ManifestObject,
-  type ReplacePlan,
-  type Where,
-} from '../../rpc/protocol.ts';
+import { listNames } from '../../host/selection.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { requests, type Where } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { changeText } from '../plan/changeText.ts';
+import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
+import { confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
+import { kubectlText, specPatch, type KubectlCommand } from '../plan/kubectl.ui.ts';
+import { objectLabel } from '../plan/objectLabel.ts';
+import { replaceCommands, replacePermissions, replaceSet } from '../volumes/growVolumes.ui.ts';
+import type { ReplacePlan } from '../volumes/protocol.ts';
 import {
   affectedPods,
   conflictLines,
@@ -16,16 +20,9 @@ import {
   showFindings,
   throwIfFailed,
 } from './applyOutcomes.ui.ts';
-import { changeText } from '../plan/changeText.ts';
-import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
-import { confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
 import { showDiff } from './diffManifest.ui.ts';
-import { replaceCommands, replacePermissions, replaceSet } from '../volumes/growVolumes.ui.ts';
-import { kubectlText, specPatch, type KubectlCommand } from '../plan/kubectl.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
-import { objectLabel } from '../plan/objectLabel.ts';
-import { listNames } from '../../host/selection.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { ApplyOutcome } from './protocol.ts';
 
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'Namespace',

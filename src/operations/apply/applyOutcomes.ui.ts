@@ -1,9 +1,11 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { AffectedPods, ApplyOutcome, ManifestObject } from '../../rpc/protocol.ts';
-import type { OpenManifest } from './manifestDocument.ui.ts';
-import { objectLabel } from '../plan/objectLabel.ts';
 import type { VerbDeps } from '../../host/command.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { objectLabel } from '../plan/objectLabel.ts';
+import type { AffectedPods } from '../plan/protocol.ts';
+import type { OpenManifest } from './manifestDocument.ui.ts';
+import type { ApplyOutcome } from './protocol.ts';
 
 /** Shows the server's errors in the manifests. `outcomes` has one entry per object, in the order of the manifests. */
 export function showFindings(

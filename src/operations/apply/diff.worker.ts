@@ -1,13 +1,14 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
-import { attempt, type ApplyOptions, type Attempt } from './apply.worker.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
+import { attempt, type ApplyOptions, type Attempt } from './apply.worker.ts';
 import { diffText, type Mask } from './diffText.worker.ts';
-import type { RawObject } from '../../kube/api/list.ts';
+import type { ApplyOutcome, Comparison } from './protocol.ts';
 import { Provided } from './provided.ts';
-import type { ApplyOutcome, Comparison, ManifestObject } from '../../kube/auth/types.ts';
 
 /**
  * Compares each live object with the result of a server-side dry run.

@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/disposable.ts';
 import { diffScheme } from '../../host/contributions.ts';
-import type { Comparison, ManifestObject } from '../../rpc/protocol.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Comparison } from './protocol.ts';
 
 /** The number of comparisons that are kept for open editors. */
 const KEEP = 10;

@@ -1,9 +1,11 @@
 import * as vscode from 'vscode';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { notify, withStatus } from '../../host/notify.ts';
-import { requests, type ApplyOutcome, type ManifestObject, type Where } from '../../rpc/protocol.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { requests, type Where } from '../../rpc/protocol.ts';
 import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ui.ts';
 import { openManifests } from './manifestDocument.ui.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { ApplyOutcome } from './protocol.ts';
 
 /** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
 export const diffManifest: MakeVerb = (deps) => {

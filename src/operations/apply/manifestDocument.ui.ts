@@ -2,9 +2,10 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { LineMap } from '../../base/text.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
-import { requests, type ManifestObject } from '../../rpc/protocol.ts';
+import { requests } from '../../rpc/protocol.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {

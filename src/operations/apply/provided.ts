@@ -1,5 +1,6 @@
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
-import type { ApplyOutcome, ManifestObject } from '../../kube/auth/types.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import type { ApplyOutcome } from './protocol.ts';
 
 interface Definition {
   readonly spec?: {

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { compareNames, parseSlotName } from '../../state/objects/names.ts';
-import type { DeletePlan } from '../../rpc/protocol.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
+import type { DeletePlan } from './protocol.ts';
 
 /**
  * The dialog that confirms a deletion. Each button corresponds to one list in `plan.deletes`. The text names every object to be deleted.

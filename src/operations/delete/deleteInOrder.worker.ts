@@ -2,18 +2,17 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { delay, systemClock, type Clock } from '../../base/timers.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
+import { objectPath } from '../../kube/api/discovery.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { deleteObject, getObject, METADATA } from '../../kube/api/objects.ts';
+import type { Client } from '../../kube/client.ts';
 import { claimPath, claimsIn } from '../plan/claims.worker.ts';
 import { claimUsers } from './claimUsers.worker.ts';
-import type { Client } from '../../kube/client.ts';
 import { isWorkload } from './deleteOrder.ts';
-import { objectPath } from '../../kube/api/discovery.ts';
 import { Owners, type Doomed } from './findClaims.worker.ts';
-import type { RawObject } from '../../kube/api/list.ts';
-import type { Step } from './podsLeft.worker.ts';
-import { podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
+import { type Step, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
+import type { DeletePlan } from './protocol.ts';
 import { retainClaims } from './retainClaims.worker.ts';
-import type { DeletePlan } from '../../kube/auth/types.ts';
-import { deleteObject, getObject, METADATA } from '../../kube/api/objects.ts';
 
 /** The shortest and the longest delay (ms) between checks of an object that is being deleted. */
 const FIRST_WAIT = 200;

@@ -1,13 +1,15 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import type { VerbDeps } from '../../host/command.ts';
 import { withProgress } from '../../host/notify.ts';
-import type { TargetRef } from '../../state/rows/rows.ts';
-import { requests, type DeletePlan, type ManifestObject } from '../../rpc/protocol.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { TargetRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ChangeAction } from '../plan/confirm.ui.ts';
 import { deleteDialog } from './deleteDialog.ts';
 import { deletionCommands, deletionNeeds } from './deletionSteps.ui.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { DeletePlan } from './protocol.ts';
 
 let count = 0;
 

@@ -1,13 +1,14 @@
 import { load, YAMLException } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
-import { ownersOf, takesClaims, templatesOf } from '../plan/claims.worker.ts';
-import type { Client } from '../../kube/client.ts';
-import { deleteOrder } from './deleteOrder.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
-import { findClaims, isNamespace, type Doomed, type SetClaims } from './findClaims.worker.ts';
 import { listFirst, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
-import type { DeletePlan, ManifestObject, PlannedClaim, PlannedObject } from '../../kube/auth/types.ts';
 import { getObject, METADATA } from '../../kube/api/objects.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
+import { ownersOf, takesClaims, templatesOf } from '../plan/claims.worker.ts';
+import { deleteOrder } from './deleteOrder.ts';
+import { findClaims, isNamespace, type Doomed, type SetClaims } from './findClaims.worker.ts';
+import type { DeletePlan, PlannedClaim, PlannedObject } from './protocol.ts';
 
 /** The maximum number of custom resources to count. */
 const MAX_RESOURCES = 1000;

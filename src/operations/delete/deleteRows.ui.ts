@@ -1,10 +1,12 @@
 import * as vscode from 'vscode';
-import type { Row, SetRef } from '../../state/rows/rows.ts';
-import { requests, type ManifestObject } from '../../rpc/protocol.ts';
-import { deleteObjects } from './deleteObjects.ui.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
-import { setOf, setPath, setTarget } from '../../host/pickers.ts';
 import type { MakeVerb } from '../../host/command.ts';
+import { setOf, setPath, setTarget } from '../../host/pickers.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import type { Row } from '../../state/rows/rows.ts';
+import { deleteObjects } from './deleteObjects.ui.ts';
 
 /** *Delete* deletes the selected sets and retained volume claims. The user chooses whether to keep the claims or pods of a set. */
 export const deleteRows: MakeVerb = (deps) => ({

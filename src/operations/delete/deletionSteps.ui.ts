@@ -1,5 +1,6 @@
-import type { DeletePlan, Permission } from '../../rpc/protocol.ts';
+import type { Permission } from '../../kube/api/types.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
+import type { DeletePlan } from './protocol.ts';
 
 interface Planned {
   readonly group: string;

@@ -1,4 +1,7 @@
 import { UserError } from '../../base/errors.ts';
+import { resourceOf } from '../../kube/api/discovery.ts';
+import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
+import type { Client } from '../../kube/client.ts';
 import {
   claimsIn,
   isTemplateClaim,
@@ -6,10 +9,7 @@ import {
   type OwnedClaim,
   type OwnerRef,
 } from '../plan/claims.worker.ts';
-import type { Client } from '../../kube/client.ts';
-import { resourceOf } from '../../kube/api/discovery.ts';
-import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
-import type { PlannedClaim } from '../../kube/auth/types.ts';
+import type { PlannedClaim } from './protocol.ts';
 
 export interface Doomed {
   readonly apiVersion: string;

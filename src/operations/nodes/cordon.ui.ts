@@ -1,15 +1,16 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
+import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { requests } from '../../rpc/protocol.ts';
 import { targetRef } from '../../state/objects/refs.ts';
 import type { NodeRow } from '../../state/rows/rows.ts';
-import { requests, type Eviction } from '../../rpc/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { kubectlText } from '../plan/kubectl.ui.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { Eviction } from './protocol.ts';
 
 export const cordonNode: MakeVerb = (deps) => ({
   id: 'kubesets.cordon',

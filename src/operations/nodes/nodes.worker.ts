@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import { isNodeReady } from '../../state/members/podState.ts';
-import type { NodeRef, PodRef } from '../../state/rows/rows.ts';
-import { trimNode, trimPod } from '../../state/objects/trim.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { type Client } from '../../kube/client.ts';
 import { listAll, type RawObject } from '../../kube/api/list.ts';
-import { selectorOf } from '../delete/podsLeft.worker.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
-import { assertSame, isReady } from '../plan/sets.worker.ts';
-import type { Eviction, PodNode } from '../../kube/auth/types.ts';
 import { getObject, podPath } from '../../kube/api/objects.ts';
+import type { Client } from '../../kube/client.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { isNodeReady } from '../../state/members/podState.ts';
+import type { Pod } from '../../state/objects/objects.ts';
+import type { NodeRef, PodRef } from '../../state/objects/refs.ts';
+import { trimNode, trimPod } from '../../state/objects/trim.ts';
+import { selectorOf } from '../delete/podsLeft.worker.ts';
+import { assertSame, isReady } from '../plan/sets.worker.ts';
+import type { Eviction, PodNode } from './protocol.ts';
 
 const nodePath = (name: string): string => `/api/v1/nodes/${encodeURIComponent(name)}`;
 

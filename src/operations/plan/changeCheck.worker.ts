@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
-import type { Permission } from '../../kube/auth/types.ts';
 import { accessReview } from '../../kube/api/objects.ts';
-import { matchesContext } from '../../state/objects/contexts.ts';
+import type { Permission } from '../../kube/api/types.ts';
 import { requests } from '../../rpc/protocol.ts';
 import type { Answers } from '../../rpc/requestRouter.ts';
+import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { NameRange } from '../../state/objects/names.ts';
-import type { ObjectChange } from '../../rpc/protocol.ts';
+import type { ObjectChange } from './protocol.ts';
 
 /** The maximum number of changes that are listed for an object. */
 const MOST = 4;

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { targetRef } from '../../state/objects/refs.ts';
-import type { TargetRef } from '../../state/rows/rows.ts';
-import { requests, type AffectedPods, type TerminatingClaims } from '../../rpc/protocol.ts';
-import { listNames } from '../../host/selection.ts';
 import type { VerbDeps } from '../../host/command.ts';
+import { listNames } from '../../host/selection.ts';
+import { requests } from '../../rpc/protocol.ts';
+import { targetRef, type TargetRef } from '../../state/objects/refs.ts';
+import type { AffectedPods, TerminatingClaims } from './protocol.ts';
 
 /** The state of the claims of the pods that a change deletes or re-creates. */
 export interface ClaimCheck {

@@ -1,6 +1,6 @@
-import type { Client } from '../../kube/client.ts';
 import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
-import type { ClaimRef } from '../../kube/auth/types.ts';
+import type { Client } from '../../kube/client.ts';
+import type { ClaimRef } from './protocol.ts';
 
 export interface OwnerRef {
   readonly apiVersion: string;

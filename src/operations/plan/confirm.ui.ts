@@ -1,12 +1,13 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
+import type { VerbDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
-import type { TargetRef } from '../../state/rows/rows.ts';
-import { requests, type Permission } from '../../rpc/protocol.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { TargetRef } from '../../state/objects/refs.ts';
 import type { ClaimCheck } from './claimCheck.ui.ts';
 import { kubectlText, type KubectlCommand } from './kubectl.ui.ts';
-import type { VerbDeps } from '../../host/command.ts';
 
 type Deps = Pick<VerbDeps, 'worker' | 'settings'>;
 

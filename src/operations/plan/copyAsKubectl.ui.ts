@@ -1,12 +1,13 @@
 import * as vscode from 'vscode';
-import { showStatus } from '../../host/notify.ts';
-import { pick } from '../../host/quickInput.ts';
-import type { PortFacts } from '../../state/objects/objects.ts';
-import type { Row, SetRef, TargetRef } from '../../state/rows/rows.ts';
-import { kubectlText } from './kubectl.ui.ts';
-import { listNames, rowsOf } from '../../host/selection.ts';
-import { setPath, setTarget } from '../../host/pickers.ts';
 import type { MakeVerb } from '../../host/command.ts';
+import { showStatus } from '../../host/notify.ts';
+import { setPath, setTarget } from '../../host/pickers.ts';
+import { pick } from '../../host/quickInput.ts';
+import { listNames, rowsOf } from '../../host/selection.ts';
+import type { PortFacts } from '../../state/objects/objects.ts';
+import type { SetRef, TargetRef } from '../../state/objects/refs.ts';
+import type { Row } from '../../state/rows/rows.ts';
+import { kubectlText } from './kubectl.ui.ts';
 
 /** The details of a pod or set that are needed to build kubectl commands. */
 interface KubectlObject {

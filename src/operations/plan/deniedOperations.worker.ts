@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/disposable.ts';
+import type { Permission } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import type { Permission } from '../../kube/auth/types.ts';
 import { OPERATIONS, type Operation } from '../../rpc/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
 

@@ -1,6 +1,6 @@
-import { trimDaemonSet, trimStatefulSet } from '../../state/objects/trim.ts';
 import type { RawObject } from '../../kube/api/list.ts';
-import type { ObjectChange } from '../../kube/auth/types.ts';
+import { trimDaemonSet, trimStatefulSet } from '../../state/objects/trim.ts';
+import type { ObjectChange } from './protocol.ts';
 
 /** Fields that the server manages, or that mean nothing to users. */
 const IGNORED = new Set([

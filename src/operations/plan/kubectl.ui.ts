@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import type { ClusterSettings } from '../../host/settings.ts';
-import type { TargetRef } from '../../state/rows/rows.ts';
+import type { TargetRef } from '../../state/objects/refs.ts';
 
 /** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
 export type KubectlCommand = readonly (string | { readonly to: string })[];

@@ -1,4 +1,4 @@
-import type { ManifestObject } from '../../rpc/protocol.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
 
 export function objectLabel({ kind, namespace, name }: ManifestObject): string {
   return namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;

@@ -1,25 +1,21 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { delay } from '../../base/timers.ts';
-import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import { podRef } from '../../state/objects/refs.ts';
-import type { PodRef, SetRef } from '../../state/rows/rows.ts';
-import { trimPod, trimStatefulSet } from '../../state/objects/trim.ts';
-import { templatesOf } from './claims.worker.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll, type RawObject } from '../../kube/api/list.ts';
+import { deleteObject, getObject } from '../../kube/api/objects.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { RevisionPod, SetSpec } from '../../kube/auth/types.ts';
-import { deleteObject, deletePod, getObject, podPath } from '../../kube/api/objects.ts';
+import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import type { Pod } from '../../state/objects/objects.ts';
+import { podRef, type SetRef } from '../../state/objects/refs.ts';
+import { trimPod, trimStatefulSet } from '../../state/objects/trim.ts';
+import { templatesOf } from './claims.worker.ts';
+import type { RevisionPod, SetSpec } from './protocol.ts';
 
 /** The maximum number of attempts when another client changes an object between the read and the write. */
-const ATTEMPTS = 10;
-/** How long (ms) to wait for the controller to observe a change. */
-const OBSERVED_WITHIN = 10_000;
-const MERGE = 'application/merge-patch+json';
+export const ATTEMPTS = 10;
+export const MERGE = 'application/merge-patch+json';
 
-interface RawSpec {
+export interface RawSpec {
   readonly replicas?: number;
   readonly podManagementPolicy?: string;
   readonly ordinals?: { readonly start?: number };
@@ -107,32 +103,7 @@ export async function ownedBy(
   });
 }
 
-/** @throws UserError (`conflict`) if the current number of pods isn't `from`, or if the set was replaced */
-export async function scaleSet(
-  client: Api,
-  set: ConfirmedSet,
-  { from, to }: { readonly from: number; readonly to: number },
-  signal?: AbortSignal,
-): Promise<void> {
-  const path = `${setPath(set)}/scale`;
-  await retryOnConflict(async () => {
-    const live = await readSet(client, set, signal);
-    const { replicas = 1 } = live['spec'] as RawSpec;
-    if (replicas !== from) {
-      throw new UserError({
-        code: 'conflict',
-        message: l10n.t(
-          '{0} was scaled to {1} in the meantime. Your change was canceled.',
-          set.name,
-          replicas,
-        ),
-      });
-    }
-    await patch(client, path, { metadata: preconditions(live, set), spec: { replicas: to } }, MERGE, signal);
-  });
-}
-
-async function retryOnConflict(change: () => Promise<void>): Promise<void> {
+export async function retryOnConflict(change: () => Promise<void>): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await change();
@@ -143,7 +114,10 @@ async function retryOnConflict(change: () => Promise<void>): Promise<void> {
 }
 
 /** Returns metadata that makes the server reject a patch if the set changes after `live` was read. */
-function preconditions({ metadata }: RawObject, { kind, name, uid, generation }: ConfirmedSet): object {
+export function preconditions(
+  { metadata }: RawObject,
+  { kind, name, uid, generation }: ConfirmedSet,
+): object {
   if (generation === undefined || generation === metadata?.['generation'])
     return { uid, resourceVersion: metadata?.resourceVersion };
   throw new UserError({
@@ -151,81 +125,6 @@ function preconditions({ metadata }: RawObject, { kind, name, uid, generation }:
     message: l10n.t('{0} {1} was changed in the meantime. Your change was canceled.', kind, name),
     remedy: l10n.t('Run the command again.'),
   });
-}
-
-/**
- * Sets the partition of a rolling update. A partition of N leaves the first N pods unchanged.
- * @throws UserError (`conflict`) if the current partition isn't `from`
- */
-export async function setPartition(
-  client: Api,
-  set: ConfirmedSet,
-  { from, to }: { readonly from: number; readonly to: number },
-  signal?: AbortSignal,
-): Promise<void> {
-  const { partition } = await readSetSpec(client, set, signal);
-  if (partition !== from) {
-    throw new UserError({
-      code: 'conflict',
-      message: l10n.t(
-        'The partition of {0} was changed to {1} in the meantime. Your change was canceled.',
-        set.name,
-        partition,
-      ),
-    });
-  }
-  const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: to } };
-  await patchSet(client, set, { spec: { updateStrategy } }, MERGE, signal);
-}
-
-/** Deletes the given pods, which would otherwise block an update. Skips pods that have since become ready or been replaced or deleted. */
-export async function deleteUnready(
-  client: Api,
-  set: SetRef,
-  pods: readonly PodRef[],
-  signal?: AbortSignal,
-): Promise<void> {
-  if (pods.length === 0) return;
-  await untilObserved(client, set, signal);
-  for (const pod of pods) {
-    try {
-      await deleteIfUnready(client, pod, signal);
-    } catch (error) {
-      if (!(error instanceof UserError) || (error.code !== 'conflict' && error.code !== 'not-found'))
-        throw error;
-    }
-  }
-}
-
-/** Deletes a pod unless it is ready. Returns whether it was deleted. @throws UserError like {@link deletePod} */
-export async function deleteIfUnready(client: Api, pod: PodRef, signal?: AbortSignal): Promise<boolean> {
-  for (let attempt = 1; ; attempt++) {
-    const live = await getObject(client, podPath(pod), signal);
-    const isSame = live?.metadata?.uid === pod.uid;
-    if (isSame && isReady(trimPod(live))) return false;
-    const resourceVersion = live?.metadata?.resourceVersion;
-    try {
-      await deletePod(client, pod, {
-        ...(resourceVersion && { resourceVersion }),
-        ...(signal && { signal }),
-      });
-      return true;
-    } catch (error) {
-      const isChanged = isSame && error instanceof UserError && error.code === 'conflict';
-      if (!isChanged || attempt === ATTEMPTS) throw error;
-    }
-  }
-}
-
-/** Waits until the controller has seen the latest change. Otherwise, it could re-create a deleted pod from the old template. */
-async function untilObserved(client: Api, set: SetRef, signal?: AbortSignal): Promise<void> {
-  const until = client.clock.now() + OBSERVED_WITHIN;
-  for (;;) {
-    const { metadata, status } = await readSet(client, set, signal);
-    const { observedGeneration = 0 } = (status ?? {}) as { readonly observedGeneration?: number };
-    if (observedGeneration >= Number(metadata?.['generation']) || client.clock.now() > until) return;
-    await delay(client.clock, 100, signal);
-  }
 }
 
 export function isReady({ conditions }: Pod): boolean {
@@ -236,12 +135,6 @@ export function isReady({ conditions }: Pod): boolean {
 export async function orphanPods(client: Api, set: SetRef, signal?: AbortSignal): Promise<void> {
   const options = { uid: set.uid, propagationPolicy: 'Orphan' } as const;
   await deleteObject(client, setPath(set), { ...options, ...(signal ? { signal } : {}) });
-}
-
-export async function restartSet(client: Api, set: ConfirmedSet, signal?: AbortSignal): Promise<void> {
-  const restartedAt = client.clock.date();
-  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date(restartedAt).toISOString() };
-  await patchSet(client, set, { spec: { template: { metadata: { annotations } } } }, MERGE, signal);
 }
 
 /** Patches the set. @throws UserError (`conflict`) if it was changed, replaced or deleted */
@@ -258,7 +151,7 @@ export async function patchSet(
   });
 }
 
-async function patch(
+export async function patch(
   client: Api,
   path: string,
   body: object,

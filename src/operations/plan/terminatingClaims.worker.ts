@@ -1,10 +1,10 @@
-import { parseOrdinal } from '../../state/objects/names.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import { trimPod } from '../../state/objects/trim.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { AffectedPods, TerminatingClaims } from '../../kube/auth/types.ts';
+import { parseOrdinal } from '../../state/objects/names.ts';
+import type { Pod } from '../../state/objects/objects.ts';
+import { trimPod } from '../../state/objects/trim.ts';
+import type { AffectedPods, TerminatingClaims } from './protocol.ts';
 
 /**
  * Finds the claims that are being deleted while the affected pods use them. Such a claim disappears with its last pod.

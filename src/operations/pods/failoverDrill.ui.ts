@@ -1,17 +1,17 @@
 import * as vscode from 'vscode';
-import { cancelled, UserError } from '../../base/errors.ts';
-import { withProgress, type ReportProgress } from '../../host/notify.ts';
-import { pick } from '../../host/quickInput.ts';
 import { formatDuration } from '../../base/duration.ts';
-import type { PodRef, SetRef } from '../../state/rows/rows.ts';
+import { cancelled, UserError } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { withProgress, type ReportProgress } from '../../host/notify.ts';
+import { setPath, setTarget } from '../../host/pickers.ts';
+import { pick } from '../../host/quickInput.ts';
 import { requests, type Recovery } from '../../rpc/protocol.ts';
+import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { deletions } from '../rollout/rollout.ui.ts';
-import { setPath, setTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
 export const failoverDrill: MakeVerb = (deps) => ({

@@ -1,14 +1,15 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { showDialog } from '../../host/notify.ts';
-import type { PodRef } from '../../state/rows/rows.ts';
-import { requests, type PodNode } from '../../rpc/protocol.ts';
+import { podTargets, type PodTarget } from '../../host/pickers.ts';
+import { forEachTarget } from '../../host/selection.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import type { PodNode } from '../nodes/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { podDeletions } from '../rollout/rollout.ui.ts';
-import { forEachTarget } from '../../host/selection.ts';
-import { podTargets, type PodTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 
 /** *Force Delete Pod*: removes pods from the API server without waiting for their nodes. Suggests a normal deletion if a node is ready. */
 export const forceDeletePod: MakeVerb = (deps) => ({

@@ -1,17 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import type { RawObject } from '../../kube/api/list.ts';
-import { deletePod } from '../../kube/api/objects.ts';
-import { watchResource } from '../../kube/api/watch.ts';
 import { placeLabel } from '../../features/forward/member.worker.ts';
 import type { Forwards } from '../../features/forward/registry.worker.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import { podState } from '../../state/members/podState.ts';
-import type { ForwardRow, PodRef } from '../../state/rows/rows.ts';
-import type { Recovery } from '../../rpc/protocol.ts';
 import { successor } from '../../features/logs/followMember.worker.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { watchResource } from '../../kube/api/watch.ts';
+import type { Recovery } from '../../rpc/protocol.ts';
+import { podState } from '../../state/members/podState.ts';
+import type { Pod } from '../../state/objects/objects.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
+import { deletePod } from './deletePod.worker.ts';
 
 interface Slice extends RawObject {
   readonly endpoints?: readonly {

@@ -1,13 +1,14 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { setPermission, setTarget } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
+import { requests } from '../../rpc/protocol.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { requests, type SetSpec } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type Change } from '../plan/confirm.ui.ts';
-import { setPermission, setTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { SetSpec } from '../plan/protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
 export const holdRollout: MakeVerb = (deps) => ({

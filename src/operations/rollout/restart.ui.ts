@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { isAvailable } from '../../state/members/podState.ts';
-import type { PodRef, SetRef } from '../../state/rows/rows.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { setPath, setTargets } from '../../host/pickers.ts';
+import { forEachTarget } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
+import { isAvailable } from '../../state/members/podState.ts';
+import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from '../pods/failoverDrill.ui.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
-import { forEachTarget } from '../../host/selection.ts';
-import { setPath, setTargets } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 
 export const restartSet: MakeVerb = (deps) => ({
   id: 'kubesets.restartSet',

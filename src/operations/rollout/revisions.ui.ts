@@ -1,16 +1,17 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
-import { pick } from '../../host/quickInput.ts';
 import { formatDuration } from '../../base/duration.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { requests, type Revision } from '../../rpc/protocol.ts';
+import { UserError } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { setPath, setTarget } from '../../host/pickers.ts';
+import { pick } from '../../host/quickInput.ts';
+import { listNames } from '../../host/selection.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 import { changeText } from '../plan/changeText.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
+import type { Revision } from './protocol.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
-import { listNames } from '../../host/selection.ts';
-import { setPath, setTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
 export const showRevisions: MakeVerb = (deps) => ({

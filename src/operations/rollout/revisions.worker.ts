@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { explainChange } from '../plan/explainChange.worker.ts';
 import type { RawObject } from '../../kube/api/list.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { explainChange } from '../plan/explainChange.worker.ts';
 import { ownedBy, patchSet, readSet, type ConfirmedSet } from '../plan/sets.worker.ts';
-import type { Revision } from '../../kube/auth/types.ts';
+import type { Revision } from './protocol.ts';
 
 interface RawRevision extends RawObject {
   readonly revision: number;

@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
-import type { PodRef, SetRef } from '../../state/rows/rows.ts';
-import type { AffectedPods, Permission, SetSpec } from '../../rpc/protocol.ts';
-import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { setPermission } from '../../host/pickers.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import type { PodRef, SetRef } from '../../state/objects/refs.ts';
+import type { KubectlCommand } from '../plan/kubectl.ui.ts';
+import type { AffectedPods, SetSpec } from '../plan/protocol.ts';
 
 /** Returns the permissions that are required to change a pod template and to delete the pods that would block its rollout. */
 export function rolloutPermissions(set: SetRef, unready: readonly PodRef[]): readonly Permission[] {

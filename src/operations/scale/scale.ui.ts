@@ -1,13 +1,14 @@
 import * as vscode from 'vscode';
+import type { MakeVerb } from '../../host/command.ts';
+import { setPermission, setTarget } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
+import { requests } from '../../rpc/protocol.ts';
 import { claimBase } from '../../state/objects/names.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { requests, type SetSpec } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 import { rangeText } from '../plan/changeText.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
-import { setPermission, setTarget } from '../../host/pickers.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { SetSpec } from '../plan/protocol.ts';
 
 export const scaleSet: MakeVerb = ({ worker, settings }) => ({
   id: 'kubesets.scaleSet',

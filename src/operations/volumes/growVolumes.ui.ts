@@ -1,16 +1,18 @@
 import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
+import type { MakeVerb, VerbDeps } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
 import { notify, withProgress, withStatus } from '../../host/notify.ts';
+import { setPermission, setTarget } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
-import type { Replacement } from './replacements.ui.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { requests, type GrowPlan, type Permission, type VolumeTemplate } from '../../rpc/protocol.ts';
+import { listNames } from '../../host/selection.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import { requests } from '../../rpc/protocol.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 import { confirmChange, confirmName, type Change } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
-import { listNames } from '../../host/selection.ts';
-import { setPermission, setTarget } from '../../host/pickers.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { GrowPlan, VolumeTemplate } from './protocol.ts';
+import type { Replacement } from './replacements.ui.ts';
 
 /**
  * *Grow Volumes*: grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its pods keep running.

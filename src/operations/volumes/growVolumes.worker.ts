@@ -1,15 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { delay } from '../../base/timers.ts';
-import { compareNames } from '../../state/objects/names.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
-import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { claimPath, isTemplateClaim } from '../plan/claims.worker.ts';
 import { listAll, type RawObject } from '../../kube/api/list.ts';
-import { readSet } from '../plan/sets.worker.ts';
-import type { ClaimRef, GrowPlan, VolumeTemplate } from '../../kube/auth/types.ts';
 import { getObject } from '../../kube/api/objects.ts';
+import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { claimPath, isTemplateClaim } from '../plan/claims.worker.ts';
+import type { ClaimRef } from '../plan/protocol.ts';
+import { readSet } from '../plan/sets.worker.ts';
+import type { GrowPlan, VolumeTemplate } from './protocol.ts';
 
 const POLL = 500;
 

@@ -2,14 +2,16 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { load, YAML11_SCHEMA } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
+import type { RawObject } from '../../kube/api/list.ts';
+import { getObject } from '../../kube/api/objects.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import { FIELD_MANAGER } from '../apply/apply.worker.ts';
-import type { Client } from '../../kube/client.ts';
-import { otherManagers, templateSizes } from './growVolumes.worker.ts';
-import type { RawObject } from '../../kube/api/list.ts';
+import type { ObjectChange } from '../plan/protocol.ts';
 import { setPath } from '../plan/sets.worker.ts';
-import type { ManifestObject, ObjectChange, ReplacePlan } from '../../kube/auth/types.ts';
-import { getObject } from '../../kube/api/objects.ts';
+import { otherManagers, templateSizes } from './growVolumes.worker.ts';
+import type { ReplacePlan } from './protocol.ts';
 
 /** Immutable fields that can be changed by re-creating the StatefulSet, which then adopts the existing pods. */
 const REPLACEABLE = ['serviceName', 'podManagementPolicy', 'volumeClaimTemplates'] as const;

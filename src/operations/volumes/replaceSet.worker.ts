@@ -2,16 +2,16 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { Backoff, delay, systemClock } from '../../base/timers.ts';
-import type { SetRef } from '../../state/rows/rows.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { FIELD_MANAGER } from '../apply/apply.worker.ts';
-import type { Client } from '../../kube/client.ts';
 import type { RawObject } from '../../kube/api/list.ts';
-import { claimResources } from './planReplace.worker.ts';
-import { retainClaims } from '../delete/retainClaims.worker.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
-import { orphanPods, readSet, setPath } from '../plan/sets.worker.ts';
 import { deleteObject, getObject } from '../../kube/api/objects.ts';
+import type { Client } from '../../kube/client.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { FIELD_MANAGER } from '../apply/apply.worker.ts';
+import { retainClaims } from '../delete/retainClaims.worker.ts';
+import { orphanPods, readSet, setPath } from '../plan/sets.worker.ts';
+import { claimResources } from './planReplace.worker.ts';
 
 /** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
 const PATIENCE = 120_000;

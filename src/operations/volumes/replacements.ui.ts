@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { SetRef } from '../../state/rows/rows.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 
 /** A StatefulSet that is being re-created. `manifest` is its definition as JSON. */
 export interface Replacement {

@@ -1,7 +1,7 @@
 import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
 import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
-import { podRef } from '../objects/refs.ts';
-import type { PlaceState, PodFacts, Reason, TargetRef } from '../rows/rows.ts';
+import { podRef, type TargetRef } from '../objects/refs.ts';
+import type { PlaceState, PodFacts, Reason } from '../rows/rows.ts';
 
 /** A state and the reasons for it. The root cause comes first. */
 export interface StateFacts {

@@ -1,12 +1,12 @@
-import { formatKey } from './keys.ts';
+import { isResolved, newestWarnings } from '../causes/warnings.ts';
+import { containerFailure, containerStatus, isUnhealthy } from '../members/podState.ts';
 import { claimName, compareNames } from '../objects/names.ts';
 import type { Claim, ClaimTemplate, Pod, StatefulSet, Warning } from '../objects/objects.ts';
-import { containerFailure, containerStatus, isUnhealthy } from '../members/podState.ts';
-import { podRef } from '../objects/refs.ts';
-import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row, TargetRef, WarningRow } from './rows.ts';
+import { podRef, type TargetRef } from '../objects/refs.ts';
+import { formatKey } from './keys.ts';
+import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row, WarningRow } from './rows.ts';
 import { retainedClaims, slotsOf, unused } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
-import { isResolved, newestWarnings } from '../causes/warnings.ts';
 
 const MAX_WARNINGS = 5;
 

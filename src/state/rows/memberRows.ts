@@ -1,9 +1,12 @@
-import type { Coverage, Place } from '../members/nodeMembers.ts';
-import { formatKey, type GroupName } from './keys.ts';
-import type { DaemonSet, Pod, SetObject, StatefulSet } from '../objects/objects.ts';
 import { terminatingClaim } from '../causes/podReasons.ts';
+import { isResolved } from '../causes/warnings.ts';
+import type { Coverage, Place } from '../members/nodeMembers.ts';
+import type { Slot, Slots } from '../members/ordinalMembers.ts';
 import { podFacts } from '../members/podState.ts';
-import { setRef } from '../objects/refs.ts';
+import type { DaemonSet, Pod, SetObject, StatefulSet } from '../objects/objects.ts';
+import { setRef, type SetRef } from '../objects/refs.ts';
+import { problemRow } from './childRows.ts';
+import { formatKey, type GroupName } from './keys.ts';
 import {
   WORST_FIRST,
   type FoldRow,
@@ -11,14 +14,10 @@ import {
   type PlaceRow,
   type PlaceState,
   type Row,
-  type SetRef,
   type SlotRow,
 } from './rows.ts';
 import { coverageOf, setKey, slotsOf, unused } from './setRows.ts';
-import type { Slot, Slots } from '../members/ordinalMembers.ts';
 import type { RowSources } from './storeView.ts';
-import { problemRow } from './childRows.ts';
-import { isResolved } from '../causes/warnings.ts';
 
 /** If a set has more pods than this, its pods are grouped into one row per state. */
 const MAX_PLACES = 200;

@@ -1,35 +1,7 @@
 import type { ErrorData } from '../../base/errors.ts';
 import type { PortFacts } from '../objects/objects.ts';
+import type { SetRef, PodRef, NodeRef } from '../objects/refs.ts';
 import type { Usage } from '../objects/usage.ts';
-
-/** Identifies a server and user. The context name isn't enough, because the kubeconfig may later use that name for another server. */
-export interface TargetRef {
-  readonly context: string;
-  /**
-   * A fingerprint of the server and user, from `cluster/targetId.ts`. If undefined, each command looks up the context's current server and
-   * user.
-   */
-  readonly targetId?: string;
-}
-
-/** A StatefulSet or DaemonSet, identified by its UID. The names are for display and for API paths. */
-export interface SetRef extends TargetRef {
-  readonly kind: 'StatefulSet' | 'DaemonSet';
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-}
-
-/** The pod of a row. Commands send the UID as a precondition. */
-export interface PodRef extends TargetRef {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-}
-
-export interface NodeRef extends TargetRef {
-  readonly name: string;
-}
 
 /**
  * Why a rolling update can't continue.

@@ -1,21 +1,20 @@
+import { isProblem, terminatingClaim, type PodSources } from '../causes/podReasons.ts';
 import { coverage, type Coverage, type CoverageSources, type Place } from '../members/nodeMembers.ts';
-import { formatKey } from './keys.ts';
+import { isInRange, slots, type Slot, type Slots, type SlotSources } from '../members/ordinalMembers.ts';
+import { isNodeReady, type StateFacts } from '../members/podState.ts';
+import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
 import { compareNames, parseOrdinal } from '../objects/names.ts';
 import type { Claim, DaemonSet, SetObject, StatefulSet } from '../objects/objects.ts';
-import { setRef } from '../objects/refs.ts';
-import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
+import { setRef, type SetRef } from '../objects/refs.ts';
+import { formatKey } from './keys.ts';
 import {
   WORST_FIRST,
   type DaemonSetRow,
   type NamespaceRow,
   type PlaceState,
-  type SetRef,
   type StatefulSetRow,
   type UnreadyPlace,
 } from './rows.ts';
-import { isInRange, slots, type Slot, type Slots, type SlotSources } from '../members/ordinalMembers.ts';
-import { isProblem, terminatingClaim, type PodSources } from '../causes/podReasons.ts';
-import { isNodeReady, type StateFacts } from '../members/podState.ts';
 import type { RowSources, StoreView, TimedRow } from './storeView.ts';
 
 export function setKey(set: SetRef): string {

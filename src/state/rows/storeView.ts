@@ -1,8 +1,9 @@
 import type { ErrorData } from '../../base/errors.ts';
-import type { DaemonSetRow, NodeRow, Row, StatefulSetRow, TargetRef } from './rows.ts';
 import type { Coverage } from '../members/nodeMembers.ts';
 import type { Slots } from '../members/ordinalMembers.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
+import type { TargetRef } from '../objects/refs.ts';
+import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from './rows.ts';
 
 /** The objects of one cluster, indexed for rows. The cost of each method depends only on the size of its result. */
 export interface StoreView extends TargetRef {

@@ -1,10 +1,10 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { toErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { containerUsage, daemonSetUsage, readMetrics, usageOf, type Metrics } from './metrics.ts';
-import type { Log } from '../../kube/auth/types.ts';
-import type { Row } from '../rows/rows.ts';
 import type { Usage } from '../objects/usage.ts';
+import type { Row } from '../rows/rows.ts';
+import { containerUsage, daemonSetUsage, readMetrics, usageOf, type Metrics } from './metrics.ts';
 import type { Session } from './session.ts';
 
 /** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */

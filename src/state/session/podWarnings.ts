@@ -1,11 +1,11 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { toErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Log } from '../../kube/auth/types.ts';
-import { parseKey } from '../rows/keys.ts';
 import { podName } from '../objects/names.ts';
 import type { Pod } from '../objects/objects.ts';
 import { trimWarning } from '../objects/trim.ts';
+import { parseKey } from '../rows/keys.ts';
 import type { Session } from './session.ts';
 
 /** How long to wait (ms) before reading the events of a pod that is starting. */

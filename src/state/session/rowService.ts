@@ -1,24 +1,24 @@
+import { Alarm } from '../../base/deadlineTimer.ts';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
+import type { Log } from '../../base/log.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
-import type { Log } from '../../kube/auth/types.ts';
-import { formatKey, parseKey } from '../rows/keys.ts';
-import { parseOrdinal } from '../objects/names.ts';
-import type { Claim, Pod } from '../objects/objects.ts';
+import type { RowChange } from '../../rpc/protocol.ts';
 import { needsEvents } from '../causes/podReasons.ts';
 import { podState } from '../members/podState.ts';
 import { Recreations } from '../members/recreations.ts';
-import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../rows/rowTree.ts';
+import { parseOrdinal } from '../objects/names.ts';
+import type { Claim, Pod } from '../objects/objects.ts';
+import { formatKey, parseKey } from '../rows/keys.ts';
 import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from '../rows/rows.ts';
+import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../rows/rowTree.ts';
 import type { RowSources, StoreView, TimedRow } from '../rows/storeView.ts';
-import type { RowChange } from '../../rpc/protocol.ts';
-import { Alarm } from '../../base/deadlineTimer.ts';
+import type { ResourceName } from '../store/resources.ts';
+import type { Touched } from '../store/storeChange.ts';
 import { PodRecorder } from './podRecorder.ts';
 import { PodUsage } from './podUsage.ts';
 import { PodWarnings } from './podWarnings.ts';
-import type { ResourceName } from '../store/resources.ts';
 import type { Session } from './session.ts';
-import type { Touched } from '../store/storeChange.ts';
 import { UnusedClaims } from './unusedClaims.ts';
 
 /** The interval (ms) between pushes. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import type { TargetRef } from '../rows/rows.ts';
+import type { TargetRef } from '../objects/refs.ts';
 import type { Session } from './session.ts';
 
 /** The target that was shown to the user. If `targetId` is unknown, `server` identifies the cluster. */

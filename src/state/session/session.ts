@@ -1,12 +1,14 @@
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { cancelled, UserError, type ErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import { Backoff, delay, type Clock } from '../../base/timers.ts';
-import type { Client } from '../../kube/client.ts';
-import { targetId } from '../../kube/auth/clusterIdentity.ts';
-import type { Log, Target, Watched, WatchState } from '../../kube/auth/types.ts';
 import { accessReview } from '../../kube/api/objects.ts';
+import type { Watched, WatchState } from '../../kube/api/types.ts';
 import { watchResource } from '../../kube/api/watch.ts';
+import { targetId } from '../../kube/auth/clusterIdentity.ts';
+import type { Target } from '../../kube/auth/types.ts';
+import type { Client } from '../../kube/client.ts';
 import type { ConnectionState } from '../../rpc/protocol.ts';
 import {
   pathOf,

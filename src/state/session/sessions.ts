@@ -1,14 +1,15 @@
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
 import { Emitter, next } from '../../base/emitter.ts';
 import { toErrorData, type ErrorData } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import type { ContextInfo, Env, Kubeconfig } from '../../kube/auth/types.ts';
 import { Client } from '../../kube/client.ts';
-import type { ContextInfo, Env, Kubeconfig, Log } from '../../kube/auth/types.ts';
-import { matchesContext } from '../objects/contexts.ts';
-import type { TargetRef } from '../rows/rows.ts';
 import type { ConnectionState, WorkerSettings } from '../../rpc/protocol.ts';
-import { isSameDefinition, KubeconfigFiles, leadsTo, targetIn } from './kubeconfigFiles.ts';
+import { matchesContext } from '../objects/contexts.ts';
+import type { TargetRef } from '../objects/refs.ts';
 import type { ResourceName } from '../store/resources.ts';
+import { isSameDefinition, KubeconfigFiles, leadsTo, targetIn } from './kubeconfigFiles.ts';
 import { sameTarget, type Wanted } from './sameCluster.ts';
 import { Session } from './session.ts';
 

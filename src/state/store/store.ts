@@ -1,14 +1,14 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
-import type { Delta } from '../../kube/auth/types.ts';
-import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
-import { claimBase, compareNames } from '../objects/names.ts';
-import { isNodeReady } from '../members/podState.ts';
-import type { StoreView } from '../rows/storeView.ts';
 import { MultiMap } from '../../base/multiMap.ts';
+import type { Delta } from '../../kube/api/types.ts';
+import { isNodeReady } from '../members/podState.ts';
+import { claimBase, compareNames } from '../objects/names.ts';
+import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
+import type { StoreView } from '../rows/storeView.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
-import { baseKey, claimKey, nameKey, ownClaims } from './storeKeys.ts';
 import { isPlacementChanged, sameFacts, Touching, type Touched } from './storeChange.ts';
+import { baseKey, claimKey, nameKey, ownClaims } from './storeKeys.ts';
 
 /** `page` contains the first objects of a long list. */
 type StoreDelta =

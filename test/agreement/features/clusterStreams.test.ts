@@ -8,9 +8,9 @@ import { followLog } from '../../../src/features/logs/followLog.worker.ts';
 import { openShell, type ShellListener } from '../../../src/features/shell/openShell.worker.ts';
 import { parseLine, type LogLine } from '../../../src/features/logs/logLines.ts';
 import type { RawObject } from '../../../src/kube/api/list.ts';
-import type { PodRef } from '../../../src/state/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually, statefulSet, TestProxy } from '../support.ts';
+import type { PodRef } from '../../../src/state/objects/refs.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-streams-'));

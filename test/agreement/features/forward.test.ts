@@ -6,7 +6,6 @@ import type { UserError } from '../../../src/base/errors.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
-import { deletePod } from '../../../src/kube/api/objects.ts';
 import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../../src/features/forward/forward.worker.ts';
 import type { Reach } from '../../../src/features/forward/types.ts';
@@ -20,6 +19,7 @@ import { delays } from '../../../dev/cluster/kwok.ts';
 import { until } from '../../../dev/cluster/processes.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
+import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
 
 const RECREATIONS = Number(process.env['FORWARD_RECREATIONS'] ?? (process.env['CI'] === 'true' ? 100 : 30));
 const PORT = 27017;

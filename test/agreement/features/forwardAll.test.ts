@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import type { ForwardSetRow } from '../../../src/state/rows/rows.ts';
-import { requests, type StartForward } from '../../../src/rpc/protocol.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import {
   sharedCluster,
@@ -15,6 +15,7 @@ import { ask } from '../../journeys/ask.ts';
 import { daemonSet, statefulSet } from '../../journeys/sets.ts';
 import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import type { StartForward } from '../../../src/features/forward/protocol.ts';
 
 const ports = [8080];
 

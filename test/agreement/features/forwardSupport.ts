@@ -3,7 +3,6 @@ import { connect, type Socket } from 'node:net';
 import { Emitter } from '../../../src/base/emitter.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import type { Client } from '../../../src/kube/client.ts';
-import type { Watched } from '../../../src/kube/auth/types.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
 import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import type { Occupant, PlaceWatch, Reach } from '../../../src/features/forward/types.ts';
@@ -13,6 +12,7 @@ import { trimPod } from '../../../src/state/objects/trim.ts';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { until } from '../../../dev/cluster/processes.ts';
 import { readJson } from '../../../dev/cluster/state.ts';
+import type { Watched } from '../../../src/kube/api/types.ts';
 
 /** Simulates an API server without tunnels, so that each connection uses a separate channel. */
 export function channelsThrough(client: Client): Reach {

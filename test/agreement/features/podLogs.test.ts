@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SetRef } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { SleepyWorker } from '../../chaos/sleepyWorker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import type { SetRef } from '../../../src/state/objects/refs.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-pod-logs-'));

@@ -7,11 +7,11 @@ import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { kustomize } from '../../../src/operations/apply/kustomize.worker.ts';
 import { planReplace } from '../../../src/operations/volumes/planReplace.worker.ts';
 import { replaceSet } from '../../../src/operations/volumes/replaceSet.worker.ts';
-import type { ManifestObject } from '../../../src/kube/auth/types.ts';
 import { changeText } from '../../../src/operations/plan/changeText.ts';
 import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually } from '../support.ts';
+import type { ManifestObject } from '../../../src/kube/api/types.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);

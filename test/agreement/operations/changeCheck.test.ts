@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { DaemonSetRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
-import { requests, type Permission } from '../../../src/rpc/protocol.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { RecordedWorker, statefulSet } from './deleteSupport.ts';
+import type { Permission } from '../../../src/kube/api/types.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());

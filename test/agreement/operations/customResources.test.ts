@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
-import type { ApplyOutcome, ManifestObject } from '../../../src/kube/auth/types.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
+import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';
+import type { ManifestObject } from '../../../src/kube/api/types.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);

@@ -1,9 +1,11 @@
 import { deleteDialog, type DeleteDialog } from '../../../src/operations/delete/deleteDialog.ts';
-import { requests, type DeletePlan, type ManifestObject } from '../../../src/rpc/protocol.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
+import type { DeletePlan } from '../../../src/operations/delete/protocol.ts';
+import type { ManifestObject } from '../../../src/kube/api/types.ts';
 
 export interface Manifest {
   readonly apiVersion: string;

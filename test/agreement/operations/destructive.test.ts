@@ -3,13 +3,13 @@ import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 import type { MakeVerb } from '../../../src/host/command.ts';
-import type { SetRef } from '../../../src/state/rows/rows.ts';
 import { requests, type DeleteRequest } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually } from '../../support/worker.ts';
 import { labelOf, RecordedWorker, written } from './deleteSupport.ts';
 import { buildWorld, worldArbitrary, type Existing, type World, type WorldPlan } from './deleteWorlds.ts';
+import type { SetRef } from '../../../src/state/objects/refs.ts';
 
 const { deleteManifest } = await import('../../../src/operations/delete/deleteManifest.ui.ts');
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');

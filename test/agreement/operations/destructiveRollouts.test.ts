@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
 import type { MakeVerb } from '../../../src/host/command.ts';
-import type { SetRef } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -12,6 +11,7 @@ import type { Change } from '../../support/recordingProxy.ts';
 import { eventually } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 import { labelOf, RecordedWorker } from './deleteSupport.ts';
+import type { SetRef } from '../../../src/state/objects/refs.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { continueRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');

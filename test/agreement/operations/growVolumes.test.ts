@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { SetRef } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import type { SetRef } from '../../../src/state/objects/refs.ts';
 
 // Grows the volumes of a StatefulSet with the real controllers. Only the volume resizer is a fake.
 

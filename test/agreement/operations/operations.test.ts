@@ -6,9 +6,10 @@ import { claimsIn } from '../../../src/operations/plan/claims.worker.ts';
 import { deleteInOrder } from '../../../src/operations/delete/deleteInOrder.worker.ts';
 import { deletePlan } from '../../../src/operations/delete/deletePlan.worker.ts';
 import { getObject } from '../../../src/kube/api/objects.ts';
-import type { ApplyOutcome, ManifestObject } from '../../../src/kube/auth/types.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { claimTemplate, clientOf, eventually, statefulSet } from '../support.ts';
+import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';
+import type { ManifestObject } from '../../../src/kube/api/types.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);

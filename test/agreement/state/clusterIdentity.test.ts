@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import type { ForwardRow, SlotRow } from '../../../src/state/rows/rows.ts';
-import { requests, type StartForward } from '../../../src/rpc/protocol.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
 import {
   sharedCluster,
   testNamespace,
@@ -16,6 +16,7 @@ import {
 import { echoServer } from '../../support/echo.ts';
 import { openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import type { StartForward } from '../../../src/features/forward/protocol.ts';
 
 const set = {
   apiVersion: 'apps/v1',

@@ -9,7 +9,8 @@ import {
 } from 'vscode-jsonrpc/node';
 import { UserError, type ErrorData } from '../../../src/base/errors.ts';
 import { WorkerClient, type Restored, type WorkerThread } from '../../../src/host/workerClient.ts';
-import { requests, type StartForward } from '../../../src/rpc/protocol.ts';
+import { requests } from '../../../src/rpc/protocol.ts';
+import type { StartForward } from '../../../src/features/forward/protocol.ts';
 
 /** A fake thread that responds over a real message port. */
 class FakeThread implements WorkerThread {

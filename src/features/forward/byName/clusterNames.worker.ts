@@ -3,13 +3,13 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import { UserError } from '../../../base/errors.ts';
+import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { Client } from '../../../kube/client.ts';
-import type { Log } from '../../../kube/auth/types.ts';
+import type { PlaceWatch } from '../types.ts';
 import { meaningsOf } from './clusterName.worker.ts';
 import { EndpointPlace } from './endpointMember.worker.ts';
 import { ServiceEndpoints, type Service } from './serviceEndpoints.worker.ts';
-import type { PlaceWatch } from '../types.ts';
 
 /** The destination to which a name resolves. */
 export interface NamedPlace {

@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../../base/errors.ts';
 import { visible } from '../../../base/visible.ts';
-import { pick, pickMany } from '../../../host/quickInput.ts';
-import type { WorkerClient } from '../../../host/workerClient.ts';
-import { targetRef } from '../../../state/objects/refs.ts';
-import type { NamesRow, Row, TargetRef } from '../../../state/rows/rows.ts';
-import { nameRequests } from './protocol.ts';
-import { requests } from '../../../rpc/protocol.ts';
-import { present } from '../../../state/rows/present.ts';
-import { rowsOf } from '../../../host/selection.ts';
 import type { MakeVerb, VerbDeps } from '../../../host/command.ts';
+import { pick, pickMany } from '../../../host/quickInput.ts';
+import { rowsOf } from '../../../host/selection.ts';
+import type { WorkerClient } from '../../../host/workerClient.ts';
+import { requests } from '../../../rpc/protocol.ts';
+import { targetRef, type TargetRef } from '../../../state/objects/refs.ts';
+import { present } from '../../../state/rows/present.ts';
+import type { NamesRow, Row } from '../../../state/rows/rows.ts';
+import { nameRequests } from './protocol.ts';
 
 /** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
 export const connectByName: MakeVerb = (deps) => ({

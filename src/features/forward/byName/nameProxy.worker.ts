@@ -3,20 +3,20 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter, type Event } from '../../../base/emitter.ts';
 import { toErrorData } from '../../../base/errors.ts';
+import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
-import type { Log } from '../../../kube/auth/types.ts';
 import type { ForwardState } from '../../../state/rows/rows.ts';
-import { Carriers } from '../tunnel/carriers.worker.ts';
-import type { NamedPlace } from './clusterNames.worker.ts';
 import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
 import { countingClock, type CountingClock } from '../counting.worker.ts';
-import { FirstBytes } from './firstBytes.worker.ts';
-import { readHttpRequest } from './httpRequest.worker.ts';
 import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
 import { Occupancy } from '../member.worker.ts';
+import { Carriers } from '../tunnel/carriers.worker.ts';
+import type { ForwardCounts, Reach } from '../types.ts';
+import type { NamedPlace } from './clusterNames.worker.ts';
+import { FirstBytes } from './firstBytes.worker.ts';
+import { readHttpRequest } from './httpRequest.worker.ts';
 import { endWith, InvalidClient, type ProxyRequest } from './proxyRequest.worker.ts';
 import { readSocksRequest } from './socksRequest.worker.ts';
-import type { ForwardCounts, Reach } from '../types.ts';
 
 const HANDSHAKE = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;

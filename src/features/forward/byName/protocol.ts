@@ -1,5 +1,6 @@
-import type { NamesRow, SetRef, TargetRef } from '../../../state/rows/rows.ts';
 import type { ConnectionString, Request } from '../../../rpc/protocol.ts';
+import type { SetRef, TargetRef } from '../../../state/objects/refs.ts';
+import type { NamesRow } from '../../../state/rows/rows.ts';
 
 /** The parameters for a proxy that connects to Services and pods by their cluster DNS names. */
 export interface ConnectByName extends TargetRef {

@@ -1,11 +1,12 @@
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import { UserError, type ErrorData } from '../../../base/errors.ts';
+import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
-import type { Client } from '../../../kube/client.ts';
-import type { Log, Watched } from '../../../kube/auth/types.ts';
 import { getObject, podPath } from '../../../kube/api/objects.ts';
+import type { Watched } from '../../../kube/api/types.ts';
 import { watchResource } from '../../../kube/api/watch.ts';
+import type { Client } from '../../../kube/client.ts';
 import type { PortFacts } from '../../../state/objects/objects.ts';
 
 export interface Service {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import type { PortFacts } from '../../../../src/state/objects/objects.ts';
-import type { StartForward } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import type { StartForward } from '../../../../src/features/forward/protocol.ts';
 
 const { changeForwardPorts, portForward, portForwardAll } =
   await import('../../../../src/features/forward/portForward.ui.ts');

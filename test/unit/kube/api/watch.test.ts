@@ -3,10 +3,10 @@ import type { ServerResponse } from 'node:http';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../../../src/kube/client.ts';
-import type { Delta, Watched, WatchState } from '../../../../src/kube/auth/types.ts';
 import { watchResource } from '../../../../src/kube/api/watch.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { answerStatus, clientFor, FakeApiServer, until } from '../support.ts';
+import type { Delta, Watched, WatchState } from '../../../../src/kube/api/types.ts';
 
 interface Thing {
   readonly name: string;

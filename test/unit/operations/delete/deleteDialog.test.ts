@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { deleteDialog } from '../../../../src/operations/delete/deleteDialog.ts';
-import type { DeletePlan } from '../../../../src/rpc/protocol.ts';
+import type { DeletePlan } from '../../../../src/operations/delete/protocol.ts';
 
 const entry = (kind: string, name: string, more: object = {}): DeletePlan['objects'][number] => ({
   object: { text: '', apiVersion: 'v1', kind, name, namespace: kind === 'Namespace' ? undefined : 'shop' },

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { requests, type DeletePlan, type Permission } from '../../../../src/rpc/protocol.ts';
+import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import type { DeletePlan } from '../../../../src/operations/delete/protocol.ts';
+import type { Permission } from '../../../../src/kube/api/types.ts';
 
 const { deleteObjects } = await import('../../../../src/operations/delete/deleteObjects.ui.ts');
 

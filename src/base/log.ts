@@ -1,0 +1,2 @@
+/** Writes a line to the extension's log. Must not contain secrets. */
+export type Log = (level: 'trace' | 'debug' | 'info' | 'warn' | 'error', message: string) => void;

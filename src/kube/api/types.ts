@@ -1,0 +1,64 @@
+import type { Event } from '../../base/emitter.ts';
+import type { ErrorData } from '../../base/errors.ts';
+
+/** The state of a watch. The watched data is current only in the `live` state. */
+export type WatchState =
+  | { readonly is: 'idle' }
+  /** `plugin`: the credential plugin that the watch is waiting for. */
+  | { readonly is: 'connecting'; readonly plugin?: string }
+  | { readonly is: 'live' }
+  | { readonly is: 'retrying'; readonly at: number; readonly why: ErrorData }
+  | { readonly is: 'denied'; readonly what: ErrorData };
+
+/** A change from a watch. After `replace`, the store has exactly these objects. */
+export type Delta<T> =
+  | { readonly type: 'replace'; readonly objects: readonly T[] }
+  | { readonly type: 'put'; readonly object: T }
+  | { readonly type: 'remove'; readonly uid: string };
+
+/** Lists and watches a resource. Retries until stopped, even if access is denied. */
+export interface Watched<T> {
+  readonly state: WatchState;
+  readonly onState: Event<WatchState>;
+  readonly onDelta: Event<Delta<T>>;
+  /** Fires with the first objects of a long list. A `replace` with the complete list follows. */
+  readonly onPage: Event<readonly T[]>;
+  start(): void;
+  stop(): void;
+  /**
+   * Retries now if the watch is waiting for the server or a credential. Call this when the server is reachable again, or when the
+   * user has requested something.
+   */
+  hurry(): void;
+}
+
+/** A document of a manifest, with its original text. */
+export interface ManifestObject {
+  readonly text: string;
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string | undefined;
+  /** If set, only the object with this UID matches. A replacement with the same name doesn't. */
+  readonly uid?: string;
+}
+
+export interface FieldCause {
+  /**
+   * The field's path in the server's format, or '' if there is none.
+   * Examples: `spec.template.spec.containers[0].image`, `…containers[name="x"].image`.
+   */
+  readonly field: string;
+  readonly message: string;
+}
+
+export interface Permission {
+  readonly verb: string;
+  /** The API group. Absent for the core group. */
+  readonly group?: string;
+  readonly resource: string;
+  readonly subresource?: string;
+  /** The namespace. Omit it to check all namespaces or a cluster-scoped resource. */
+  readonly namespace?: string;
+  readonly name?: string;
+}

@@ -1,0 +1,31 @@
+import type { ErrorData } from '../../base/errors.ts';
+import type { FieldCause } from '../../kube/api/types.ts';
+import type { ObjectChange } from '../plan/protocol.ts';
+
+export type ApplyOutcome =
+  | {
+      readonly is: 'created' | 'configured' | 'unchanged';
+      readonly warnings: readonly string[];
+      /** The changes to the object, if the outcome is `configured`. */
+      readonly changes?: readonly ObjectChange[];
+    }
+  | { readonly is: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
+  | { readonly is: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
+  /** The document can't be validated, because it needs an object that doesn't exist yet, such as its namespace. */
+  | { readonly is: 'deferred' };
+
+/**
+ * An object before and after a document is applied, as YAML.
+ * The status and server-managed fields are omitted, and Secret values are masked.
+ */
+export interface Comparison {
+  /** The outcome of a dry run. */
+  readonly outcome: ApplyOutcome;
+  /** The object in the cluster. Absent if it doesn't exist yet. */
+  readonly live?: string;
+  /**
+   * The object after the apply. Absent if the server rejects the document.
+   * For a `conflict`, this is the result of taking over the conflicting fields.
+   */
+  readonly after?: string;
+}

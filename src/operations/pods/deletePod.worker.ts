@@ -1,0 +1,56 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { Api } from '../../kube/api/api.ts';
+import { deleteObject, getObject, podPath, type DeleteOptions } from '../../kube/api/objects.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import { trimPod } from '../../state/objects/trim.ts';
+import { ATTEMPTS, isReady } from '../plan/sets.worker.ts';
+
+/**
+ * Deletes exactly this pod, never its successor of the same name. `gracePeriodSeconds: 0` forces the deletion. Resolves when the
+ * server has marked the pod for deletion.
+ * @throws UserError `conflict` if the pod was replaced, `not-found` if it is gone
+ */
+export async function deletePod(
+  client: Api,
+  pod: PodRef,
+  options: Pick<DeleteOptions, 'gracePeriodSeconds' | 'resourceVersion' | 'signal'> = {},
+): Promise<void> {
+  try {
+    await deleteObject(client, podPath(pod), { uid: pod.uid, ...options });
+  } catch (error) {
+    if (!(error instanceof UserError) || (error.code !== 'conflict' && error.code !== 'not-found'))
+      throw error;
+    throw new UserError(
+      {
+        code: error.code,
+        message:
+          error.code === 'conflict'
+            ? l10n.t("Pod {0} was already re-created. The new pod wasn't deleted.", pod.name)
+            : l10n.t('Pod {0} was already deleted.', pod.name),
+        ...(error.reason === undefined ? {} : { reason: error.reason }),
+      },
+      { cause: error },
+    );
+  }
+}
+
+/** Deletes a pod unless it is ready. Returns whether it was deleted. @throws UserError like {@link deletePod} */
+export async function deleteIfUnready(client: Api, pod: PodRef, signal?: AbortSignal): Promise<boolean> {
+  for (let attempt = 1; ; attempt++) {
+    const live = await getObject(client, podPath(pod), signal);
+    const isSame = live?.metadata?.uid === pod.uid;
+    if (isSame && isReady(trimPod(live))) return false;
+    const resourceVersion = live?.metadata?.resourceVersion;
+    try {
+      await deletePod(client, pod, {
+        ...(resourceVersion && { resourceVersion }),
+        ...(signal && { signal }),
+      });
+      return true;
+    } catch (error) {
+      const isChanged = isSame && error instanceof UserError && error.code === 'conflict';
+      if (!isChanged || attempt === ATTEMPTS) throw error;
+    }
+  }
+}

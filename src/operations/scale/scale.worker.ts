@@ -1,0 +1,38 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { Api } from '../../kube/api/api.ts';
+import {
+  MERGE,
+  type RawSpec,
+  type ConfirmedSet,
+  retryOnConflict,
+  preconditions,
+  patch,
+  setPath,
+  readSet,
+} from '../plan/sets.worker.ts';
+
+/** @throws UserError (`conflict`) if the current number of pods isn't `from`, or if the set was replaced */
+export async function scaleSet(
+  client: Api,
+  set: ConfirmedSet,
+  { from, to }: { readonly from: number; readonly to: number },
+  signal?: AbortSignal,
+): Promise<void> {
+  const path = `${setPath(set)}/scale`;
+  await retryOnConflict(async () => {
+    const live = await readSet(client, set, signal);
+    const { replicas = 1 } = live['spec'] as RawSpec;
+    if (replicas !== from) {
+      throw new UserError({
+        code: 'conflict',
+        message: l10n.t(
+          '{0} was scaled to {1} in the meantime. Your change was canceled.',
+          set.name,
+          replicas,
+        ),
+      });
+    }
+    await patch(client, path, { metadata: preconditions(live, set), spec: { replicas: to } }, MERGE, signal);
+  });
+}

@@ -36,17 +36,17 @@ import { scaleSet } from './operations/scale/scale.ui.ts';
 import { selectContext } from './features/contexts/selectContext.ui.ts';
 import { selectNamespaces } from './features/contexts/selectNamespaces.ui.ts';
 import { showDetails, showYaml } from './features/details/showDetails.ui.ts';
-import { showLanding } from './features/editor/codeLens/showPlacement.ui.ts';
-import { showLog } from './features/output/showOutput.ui.ts';
-import { showLogs } from './features/logs/showPodLogs.ui.ts';
+import { showPlacement } from './features/editor/codeLens/showPlacement.ui.ts';
+import { showOutput } from './features/output/showOutput.ui.ts';
+import { showPodLogs } from './features/logs/showPodLogs.ui.ts';
 import { showMap } from './features/map/showMap.ui.ts';
 import { showAll, showOnlyProblems } from './features/tree/showOnlyProblems.ui.ts';
 import { showSetCommands } from './features/editor/codeLens/showSetCommands.ui.ts';
 import { stopAllForwards, stopForward } from './features/forward/stopForward.ui.ts';
 import { unblockRollout } from './operations/rollout/unblockRollout.ui.ts';
-import type { MakeVerb, Verb, Wiring } from './host/command.ts';
+import type { MakeCommand, Command, Wiring } from './host/command.ts';
 
-const verbs: readonly MakeVerb[] = [
+const commands: readonly MakeCommand[] = [
   scaffoldStatefulSet,
   scaffoldDaemonSet,
   selectContext,
@@ -63,7 +63,7 @@ const verbs: readonly MakeVerb[] = [
   saveForwards,
   restoreForwards,
   revealSet,
-  showLanding,
+  showPlacement,
   showSetCommands,
   connectByName,
   openNamesTerminal,
@@ -88,7 +88,7 @@ const verbs: readonly MakeVerb[] = [
   previewDrain,
   showDetails,
   showYaml,
-  showLogs,
+  showPodLogs,
   filterLog,
   pauseLog,
   resumeLog,
@@ -99,17 +99,17 @@ const verbs: readonly MakeVerb[] = [
   showMap,
   openShell,
   copyAsKubectl,
-  showLog,
+  showOutput,
 ];
 
-export function makeVerbs(wiring: Wiring, store: DisposableStore): ReadonlyMap<string, Verb> {
+export function makeCommands(wiring: Wiring, store: DisposableStore): ReadonlyMap<string, Command> {
   const podLogs = new PodLogs(wiring.worker, wiring.storage);
   const deps = { ...wiring, differences: store.add(new DiffDocuments()), podLogs };
   resumeReplacements(deps);
   return new Map(
-    verbs.map((make) => {
-      const verb = make(deps);
-      return [verb.id, verb];
+    commands.map((make) => {
+      const command = make(deps);
+      return [command.id, command];
     }),
   );
 }

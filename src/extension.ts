@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { systemClock } from './base/timers.ts';
-import { registerVerbs } from './host/registerCommands.ts';
+import { registerCommands } from './host/registerCommands.ts';
 import { registerEditor } from './features/editor/register.ui.ts';
 import { Choices } from './host/choices.ts';
 import { LiveCluster } from './host/liveCluster.ts';
@@ -53,7 +53,7 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   );
   const views = register(new Views({ worker, log }));
   register(
-    registerVerbs({
+    registerCommands({
       worker,
       cluster,
       settings,

@@ -5,7 +5,7 @@ import type { Log } from './base/log.ts';
 import { Coalescer, type Clock } from './base/timers.ts';
 import { serveDetails } from './features/details/details.worker.ts';
 import { FollowedSets } from './features/editor/codeLens/followedSets.worker.ts';
-import { serveKnowledge } from './features/editor/lookups.worker.ts';
+import { serveLookups } from './features/editor/lookups.worker.ts';
 import { serveNames } from './features/forward/byName/nameProxies.worker.ts';
 import { connectionString } from './features/forward/connectionStrings.worker.ts';
 import { ForwardRows } from './features/forward/forwardRows.worker.ts';
@@ -19,27 +19,27 @@ import type { Client } from './kube/client.ts';
 import { serveChangeCheck } from './operations/plan/changeCheck.worker.ts';
 import { DeniedOperations } from './operations/plan/deniedOperations.worker.ts';
 import { replacePod } from './operations/pods/replacePod.worker.ts';
-import { serveVerbs } from './operations/serve.worker.ts';
+import { serveOperations } from './operations/serve.worker.ts';
 import { notifications, requests, type NamedSet, type RowChange, type ViewName } from './rpc/protocol.ts';
-import type { Answers, Handler } from './rpc/requestRouter.ts';
+import type { RequestRouter, Handler } from './rpc/requestRouter.ts';
 import { blockedRollout } from './state/members/rollout.ts';
 import { matchesContext } from './state/objects/contexts.ts';
 import { compareNames } from './state/objects/names.ts';
 import { setRef, type PodRef, type SetRef } from './state/objects/refs.ts';
 import { parseKey } from './state/rows/keys.ts';
-import { everyPlaceRow } from './state/rows/memberRows.ts';
+import { everyMemberRow } from './state/rows/memberRows.ts';
 import { nodeRows } from './state/rows/nodeRows.ts';
 import type { TreeName } from './state/rows/rowTree.ts';
-import { slotsOf } from './state/rows/setRows.ts';
+import { ordinalMembersOf } from './state/rows/setRows.ts';
 import { allSets, findSet, setResources } from './state/session/findSet.ts';
 import { loadPodWarnings } from './state/session/podWarnings.ts';
 import { RowService } from './state/session/rowService.ts';
-import { sameTarget } from './state/session/sameCluster.ts';
+import { sameCluster } from './state/session/sameCluster.ts';
 import type { Session } from './state/session/session.ts';
 import { Sessions } from './state/session/sessions.ts';
 
 /** How long (ms) a namespace stays watched after each step of a restart or drill. */
-const BETWEEN_STEPS = 3_000;
+const STEP_LINGER_MS = 3_000;
 
 export interface Surroundings {
   readonly env: Env;
@@ -50,12 +50,12 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
   const store = new DisposableStore();
   const log: Log = (level, message) =>
     void connection.sendNotification(notifications.log.method, { level, message });
-  const answers = requestHandlers(connection, log);
+  const router = requestHandlers(connection, log);
   const sessions = store.add(new Sessions({ env, clock, log }));
   const forwards = store.add(makeForwards(sessions, clock));
   const rows = new Rows(connection, sessions, log);
   store.add(rows);
-  const names = store.add(serveNames(answers, { sessions, clock, log }));
+  const names = store.add(serveNames(router, { sessions, clock, log }));
   const forwardSets = store.add(new SetForwards({ sessions, forwards, clock, log }));
   const forwardRows = store.add(
     new ForwardRows({ forwards, sets: forwardSets, names }, clock, (changes) =>
@@ -80,8 +80,8 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
   const operations = store.add(new DeniedOperations(() => push.request()));
   store.add(sessions.onDidChange(() => push.request()));
 
-  answers.on(requests.configure, (settings) => sessions.configure(settings));
-  answers.on(requests.show, async ({ view, visible: shown }) => {
+  router.on(requests.configure, (settings) => sessions.configure(settings));
+  router.on(requests.show, async ({ view, visible: shown }) => {
     if (shown) visible.add(view);
     else visible.delete(view);
     if (view === 'sets' || view === 'nodes') rows.show(view, shown);
@@ -89,10 +89,10 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
     if (shown) sessions.current?.allowSignIn();
     push.request();
   });
-  answers.on(requests.refresh, () => sessions.refresh());
-  answers.on(requests.contexts, () => sessions.contexts());
-  answers.on(requests.namespaces, async (_, signal) => namespaceNames((await sessions.own()).client, signal));
-  answers.on(requests.children, ({ view, key }) => {
+  router.on(requests.refresh, () => sessions.refresh());
+  router.on(requests.contexts, () => sessions.contexts());
+  router.on(requests.namespaces, async (_, signal) => namespaceNames((await sessions.own()).client, signal));
+  router.on(requests.children, ({ view, key }) => {
     if (view === 'forwards') return forwardRows.children(key);
     const service = rows.service;
     if (!service) return [];
@@ -107,21 +107,21 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
     }
     return service.children(view, key);
   });
-  answers.on(requests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
-  answers.on(requests.nodes, async (_, signal) => {
+  router.on(requests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
+  router.on(requests.nodes, async (_, signal) => {
     const session = await sessions.live(['nodes'], signal);
     const failure = session.failure('nodes');
     if (failure) throw new UserError(failure);
     return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
   });
-  answers.on(requests.places, async (wanted, signal) => {
+  router.on(requests.members, async (wanted, signal) => {
     const session = await sessions.live([...setResources, 'pods'], signal);
     const { context } = wanted;
-    if (context !== undefined) sameTarget(session, { ...wanted, context });
+    if (context !== undefined) sameCluster(session, { ...wanted, context });
     const set = findSet(session, wanted, sessions.defaultNamespace(session));
     const sources = rows.of(session).sources;
     const { ports, containers } = set;
-    return { set: setRef(set, session.store), ports, containers, places: everyPlaceRow(set, sources) };
+    return { set: setRef(set, session.store), ports, containers, members: everyMemberRow(set, sources) };
   });
   /** Runs one step of a restart or drill. Keeps watching the namespace until the next step, even if the window shows another context. */
   const step = async <T>(
@@ -135,54 +135,58 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
       await sessions.listed(session, ref.namespace, signal);
       return await work(session);
     } finally {
-      clock.after(BETWEEN_STEPS, () => pin.dispose());
+      clock.after(STEP_LINGER_MS, () => pin.dispose());
     }
   };
-  answers.on(requests.firstUnready, ({ set }, signal) =>
+  router.on(requests.firstUnready, ({ set }, signal) =>
     step(set, signal, (session) => {
-      const places = everyPlaceRow(findSet(session, set, set.namespace), rows.of(session).sources);
-      return places.find(({ state }) => state !== 'ready') ?? null;
+      const members = everyMemberRow(findSet(session, set, set.namespace), rows.of(session).sources);
+      return members.find(({ state }) => state !== 'ready') ?? null;
     }),
   );
-  answers.on(requests.replacePod, ({ pod }, signal) =>
+  router.on(requests.replacePod, ({ pod }, signal) =>
     step(pod, signal, (session) => replacePod(session, forwards, pod, signal)),
   );
-  answers.on(requests.blockedRollout, async ({ set }, signal) => {
+  router.on(requests.blockedRollout, async ({ set }, signal) => {
     const session = await sessions.live([...setResources, 'pods'], signal);
-    const live = sameTarget(session, set).store.set(set.uid);
+    const live = sameCluster(session, set).store.set(set.uid);
     const { sources } = rows.of(session);
     const blocked =
       live?.kind === 'StatefulSet'
-        ? blockedRollout(live, slotsOf(live, sources).slots, sources.now)
+        ? blockedRollout(live, ordinalMembersOf(live, sources).ordinals, sources.now)
         : undefined;
     if (!live || !blocked) return null;
     const names = new Set(blocked.pods.map(({ name }) => name));
-    const slots = everyPlaceRow(live, sources).filter((row) => row.kind === 'slot');
-    return { by: blocked.by, starting: blocked.starting, pods: slots.filter(({ name }) => names.has(name)) };
+    const ordinals = everyMemberRow(live, sources).filter((row) => row.kind === 'ordinal');
+    return {
+      by: blocked.by,
+      starting: blocked.starting,
+      pods: ordinals.filter(({ name }) => names.has(name)),
+    };
   });
-  answers.on(requests.startForward, async (wanted) => {
+  router.on(requests.startForward, async (wanted) => {
     const id = await startForward({ sessions, forwards, sets: forwardSets }, wanted);
     forwardRows.update();
     return forwardRows.row(id);
   });
-  answers.on(requests.stopForward, ({ id }) => {
+  router.on(requests.stopForward, ({ id }) => {
     forwards.stop(id);
     forwardSets.stop(id);
     names.stop(id);
     forwardRows.update();
   });
-  answers.on(requests.connectionString, (wanted, signal) =>
+  router.on(requests.connectionString, (wanted, signal) =>
     connectionString({ sessions, forwards }, wanted, signal),
   );
-  answers.on(requests.forwards, () => forwardRows.all());
+  router.on(requests.forwards, () => forwardRows.all());
   connection.onNotification(
     notifications.collapsed.method,
     ({ view, key }: { view: ViewName; key: string }) => {
       if (view !== 'forwards') rows.service?.forget(view, key);
     },
   );
-  serveDetails(answers, { sessions, clock, rows: (session) => rows.of(session) });
-  serveKnowledge(answers, { sessions, clock, log });
+  serveDetails(router, { sessions, clock, rows: (session) => rows.of(session) });
+  serveLookups(router, { sessions, clock, log });
   const followed = store.add(
     new FollowedSets({
       sessions,
@@ -203,16 +207,16 @@ export function serve(connection: MessageConnection, { env, clock }: Surrounding
       send: (update) => void connection.sendNotification(notifications.mapChanged.method, update),
     }),
   );
-  answers.on(requests.openMap, (query) => maps.open(query) ?? null);
-  answers.on(requests.mapRow, ({ id, name }) => {
+  router.on(requests.openMap, (query) => maps.open(query) ?? null);
+  router.on(requests.mapRow, ({ id, name }) => {
     const key = maps.rowKey(id, name);
     return (key !== undefined && rows.service?.path(key)) || [];
   });
   connection.onNotification(notifications.closeMap.method, ({ id }: { id: string }) => maps.close(id));
-  serveVerbs(answers, connection, sessions, env);
-  serveChangeCheck(answers, sessions);
-  const streams = store.add(serveStreams(answers, connection, { sessions, clock }));
-  answers.on(requests.counts, () => ({
+  serveOperations(router, connection, sessions, env);
+  serveChangeCheck(router, sessions);
+  const streams = store.add(serveStreams(router, connection, { sessions, clock }));
+  router.on(requests.counts, () => ({
     ...total([forwards.counts(), names.counts()]),
     forwardSets: forwardSets.count,
     streams: streams.count,
@@ -293,7 +297,7 @@ class Rows implements Disposable {
   }
 }
 
-function requestHandlers(connection: MessageConnection, log: Log): Answers {
+function requestHandlers(connection: MessageConnection, log: Log): RequestRouter {
   return {
     on(type: { readonly method: string }, handler: Handler<never, unknown>) {
       connection.onRequest(type.method, async (...args: unknown[]) => {

@@ -58,8 +58,8 @@ function* entries(): Generator<Entry> {
   }
   for (let i = 0; i < DAEMON_SETS; i++) yield* workload('DaemonSet', 'agents', `agent-${i}`, nodes);
   for (let i = 0; i < STATEFUL_SETS; i++) {
-    const places = Array.from({ length: REPLICAS }, (_, n) => nodes[(i * REPLICAS + n) % NODES] ?? '');
-    yield* workload('StatefulSet', teams[i % teams.length] ?? '', `database-${i}`, places);
+    const members = Array.from({ length: REPLICAS }, (_, n) => nodes[(i * REPLICAS + n) % NODES] ?? '');
+    yield* workload('StatefulSet', teams[i % teams.length] ?? '', `database-${i}`, members);
   }
 }
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { systemClock } from '../../src/base/timers.ts';
 import { Client } from '../../src/kube/client.ts';
 import { loadKubeconfig } from '../../src/kube/auth/kubeconfig.ts';
-import { reachThrough } from '../../src/features/forward/tunnel/podConnector.worker.ts';
+import { podConnector } from '../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../src/features/forward/forward.worker.ts';
 
 // Runs our port forward in a separate process, like kubectl. Arguments: kubeconfig, namespace, pod, port. Sends the local port to the
@@ -12,14 +12,14 @@ const [kubeconfig = '', namespace = '', name = '', port = ''] = process.argv.sli
 const config = await loadKubeconfig([kubeconfig], { readFile: (path) => readFile(path, 'utf8') });
 const client = new Client(config.target(), { env: {}, log: () => undefined });
 const forward = new Forward({
-  identity: { context: 'bench', namespace, place: { kind: 'pod', name }, remotePort: Number(port) },
+  identity: { context: 'bench', namespace, member: { kind: 'pod', name }, remotePort: Number(port) },
   localPort: 0,
-  place: {
+  member: {
     occupant: { is: 'ready', name, uid: 'bench', ports: [] },
     onDidChange: () => ({ dispose: () => undefined }),
     dispose: () => undefined,
   },
-  reach: reachThrough(client),
+  connector: podConnector(client),
   clock: systemClock,
 });
 await forward.start();

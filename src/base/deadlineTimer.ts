@@ -2,10 +2,10 @@ import type { Disposable } from '../base/disposable.ts';
 import type { Clock } from '../base/timers.ts';
 
 /** The longest delay that `setTimeout` supports. With a longer delay, the timer fires immediately. */
-const LONGEST = 2 ** 31 - 1;
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 /** Calls `run` at the earliest requested time, but waits no longer than 24 days. */
-export class Alarm implements Disposable {
+export class DeadlineTimer implements Disposable {
   readonly #clock: Clock;
   readonly #run: () => void;
   #at = Infinity;
@@ -21,7 +21,7 @@ export class Alarm implements Disposable {
     if (at >= this.#at) return;
     this.#timer?.dispose();
     this.#at = at;
-    const wait = Math.min(LONGEST, Math.max(0, at - this.#clock.date()));
+    const wait = Math.min(MAX_TIMEOUT_MS, Math.max(0, at - this.#clock.date()));
     this.#timer = this.#clock.after(wait, () => {
       this.#at = Infinity;
       this.#run();

@@ -23,7 +23,7 @@ export type ErrorCode =
   | 'gone' // 410: outdated resource version
   | 'server' // 5xx, or a response that isn't from Kubernetes
   | 'port-taken' // the local port is in use
-  | 'no-such-place' // unknown set, pod, node or port
+  | 'no-such-member' // unknown set, pod, node or port
   | 'timeout' // no response in time
   | 'cancelled' // cancelled by the user: never shown
   | 'untrusted' // Restricted Mode

@@ -4,7 +4,7 @@ import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { cancelled, toErrorData, UserError, type ErrorData } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
 import { notifications, requests, streamData } from '../rpc/protocol.ts';
-import type { Answers } from '../rpc/requestRouter.ts';
+import type { RequestRouter } from '../rpc/requestRouter.ts';
 import type { PodRef, SetRef } from '../state/objects/refs.ts';
 import type { Session } from '../state/session/session.ts';
 import type { Sessions } from '../state/session/sessions.ts';
@@ -27,7 +27,7 @@ interface Stream {
 
 /** Serves logs and shells. The main thread chooses their IDs. */
 export function serveStreams(
-  answers: Answers,
+  router: RequestRouter,
   connection: MessageConnection,
   { sessions, clock }: { readonly sessions: Sessions; readonly clock: Clock },
 ): Disposable & { readonly count: number } {
@@ -100,7 +100,7 @@ export function serveStreams(
     }
   };
 
-  answers.on(requests.openLog, async (request) => {
+  router.on(requests.openLog, async (request) => {
     const stream = begin(request.id);
     const { of } = request;
     const followed = 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
@@ -126,9 +126,9 @@ export function serveStreams(
       throw error;
     }
   });
-  answers.on(requests.viewLog, ({ id, view }) => logOf(id).show(view));
-  answers.on(requests.saveLog, ({ id, path }) => logOf(id).save(path));
-  answers.on(requests.openShell, async ({ id, pod, container, columns, rows }) => {
+  router.on(requests.viewLog, ({ id, view }) => logOf(id).show(view));
+  router.on(requests.saveLog, ({ id, path }) => logOf(id).save(path));
+  router.on(requests.openShell, async ({ id, pod, container, columns, rows }) => {
     const stream = begin(id);
     const { client } = await hold(stream, pod, [undefined]);
     const sender = stream.own.add(new TextSender(clock, INTERVAL, (text) => send(stream, { text })));
@@ -146,9 +146,9 @@ export function serveStreams(
       throw error;
     }
   });
-  answers.on(requests.writeShell, ({ id, text }) => open.get(id)?.shell?.write(text));
-  answers.on(requests.resizeShell, ({ id, columns, rows }) => open.get(id)?.shell?.resize(columns, rows));
-  answers.on(requests.closeStream, ({ id }) => forget(id));
+  router.on(requests.writeShell, ({ id, text }) => open.get(id)?.shell?.write(text));
+  router.on(requests.resizeShell, ({ id, columns, rows }) => open.get(id)?.shell?.resize(columns, rows));
+  router.on(requests.closeStream, ({ id }) => forget(id));
   return {
     get count() {
       return open.size;

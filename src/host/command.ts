@@ -14,7 +14,7 @@ import type { LiveCluster } from './liveCluster.ts';
 import type { Settings } from './settings.ts';
 import type { WorkerClient } from './workerClient.ts';
 
-export interface VerbDeps {
+export interface CommandDeps {
   readonly worker: WorkerClient;
   /** Facts from the connected cluster. Never connects. */
   readonly cluster: LiveCluster;
@@ -48,12 +48,12 @@ export interface VerbDeps {
 }
 
 /** A command. Its arguments depend on whether it runs from the palette, a tree row or a quick fix. */
-export interface Verb {
+export interface Command {
   readonly id: CommandId;
   run(...args: readonly unknown[]): Promise<unknown>;
 }
 
 /** The dependencies that exist before the commands are created. */
-export type Wiring = Omit<VerbDeps, 'differences' | 'podLogs'>;
+export type Wiring = Omit<CommandDeps, 'differences' | 'podLogs'>;
 
-export type MakeVerb = (deps: VerbDeps) => Verb;
+export type MakeCommand = (deps: CommandDeps) => Command;

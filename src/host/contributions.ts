@@ -17,7 +17,7 @@ export const commandIds = [
   'kubesets.saveForwards',
   'kubesets.restoreForwards',
   'kubesets.revealSet',
-  'kubesets.showLanding',
+  'kubesets.showPlacement',
   'kubesets.showSetCommands',
   'kubesets.connectByName',
   'kubesets.openNamesTerminal',
@@ -78,7 +78,7 @@ export const problems = ['none', 'untrusted', 'noKubeconfig', 'noContext', 'forb
 export type Problem = (typeof problems)[number];
 
 /** The argument that a command receives when it is run from a manifest. The manifest's object might not exist in the cluster. */
-export interface ManifestTarget {
+export interface ManifestSelection {
   readonly manifest: {
     readonly kind: 'StatefulSet' | 'DaemonSet';
     readonly namespace: string | undefined;
@@ -88,6 +88,6 @@ export interface ManifestTarget {
   };
 }
 
-export function isManifestTarget(value: unknown): value is ManifestTarget {
+export function isManifestSelection(value: unknown): value is ManifestSelection {
   return typeof value === 'object' && value !== null && 'manifest' in value;
 }

@@ -25,7 +25,7 @@ function sentence(text: string): string {
  */
 export async function showError(error: unknown, log: vscode.LogOutputChannel): Promise<void> {
   if (error instanceof UserError && error.code === 'cancelled') return;
-  const showLog = vscode.l10n.t('Show Extension Log');
+  const showOutput = vscode.l10n.t('Show Extension Log');
   let text: string;
   if (error instanceof UserError) {
     text = error.remedy ? `${sentence(error.message)} ${error.remedy}` : error.message;
@@ -38,5 +38,5 @@ export async function showError(error: unknown, log: vscode.LogOutputChannel): P
       error instanceof Error ? error.message : String(error),
     );
   }
-  if ((await notify('error', text, showLog)) === showLog) log.show();
+  if ((await notify('error', text, showOutput)) === showOutput) log.show();
 }

@@ -5,12 +5,12 @@ import type { Clock } from '../base/timers.ts';
 import type {
   KeyedKind,
   KindRef,
-  KnownKeys,
-  KnownLabel,
-  Landing,
+  ObjectKeys,
+  NodeLabel,
+  PlacementPreview,
   Listing,
 } from '../state/objects/lookups.ts';
-import { knowledge, type ConnectionState, type Known, type Request } from '../rpc/protocol.ts';
+import { lookups, type ConnectionState, type Lookup, type Request } from '../rpc/protocol.ts';
 import type { WorkerClient } from './workerClient.ts';
 
 /** The cluster that this window is connected to. */
@@ -32,7 +32,7 @@ interface Deps {
 }
 
 /** How long (ms) to wait for a response. The worker caches a late response for the next caller. */
-const PATIENCE = 1000;
+const LOOKUP_TIMEOUT_MS = 1000;
 
 /**
  * Gives the editing features information about the connected cluster. Each method resolves within `patience` ms (by default, {@link
@@ -64,7 +64,7 @@ export class LiveCluster implements Disposable {
   }
 
   version(patience?: number): Promise<string | undefined> {
-    return this.#ask(knowledge.version, undefined, patience);
+    return this.#ask(lookups.version, undefined, patience);
   }
 
   /** Returns the names of all objects of a kind. For a namespaced kind, lists one namespace. */
@@ -73,20 +73,20 @@ export class LiveCluster implements Disposable {
     namespace?: string,
     patience?: number,
   ): Promise<Listing<string> | undefined> {
-    return this.#ask(knowledge.names, { apiVersion, kind, namespace }, patience);
+    return this.#ask(lookups.names, { apiVersion, kind, namespace }, patience);
   }
 
-  keys(kind: KeyedKind, namespace: string, name: string, patience?: number): Promise<KnownKeys | undefined> {
-    return this.#ask(knowledge.keys, { kind, namespace, name }, patience);
+  keys(kind: KeyedKind, namespace: string, name: string, patience?: number): Promise<ObjectKeys | undefined> {
+    return this.#ask(lookups.keys, { kind, namespace, name }, patience);
   }
 
-  nodeLabels(patience?: number): Promise<Listing<KnownLabel> | undefined> {
-    return this.#ask(knowledge.nodeLabels, undefined, patience);
+  nodeLabels(patience?: number): Promise<Listing<NodeLabel> | undefined> {
+    return this.#ask(lookups.nodeLabels, undefined, patience);
   }
 
   /** Returns the nodes on which a DaemonSet with this `spec.template.spec` (as JSON) would run. */
-  landing(podSpec: unknown, patience?: number): Promise<Landing | undefined> {
-    return this.#ask(knowledge.landing, { podSpec }, patience);
+  placementPreview(podSpec: unknown, patience?: number): Promise<PlacementPreview | undefined> {
+    return this.#ask(lookups.placementPreview, { podSpec }, patience);
   }
 
   #setLive(live: LiveContext | undefined): void {
@@ -103,7 +103,7 @@ export class LiveCluster implements Disposable {
     this.#changed.fire();
   }
 
-  #ask<P, R>(type: Request<P, Known<R>>, params: P, patience = PATIENCE): Promise<R | undefined> {
+  #ask<P, R>(type: Request<P, Lookup<R>>, params: P, patience = LOOKUP_TIMEOUT_MS): Promise<R | undefined> {
     if (!this.live) return Promise.resolve(undefined);
     const epoch = this.#epoch;
     return new Promise((resolve) => {

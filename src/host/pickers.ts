@@ -2,26 +2,26 @@ import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import type { Permission } from '../kube/api/types.ts';
 import { requests } from '../rpc/protocol.ts';
-import { targetRef, type SetRef } from '../state/objects/refs.ts';
+import { clusterRef, type SetRef } from '../state/objects/refs.ts';
 import { present } from '../state/rows/present.ts';
-import type { NodePodRow, PlaceRow, PodFacts, Row, SlotRow } from '../state/rows/rows.ts';
-import { isManifestTarget, type ManifestTarget } from './contributions.ts';
+import type { NodePodRow, NodeMemberRow, PodFacts, Row, OrdinalRow } from '../state/rows/rows.ts';
+import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
 import { pick } from './quickInput.ts';
 import { rowOf, rowsOf } from './selection.ts';
 import type { WorkerClient } from './workerClient.ts';
 
 /** A row for one ordinal of a StatefulSet or one node of a DaemonSet. */
-export type PlaceTarget = SlotRow | PlaceRow | NodePodRow;
+export type SelectedMember = OrdinalRow | NodeMemberRow | NodePodRow;
 
-export type PodTarget = PlaceTarget & { readonly pod: PodFacts };
+export type SelectedPod = SelectedMember & { readonly pod: PodFacts };
 
 /** Describes which rows a command accepts. */
-export interface PlaceFilter {
+export interface MemberFilter {
   readonly title: string;
   /** If true, a set's only accepted row is used without asking. */
   readonly skipsSingleChoice?: boolean;
-  accepts(row: PlaceTarget): boolean;
+  accepts(row: SelectedMember): boolean;
   /** Returns the error message to show if the command accepts none of a set's rows. */
   none(set: string): string;
 }
@@ -30,39 +30,43 @@ export interface PlaceFilter {
  * Returns the clicked row, or asks for one if the command runs from a set, a manifest or the palette.
  * @throws UserError if there is none, or `cancelled`
  */
-async function placeTarget(worker: WorkerClient, arg: unknown, filter: PlaceFilter): Promise<PlaceTarget> {
+async function selectedMember(
+  worker: WorkerClient,
+  arg: unknown,
+  filter: MemberFilter,
+): Promise<SelectedMember> {
   const row = rowOf(arg);
-  if (row && isPlace(row)) return row;
-  if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return pickPlace(worker, row.set, filter);
-  if (isManifestTarget(arg)) return pickPlace(worker, arg.manifest, filter);
-  return pickPlace(worker, await pickSet(worker, filter.title), filter);
+  if (row && isMember(row)) return row;
+  if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return pickMember(worker, row.set, filter);
+  if (isManifestSelection(arg)) return pickMember(worker, arg.manifest, filter);
+  return pickMember(worker, await pickSet(worker, filter.title), filter);
 }
 
 /**
  * Returns the selected rows that a command accepts.
- * If a set is selected without any of its rows, asks the user to pick a row. Without a selection, falls back to {@link placeTarget}.
+ * If a set is selected without any of its rows, asks the user to pick a row. Without a selection, falls back to {@link selectedMember}.
  */
-export async function placeTargets(
+export async function selectedMembers(
   worker: WorkerClient,
   [clicked, selected]: readonly unknown[],
-  filter: PlaceFilter,
-): Promise<readonly PlaceTarget[]> {
+  filter: MemberFilter,
+): Promise<readonly SelectedMember[]> {
   const rows = rowsOf(clicked, selected);
   if (rows.length > 1) {
-    const places = rows.filter(isPlace);
-    const chosen = places.filter((row) => filter.accepts(row));
+    const members = rows.filter(isMember);
+    const chosen = members.filter((row) => filter.accepts(row));
     for (const row of rows) {
       if (row.kind !== 'statefulset' && row.kind !== 'daemonset') continue;
-      if (places.some((place) => place.set?.uid === row.set.uid)) continue;
-      chosen.push(await pickPlace(worker, row.set, filter));
+      if (members.some((member) => member.set?.uid === row.set.uid)) continue;
+      chosen.push(await pickMember(worker, row.set, filter));
     }
     if (chosen.length > 0) return chosen;
   }
-  return [await placeTarget(worker, clicked, filter)];
+  return [await selectedMember(worker, clicked, filter)];
 }
 
 /** Returns the set for the row or manifest on which the command was invoked. Otherwise, asks the user to pick a set. */
-export async function setTarget(
+export async function selectedSet(
   worker: WorkerClient,
   arg: unknown,
   title: string,
@@ -70,17 +74,17 @@ export async function setTarget(
 ): Promise<SetRef> {
   const row = rowOf(arg);
   if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return row.set;
-  if (isManifestTarget(arg)) return (await worker.request(requests.places, arg.manifest)).set;
+  if (isManifestSelection(arg)) return (await worker.request(requests.members, arg.manifest)).set;
   return pickSet(worker, title, kind);
 }
 
-export async function setTargets(
+export async function selectedSets(
   worker: WorkerClient,
   [clicked, selected]: readonly unknown[],
   title: string,
 ): Promise<readonly [SetRef, ...SetRef[]]> {
   const [first, ...more] = rowsOf(clicked, selected).flatMap(setOf);
-  return first ? [first, ...more] : [await setTarget(worker, clicked, title)];
+  return first ? [first, ...more] : [await selectedSet(worker, clicked, title)];
 }
 
 export function setOf(row: Row): readonly SetRef[] {
@@ -99,35 +103,35 @@ export function setPermission(set: SetRef, verb: string, subresource?: string): 
 }
 
 /**
- * Like {@link placeTargets}, but returns only rows that have a pod.
+ * Like {@link selectedMembers}, but returns only rows that have a pod.
  * @throws UserError if there are none
  */
-export async function podTargets(
+export async function selectedPods(
   worker: WorkerClient,
   args: readonly unknown[],
   title: string,
-): Promise<readonly PodTarget[]> {
-  const places = await placeTargets(worker, args, {
+): Promise<readonly SelectedPod[]> {
+  const members = await selectedMembers(worker, args, {
     title,
     accepts: hasPod,
     none: (set) => vscode.l10n.t('{0} currently has no pod.', set),
   });
-  const pods = places.filter(hasPod);
-  const [place] = places;
-  if (pods.length > 0 || !place) return pods;
+  const pods = members.filter(hasPod);
+  const [member] = members;
+  if (pods.length > 0 || !member) return pods;
   throw new UserError({
-    code: 'no-such-place',
-    message: vscode.l10n.t('{0} currently has no pod.', present(place).label),
+    code: 'no-such-member',
+    message: vscode.l10n.t('{0} currently has no pod.', present(member).label),
     remedy: vscode.l10n.t('Its row in the Sets view shows the reason.'),
   });
 }
 
-function hasPod(row: PlaceTarget): row is PodTarget {
+function hasPod(row: SelectedMember): row is SelectedPod {
   return row.pod !== undefined;
 }
 
-export function isPlace(row: Row): row is PlaceTarget {
-  return row.kind === 'slot' || row.kind === 'place' || row.kind === 'nodePod';
+export function isMember(row: Row): row is SelectedMember {
+  return row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod';
 }
 
 async function pickSet(worker: WorkerClient, title: string, kind?: SetRef['kind']): Promise<SetRef> {
@@ -138,7 +142,7 @@ async function pickSet(worker: WorkerClient, title: string, kind?: SetRef['kind'
       return sets.map((set) => ({ label: set.name, description: `${set.kind} · ${set.namespace}`, set }));
     }
     throw new UserError({
-      code: 'no-such-place',
+      code: 'no-such-member',
       message: vscode.l10n.t('No StatefulSets or DaemonSets in the selected namespaces.'),
       remedy: vscode.l10n.t('Select other namespaces, or create a workload with Scaffold StatefulSet.'),
     });
@@ -147,24 +151,24 @@ async function pickSet(worker: WorkerClient, title: string, kind?: SetRef['kind'
   return (await pick(choices(), { title, placeHolder })).set;
 }
 
-async function pickPlace(
+async function pickMember(
   worker: WorkerClient,
-  set: SetRef | ManifestTarget['manifest'],
-  filter: PlaceFilter,
-): Promise<PlaceTarget> {
+  set: SetRef | ManifestSelection['manifest'],
+  filter: MemberFilter,
+): Promise<SelectedMember> {
   const { kind, namespace, name } = set;
-  const target = 'context' in set ? targetRef(set) : {};
+  const target = 'context' in set ? clusterRef(set) : {};
   const load = async () => {
-    const found = await worker.request(requests.places, { kind, namespace, name, ...target });
-    const accepted = found.places.filter((row) => filter.accepts(row));
+    const found = await worker.request(requests.members, { kind, namespace, name, ...target });
+    const accepted = found.members.filter((row) => filter.accepts(row));
     if (accepted.length > 0) return accepted;
-    throw new UserError({ code: 'no-such-place', message: filter.none(found.set.name) });
+    throw new UserError({ code: 'no-such-member', message: filter.none(found.set.name) });
   };
   const rows = load();
   const wanted = 'ordinal' in set ? set.ordinal : undefined;
   if (wanted !== undefined || filter.skipsSingleChoice) {
     const loaded = await withStatus(vscode.l10n.t('Loading pods of {0}…', name), () => rows);
-    const exact = loaded.find((row) => row.kind === 'slot' && row.ordinal === wanted);
+    const exact = loaded.find((row) => row.kind === 'ordinal' && row.ordinal === wanted);
     if (exact) return exact;
     // Don't substitute another pod for the requested one.
     if (wanted === undefined && loaded.length === 1 && loaded[0]) return loaded[0];

@@ -3,16 +3,16 @@ import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { commandIds } from '../host/contributions.ts';
 import { showError } from '../host/errors.ts';
 import { registerInstallGuides } from '../features/scaffold/installGuide.ui.ts';
-import type { Verb, Wiring } from './command.ts';
+import type { Command, Wiring } from './command.ts';
 
 /** Registers all commands and shows their errors. Loads their code when the first command runs. */
-export function registerVerbs(wiring: Wiring): Disposable {
+export function registerCommands(wiring: Wiring): Disposable {
   const store = new DisposableStore();
   // Register this early, because VS Code can restore editors before a command runs.
   store.add(registerInstallGuides());
-  let loading: Promise<ReadonlyMap<string, Verb>> | undefined;
-  const load = (): Promise<ReadonlyMap<string, Verb>> =>
-    (loading ??= import('../commands.ts').then(({ makeVerbs }) => makeVerbs(wiring, store)));
+  let loading: Promise<ReadonlyMap<string, Command>> | undefined;
+  const load = (): Promise<ReadonlyMap<string, Command>> =>
+    (loading ??= import('../commands.ts').then(({ makeCommands }) => makeCommands(wiring, store)));
   /** Keybindings pass the name of their view instead of rows. */
   const chosen = async (args: readonly unknown[]): Promise<readonly unknown[]> => {
     if (args[0] !== 'sets') return args;

@@ -22,7 +22,7 @@ export function rowsOf(clicked: unknown, selected: unknown): readonly Row[] {
  * Runs an operation for each target in sequence. Continues after errors, but not after a cancellation.
  * @throws UserError with the names and errors of all failed targets
  */
-export async function forEachTarget<T>(
+export async function forEachSelected<T>(
   targets: readonly T[],
   nameOf: (target: T) => string,
   run: (target: T) => Promise<unknown>,

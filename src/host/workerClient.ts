@@ -137,8 +137,8 @@ export class WorkerClient implements Disposable {
   }
 
   #remember({ identity }: StartForward, row: ForwardRow | ForwardSetRow): void {
-    const members = row.kind === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
-    this.#forwards.set(row.id, { identity, localPort: row.localPort, ...members });
+    const ports = row.kind === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
+    this.#forwards.set(row.id, { identity, localPort: row.localPort, ...ports });
   }
 
   /** Keeps track of a set's ports as pods are added and removed. */
@@ -289,7 +289,7 @@ export class WorkerClient implements Disposable {
     for (const [id, forward] of all) this.#forwards.set(id, forward);
     const lost: Restored['lost'][number][] = [];
     const reserved = all.flatMap(([, { identity, localPort, memberPorts = {} }]) =>
-      identity.place.kind === 'set' ? Object.values(memberPorts) : [localPort],
+      identity.member.kind === 'set' ? Object.values(memberPorts) : [localPort],
     );
     const restore = async (some: typeof all, isExact: boolean): Promise<typeof all> => {
       const taken: typeof all = [];

@@ -17,7 +17,7 @@ import {
 import { decodeList, decodeStatus, isProtobuf, PROTOBUF } from './api/protobuf.ts';
 import { Credentials, type Credential } from './auth/credentials.ts';
 import type { CredentialsDeps } from './auth/pluginCredential.ts';
-import type { Env, Target } from './auth/types.ts';
+import type { Env, ClusterIdentity } from './auth/types.ts';
 import { Agents } from './http/agents.ts';
 import { Dialer } from './http/dialer.ts';
 import { changeError, incompleteResponse } from './http/networkErrors.ts';
@@ -29,7 +29,7 @@ import { destroyWhenDead } from './http/silence.ts';
 
 const TIMEOUT = 25_000;
 /** How long (ms) a result of {@link Client.isReachable} is reused. */
-const REACHABLE = 4_000;
+const REACHABLE_CACHE_MS = 4_000;
 const USER_AGENT = 'kube-sets';
 
 export interface ClientDeps {
@@ -54,7 +54,7 @@ export interface ClientCounts {
  * UserError. A 401 renews the credentials once.
  */
 export class Client implements Api {
-  readonly target: Target;
+  readonly target: ClusterIdentity;
   readonly clock: ServerClock;
   readonly #credentials: Credentials;
   readonly #dialer: Dialer;
@@ -69,7 +69,7 @@ export class Client implements Api {
   #reachable: { readonly at: number; readonly answer: Promise<boolean> } | undefined;
   #streams = 0;
 
-  constructor(target: Target, deps: ClientDeps) {
+  constructor(target: ClusterIdentity, deps: ClientDeps) {
     this.target = target;
     this.#isReadOnly = deps.isReadOnly ?? (() => false);
     const clock = deps.clock ?? systemClock;
@@ -301,8 +301,8 @@ export class Client implements Api {
   /** Returns whether the server responds at all. Checks at most every 4 s. */
   isReachable(): Promise<boolean> {
     const now = performance.now();
-    if (!this.#reachable || now - this.#reachable.at > REACHABLE) {
-      const answer = this.text({ path: '/version', timeout: 2 * REACHABLE }).then(
+    if (!this.#reachable || now - this.#reachable.at > REACHABLE_CACHE_MS) {
+      const answer = this.text({ path: '/version', timeout: 2 * REACHABLE_CACHE_MS }).then(
         () => true,
         (error: unknown) => error instanceof ApiError,
       );

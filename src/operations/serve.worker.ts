@@ -3,8 +3,8 @@ import { dryRun, type Api } from '../kube/api/api.ts';
 import type { Env } from '../kube/auth/types.ts';
 import type { Client } from '../kube/client.ts';
 import { notifications, requests, type Where } from '../rpc/protocol.ts';
-import type { Answers } from '../rpc/requestRouter.ts';
-import { targetRef } from '../state/objects/refs.ts';
+import type { RequestRouter } from '../rpc/requestRouter.ts';
+import { clusterRef } from '../state/objects/refs.ts';
 import type { Wanted } from '../state/session/sameCluster.ts';
 import type { Sessions } from '../state/session/sessions.ts';
 import { applyAll } from './apply/apply.worker.ts';
@@ -24,14 +24,14 @@ import { planReplace } from './volumes/planReplace.worker.ts';
 import { replaceSet, tryReplacement } from './volumes/replaceSet.worker.ts';
 
 /** Serves requests that change the cluster. The watches report the effects. */
-export function serveVerbs(
-  answers: Answers,
+export function serveOperations(
+  router: RequestRouter,
   connection: MessageConnection,
   sessions: Sessions,
   env: Env,
 ): void {
-  answers.on(requests.where, () => where(sessions));
-  answers.on(requests.deletePod, ({ pod, force, unlessReady, dryRun }, signal) =>
+  router.on(requests.where, () => where(sessions));
+  router.on(requests.deletePod, ({ pod, force, unlessReady, dryRun }, signal) =>
     confirmed(sessions, pod, async (client) => {
       const api = only(client, dryRun);
       if (unlessReady) return deleteIfUnready(api, pod, signal);
@@ -39,94 +39,94 @@ export function serveVerbs(
       return true;
     }),
   );
-  answers.on(requests.terminatingClaims, async ({ target, pods }, signal) =>
+  router.on(requests.terminatingClaims, async ({ target, pods }, signal) =>
     terminatingClaims((await sessions.of(target)).client, pods, signal),
   );
-  answers.on(requests.podNode, async ({ pod }, signal) =>
+  router.on(requests.podNode, async ({ pod }, signal) =>
     nodeOfPod((await sessions.of(pod)).client, pod, signal),
   );
-  answers.on(requests.cordon, ({ unschedulable, dryRun, ...node }, signal) =>
+  router.on(requests.cordon, ({ unschedulable, dryRun, ...node }, signal) =>
     confirmed(sessions, node, (client) => cordon(only(client, dryRun), node, unschedulable, signal)),
   );
-  answers.on(requests.drainPreview, async (node, signal) =>
+  router.on(requests.drainPreview, async (node, signal) =>
     drainPreview((await sessions.of(node)).client, node, signal),
   );
-  answers.on(requests.volumeTemplates, async ({ set }, signal) =>
+  router.on(requests.volumeTemplates, async ({ set }, signal) =>
     volumeTemplates((await sessions.of(set)).client, set, signal),
   );
-  answers.on(requests.planGrow, async ({ set, ...wanted }, signal) =>
+  router.on(requests.planGrow, async ({ set, ...wanted }, signal) =>
     planGrow((await sessions.of(set)).client, set, wanted, signal),
   );
-  answers.on(requests.growClaim, ({ set, claim, size }, signal) =>
+  router.on(requests.growClaim, ({ set, claim, size }, signal) =>
     confirmed(sessions, set, async (client) => {
       // Fails if the set was replaced in the meantime, because the claims then belong to the new set.
       await readSet(client, set, signal);
       await growClaim(client, claim, size, signal);
     }),
   );
-  answers.on(requests.planReplace, async ({ object, where: meant }, signal) => {
+  router.on(requests.planReplace, async ({ object, where: meant }, signal) => {
     const { namespace = meant.namespace } = object;
     const session = await sessions.of(meant);
     const plan = await planReplace(session.client, { ...object, namespace }, signal);
     // Include the server and user. Otherwise, the set could be re-created on another cluster.
-    return plan ? { ...plan, set: { ...plan.set, ...targetRef(session.store) } } : null;
+    return plan ? { ...plan, set: { ...plan.set, ...clusterRef(session.store) } } : null;
   });
-  answers.on(requests.kustomize, ({ folder }, signal) => kustomize(folder, env, signal));
-  answers.on(requests.replaceSet, ({ set, manifest, dryRun }, signal) =>
+  router.on(requests.kustomize, ({ folder }, signal) => kustomize(folder, env, signal));
+  router.on(requests.replaceSet, ({ set, manifest, dryRun }, signal) =>
     confirmed(sessions, set, (client) =>
       (dryRun ? tryReplacement : replaceSet)(client, set, manifest, signal),
     ),
   );
-  answers.on(requests.orphanPods, ({ set, dryRun }, signal) =>
+  router.on(requests.orphanPods, ({ set, dryRun }, signal) =>
     confirmed(sessions, set, (client) => orphanPods(only(client, dryRun), set, signal)),
   );
-  answers.on(requests.setSpec, async ({ set }, signal) =>
+  router.on(requests.setSpec, async ({ set }, signal) =>
     readSetSpec((await sessions.of(set)).client, set, signal),
   );
-  answers.on(requests.scaleSet, ({ set, generation, from, to, dryRun }, signal) =>
+  router.on(requests.scaleSet, ({ set, generation, from, to, dryRun }, signal) =>
     confirmed(sessions, set, (client) =>
       scaleSet(only(client, dryRun), { ...set, generation }, { from, to }, signal),
     ),
   );
-  answers.on(requests.restartSet, ({ set, generation, unready, dryRun }, signal) =>
+  router.on(requests.restartSet, ({ set, generation, unready, dryRun }, signal) =>
     confirmed(sessions, set, async (client) => {
       const api = only(client, dryRun);
       await restartSet(api, { ...set, generation }, signal);
       await deleteUnready(api, set, unready, signal);
     }),
   );
-  answers.on(requests.setPartition, ({ set, generation, from, to, dryRun }, signal) =>
+  router.on(requests.setPartition, ({ set, generation, from, to, dryRun }, signal) =>
     confirmed(sessions, set, (client) =>
       setPartition(only(client, dryRun), { ...set, generation }, { from, to }, signal),
     ),
   );
-  answers.on(requests.revisions, async ({ set }, signal) =>
+  router.on(requests.revisions, async ({ set }, signal) =>
     listRevisions((await sessions.of(set)).client, set, signal),
   );
-  answers.on(requests.rollBack, ({ set, generation, from, to, unready, dryRun }, signal) =>
+  router.on(requests.rollBack, ({ set, generation, from, to, unready, dryRun }, signal) =>
     confirmed(sessions, set, async (client) => {
       const api = only(client, dryRun);
       await rollBack(api, { ...set, generation }, { from, to }, signal);
       await deleteUnready(api, set, unready, signal);
     }),
   );
-  answers.on(requests.apply, async ({ objects, where: meant, dryRun, force }, signal) => {
+  router.on(requests.apply, async ({ objects, where: meant, dryRun, force }, signal) => {
     const options = { dryRun, defaultNamespace: meant.namespace, signal };
     return confirmed(sessions, meant, (client) =>
       applyAll(client, objects, { ...options, force: (object) => force[objects.indexOf(object)] === true }),
     );
   });
-  answers.on(requests.diff, ({ objects, where: { namespace, ...meant } }, signal) =>
+  router.on(requests.diff, ({ objects, where: { namespace, ...meant } }, signal) =>
     confirmed(sessions, meant, (client) => diffAll(client, objects, { defaultNamespace: namespace, signal })),
   );
-  answers.on(requests.planDelete, async ({ objects, target }, signal) => {
+  router.on(requests.planDelete, async ({ objects, target }, signal) => {
     const session = await (target ? sessions.of(target) : sessions.own());
     const { client } = session;
     const defaultNamespace = sessions.defaultNamespace(session);
     const plan = await deletePlan(client, objects, { defaultNamespace, signal });
-    return { ...plan, ...targetRef(session.store) };
+    return { ...plan, ...clusterRef(session.store) };
   });
-  answers.on(requests.delete, async ({ plan, claims, id, dryRun }, signal) => {
+  router.on(requests.delete, async ({ plan, claims, id, dryRun }, signal) => {
     if (dryRun) return confirmed(sessions, plan, (client) => tryDeletion(client, plan, { claims, signal }));
     const onProgress: DeleteInOrderOptions['onProgress'] = (progress) =>
       void connection.sendNotification(notifications.deleteProgress.method, { id, ...progress });
@@ -163,5 +163,5 @@ async function confirmed<T>(
 async function where(sessions: Sessions): Promise<Where> {
   const session = await sessions.own();
   const { server } = session.client;
-  return { ...targetRef(session.store), server, namespace: sessions.defaultNamespace(session) };
+  return { ...clusterRef(session.store), server, namespace: sessions.defaultNamespace(session) };
 }

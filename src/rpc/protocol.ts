@@ -14,23 +14,23 @@ import type { GrowPlan, ReplacePlan, VolumeTemplate } from '../operations/volume
 import type {
   KeyedKind,
   KindRef,
-  KnownKeys,
-  KnownLabel,
-  Landing,
+  ObjectKeys,
+  NodeLabel,
+  PlacementPreview,
   Listing,
 } from '../state/objects/lookups.ts';
 import type { PortFacts } from '../state/objects/objects.ts';
-import type { NodeRef, PodRef, SetRef, TargetRef } from '../state/objects/refs.ts';
+import type { NodeRef, PodRef, SetRef, ClusterRef } from '../state/objects/refs.ts';
 import type {
   DaemonSetRow,
   ForwardRow,
   ForwardSetRow,
   NamesRow,
   NodeRow,
-  PlaceRow,
+  NodeMemberRow,
   RolloutBlocker,
   Row,
-  SlotRow,
+  OrdinalRow,
   StatefulSetRow,
 } from '../state/rows/rows.ts';
 
@@ -103,7 +103,7 @@ export interface ConnectionState {
   readonly retryIn?: number;
 }
 
-export interface Where extends TargetRef {
+export interface Where extends ClusterRef {
   readonly server: string;
   readonly namespace: string;
 }
@@ -154,12 +154,12 @@ export interface Blocked {
   readonly by: RolloutBlocker;
   /** Whether the first pod in `pods` may still become ready. */
   readonly starting: boolean;
-  readonly pods: readonly SlotRow[];
+  readonly pods: readonly OrdinalRow[];
 }
 
 /** Identifies the object that a row represents, even after the object is re-created. */
 export interface RowRef {
-  readonly target: TargetRef;
+  readonly target: ClusterRef;
   readonly key: string;
   /** The object's namespace. Absent for nodes. */
   readonly namespace?: string;
@@ -186,7 +186,7 @@ export type DiffRequest = Pick<ApplyRequest, 'objects' | 'where'>;
 export interface DeletePlanRequest {
   readonly objects: readonly ManifestObject[];
   /** The server and user to use. Defaults to the window's server and user. */
-  readonly target?: TargetRef;
+  readonly target?: ClusterRef;
 }
 
 export interface DeleteRequest {
@@ -224,8 +224,8 @@ export interface Notification<P> {
   readonly types?: (params: P) => void;
 }
 
-/** The result of a {@link knowledge} request. Null if no cluster is connected or the user lacks permission. */
-export type Known<T> = T | null;
+/** The result of a {@link lookups} request. Null if no cluster is connected or the user lacks permission. */
+export type Lookup<T> = T | null;
 
 const request = <P, R>(method: string): Request<P, R> => ({ method });
 const notification = <P>(method: string): Notification<P> => ({ method });
@@ -249,15 +249,15 @@ export const requests = {
 
   sets: request<void, readonly SetRef[]>('sets'),
   /** Returns the pods and nodes of a set. If a target is given, the set must be on that server. */
-  places: request<
-    NamedSet & Partial<TargetRef>,
+  members: request<
+    NamedSet & Partial<ClusterRef>,
     {
       set: SetRef;
       ports: readonly PortFacts[];
       containers: readonly string[];
-      places: readonly (SlotRow | PlaceRow)[];
+      members: readonly (OrdinalRow | NodeMemberRow)[];
     }
-  >('places'),
+  >('members'),
 
   details: request<RowRef, Details>('object/details'),
   /** Returns the object without its managed fields. */
@@ -273,8 +273,8 @@ export const requests = {
   connectionString: request<{ id: string; address: string }, ConnectionString>('forward/connectionString'),
 
   /** Checks whether an operation can be offered. Returns whether the target's context is protected. @throws UserError (`forbidden`) */
-  checkChange: request<{ target: TargetRef; needs: readonly Permission[] }, boolean>('change/check'),
-  terminatingClaims: request<{ target: TargetRef; pods: readonly AffectedPods[] }, TerminatingClaims>(
+  checkChange: request<{ target: ClusterRef; needs: readonly Permission[] }, boolean>('change/check'),
+  terminatingClaims: request<{ target: ClusterRef; pods: readonly AffectedPods[] }, TerminatingClaims>(
     'pod/claims',
   ),
   /** Returns false if the pod was kept because of `unlessReady`. */
@@ -282,7 +282,7 @@ export const requests = {
   /** Deletes a pod and waits until its successor is ready. */
   replacePod: request<{ pod: PodRef }, Recovery>('pod/replace'),
   /** Returns a set's first unready pod or node. Works even if the window shows another context. */
-  firstUnready: request<{ set: SetRef }, SlotRow | PlaceRow | null>('set/firstUnready'),
+  firstUnready: request<{ set: SetRef }, OrdinalRow | NodeMemberRow | null>('set/firstUnready'),
   nodes: request<void, readonly NodeRow[]>('nodes'),
   podNode: request<{ pod: PodRef }, PodNode>('pod/node'),
   cordon: request<NodeRef & { uid: string; unschedulable: boolean } & DryRun, void>('node/cordon'),
@@ -337,15 +337,15 @@ export const requests = {
  * Requests that help users to edit manifests. They return data only while the window is connected, and never start a connection. Results
  * are cached for a few seconds.
  */
-export const knowledge = {
+export const lookups = {
   /** The API server's version, e.g. `v1.34.4` */
-  version: request<void, Known<string>>('known/version'),
+  version: request<void, Lookup<string>>('lookup/version'),
   /** Lists the names of all objects of a kind, without reading their contents. For a namespaced kind, lists one namespace. */
-  names: request<KindRef & { namespace: string | undefined }, Known<Listing<string>>>('known/names'),
-  keys: request<{ kind: KeyedKind; namespace: string; name: string }, Known<KnownKeys>>('known/keys'),
-  nodeLabels: request<void, Known<Listing<KnownLabel>>>('known/nodeLabels'),
+  names: request<KindRef & { namespace: string | undefined }, Lookup<Listing<string>>>('lookup/names'),
+  keys: request<{ kind: KeyedKind; namespace: string; name: string }, Lookup<ObjectKeys>>('lookup/keys'),
+  nodeLabels: request<void, Lookup<Listing<NodeLabel>>>('lookup/nodeLabels'),
   /** Returns the nodes on which a DaemonSet would run. `podSpec` is its `spec.template.spec` as JSON. Returns null for an invalid spec. */
-  landing: request<{ podSpec: unknown }, Known<Landing>>('known/landing'),
+  placementPreview: request<{ podSpec: unknown }, Lookup<PlacementPreview>>('lookup/placement'),
 } as const;
 
 /** Worker to main: a chunk of log or shell output. The worker waits for the response before it sends the next chunk. */

@@ -4,9 +4,9 @@ import { connect, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/kube/client.ts';
 import { loadKubeconfig } from '../../src/kube/auth/kubeconfig.ts';
-import type { ClusterEntry, Target, UserEntry } from '../../src/kube/auth/types.ts';
+import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../src/kube/auth/types.ts';
 
-export async function targetOf(kubeconfig: string): Promise<Target> {
+export async function targetOf(kubeconfig: string): Promise<ClusterIdentity> {
   return (await loadKubeconfig([kubeconfig], { readFile: (p) => readFile(p, 'utf8') })).target();
 }
 

@@ -53,8 +53,8 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
   async log({ log, screens }) {
     const healed = performance.now();
     const silent = await within(limit, async () => {
-      const db = screens.sets.rows().find((row) => row.kind === 'slot' && row.name === 'db-0');
-      if (log.denied && db?.kind === 'slot' && db.pod) await log.follow(db.pod.ref);
+      const db = screens.sets.rows().find((row) => row.kind === 'ordinal' && row.name === 'db-0');
+      if (log.denied && db?.kind === 'ordinal' && db.pod) await log.follow(db.pod.ref);
       return log.receivedAt > healed ? undefined : 'no new line';
     });
     return log.faults.splice(0).join('; ') || silent;
@@ -62,7 +62,7 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
 };
 
 /** Fields that can differ between two sessions. They depend on the session's history and the server's address. */
-const own = new Set(['recreatedIn', 'targetId']);
+const own = new Set(['recreatedIn', 'clusterId']);
 
 /** Formats the rows with one field per line, so that differences are easy to read. */
 function texts(rows: readonly Row[]): readonly string[] {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { knowledge, requests } from '../../src/rpc/protocol.ts';
+import { lookups, requests } from '../../src/rpc/protocol.ts';
 import { checks } from './checks.ts';
 import { Draw } from './draw.ts';
 import { drawFault, runFault } from './faults.ts';
@@ -123,8 +123,8 @@ class Use {
     const all = {
       sets: () => client.request(requests.sets),
       namespaces: () => client.request(requests.namespaces),
-      services: () => client.request(knowledge.names, { apiVersion: 'v1', kind: 'Service', namespace }),
-      places: () => client.request(requests.places, { kind: 'StatefulSet', namespace, name: 'db' }),
+      services: () => client.request(lookups.names, { apiVersion: 'v1', kind: 'Service', namespace }),
+      members: () => client.request(requests.members, { kind: 'StatefulSet', namespace, name: 'db' }),
     };
     for (const [name, ask] of Object.entries(all)) {
       if (this.#asked.has(name)) continue;

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { SlotRow } from '../../src/state/rows/rows.ts';
+import type { OrdinalRow } from '../../src/state/rows/rows.ts';
 import { Api } from '../../dev/cluster/api.ts';
 import { startCluster, type Cluster } from '../../dev/cluster/cluster.ts';
 import { pkiFolder } from '../../dev/cluster/components.ts';
@@ -60,18 +60,20 @@ export async function makeWorld(): Promise<World> {
   await eventually('live at the start', () => worker.state?.watch.is === 'live');
   const screens = { sets: new Screen(worker, 'sets'), nodes: new Screen(worker, 'nodes') };
   await Promise.all([screens.sets.open(), screens.nodes.open()]);
-  const slot = await eventually('db-0 is ready', () =>
+  const row = await eventually('db-0 is ready', () =>
     screens.sets
       .rows()
-      .find((row): row is SlotRow => row.kind === 'slot' && row.name === 'db-0' && row.state === 'ready'),
+      .find(
+        (row): row is OrdinalRow => row.kind === 'ordinal' && row.name === 'db-0' && row.state === 'ready',
+      ),
   );
-  const { context, namespace } = slot.set;
-  const place = { kind: 'slot', set: 'db', ordinal: 0 } as const;
-  const identity = { context, namespace, place, remotePort: podPort };
+  const { context, namespace } = row.set;
+  const member = { kind: 'ordinal', set: 'db', ordinal: 0 } as const;
+  const identity = { context, namespace, member, remotePort: podPort };
   const { localPort: forward } = await worker.client.startForward({ identity, localPort: 0 });
-  if (!slot.pod || !sleepy) throw new Error('The pod or the worker is missing');
+  if (!row.pod || !sleepy) throw new Error('The pod or the worker is missing');
   const log = new LogReader(worker);
-  await log.follow(slot.pod.ref);
+  await log.follow(row.pod.ref);
   const kubeconfig = { faulty, direct };
   const resources = new Resources(worker, sleepy);
   await resources.begin();

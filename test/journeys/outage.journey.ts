@@ -69,7 +69,9 @@ journey(
       assert.equal((await window.description('web')).split(' ')[0], ready);
       const pods = await cluster.must(['-n', namespace.name, 'get', 'pods', '--no-headers']);
       const running = pods.split('\n').filter((line) => / Running /.test(line));
-      const states = await Promise.all(['web-0', 'web-1', 'web-2'].map((slot) => window.description(slot)));
+      const states = await Promise.all(
+        ['web-0', 'web-1', 'web-2'].map((member) => window.description(member)),
+      );
       assert.equal(states.filter((state) => state.startsWith('Ready')).length, running.length);
     });
     await eventually(async () => assert.equal(await ask(port, 'after'), 'after'), 45_000);

@@ -12,10 +12,10 @@ const cluster = await sharedCluster();
 const forwards = 'Port Forwards';
 
 /** Waits for a port forward whose label starts with `place`, and returns the label. */
-async function forwardTo(window: JourneyWindow, place: string): Promise<string> {
+async function forwardTo(window: JourneyWindow, member: string): Promise<string> {
   return eventually(async () => {
-    const label = (await window.labels(forwards)).find((l) => l.startsWith(`${place} `));
-    assert.ok(label, `a forward to ${place}, of ${(await window.labels(forwards)).join(', ')}`);
+    const label = (await window.labels(forwards)).find((l) => l.startsWith(`${member} `));
+    assert.ok(label, `a forward to ${member}, of ${(await window.labels(forwards)).join(', ')}`);
     return label;
   });
 }

@@ -49,10 +49,10 @@ function refused(port: number): Promise<boolean> {
   });
 }
 
-async function localPort(window: JourneyWindow, place: string): Promise<number> {
+async function localPort(window: JourneyWindow, member: string): Promise<number> {
   const label = await eventually(async () => {
-    const found = (await window.labels('Port Forwards')).find((l) => l.startsWith(`${place}:`));
-    assert.ok(found, `a port forward to ${place}`);
+    const found = (await window.labels('Port Forwards')).find((l) => l.startsWith(`${member}:`));
+    assert.ok(found, `a port forward to ${member}`);
     return found;
   });
   return Number(/localhost:(\d+)$/.exec(label)?.[1]);
@@ -123,13 +123,13 @@ journey(
     await window.expand('mongodb', 2);
     await window.row('mongodb-2').waitFor();
     await window.screenshot('slots');
-    const slots = (await window.labels()).filter((l) => /^mongodb-\d$/.test(l));
-    assert.deepEqual(slots, ['mongodb-0', 'mongodb-1', 'mongodb-2']);
-    for (const slot of slots) await window.until(slot, /^Ready/, 60_000);
+    const ordinals = (await window.labels()).filter((l) => /^mongodb-\d$/.test(l));
+    assert.deepEqual(ordinals, ['mongodb-0', 'mongodb-1', 'mongodb-2']);
+    for (const member of ordinals) await window.until(member, /^Ready/, 60_000);
     await window.screenshot('ready');
     const created = await Promise.all(
-      slots.map(async (slot) => {
-        const pod = await cluster.get<{ metadata: { creationTimestamp: string } }>('pod', slot, 'mongodb');
+      ordinals.map(async (member) => {
+        const pod = await cluster.get<{ metadata: { creationTimestamp: string } }>('pod', member, 'mongodb');
         return Date.parse(pod?.metadata.creationTimestamp ?? '');
       }),
     );

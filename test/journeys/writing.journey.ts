@@ -141,7 +141,7 @@ journey(
       .first()
       .click();
     await window.choices.filter({ hasText: /Taint/ }).first().waitFor();
-    await window.screenshot('landing');
+    await window.screenshot('placementPreview');
     await page.keyboard.press('Escape');
     await page.keyboard.press('Control+s');
     await window.goTo(1);

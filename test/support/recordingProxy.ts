@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { changes } from '../../src/kube/api/api.ts';
-import type { Target } from '../../src/kube/auth/types.ts';
+import type { ClusterIdentity } from '../../src/kube/auth/types.ts';
 
 /** A write request, as the API server received it. */
 export interface Change {
@@ -32,7 +32,7 @@ export class RecordingProxy implements AsyncDisposable {
   readonly #agent: Agent;
   #folder = '';
 
-  constructor({ cluster, user }: Target) {
+  constructor({ cluster, user }: ClusterIdentity) {
     this.#upstream = new URL(cluster.server);
     const of = (data: string | undefined, file: string | undefined): Buffer =>
       data === undefined ? readFileSync(file ?? '') : Buffer.from(data, 'base64');

@@ -35,7 +35,7 @@ const rowOnly = [
   'kubesets.copyForwardConnection',
 ];
 /** Commands that need arguments, so they can run only from a CodeLens. */
-const lensOnly = ['kubesets.revealSet', 'kubesets.showLanding', 'kubesets.showSetCommands'];
+const lensOnly = ['kubesets.revealSet', 'kubesets.showPlacement', 'kubesets.showSetCommands'];
 
 const source = (pattern: string): string =>
   globSync(pattern, { cwd: root })

@@ -1,7 +1,7 @@
 import { requests } from '../../rpc/protocol.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
-export const refresh: MakeVerb = ({ worker, views }) => ({
+export const refresh: MakeCommand = ({ worker, views }) => ({
   id: 'kubesets.refresh',
   async run() {
     views.refreshVisibility();

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { pick } from '../../host/quickInput.ts';
 import { requests } from '../../rpc/protocol.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
 /** *Select Context* changes the context of this window, not the kubeconfig. */
-export const selectContext: MakeVerb = ({ worker, choices, views }) => ({
+export const selectContext: MakeCommand = ({ worker, choices, views }) => ({
   id: 'kubesets.selectContext',
   async run() {
     const contexts = await worker.request(requests.contexts);

@@ -2,10 +2,10 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { askText, pickSome } from '../../host/quickInput.ts';
 import { requests } from '../../rpc/protocol.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
 /** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
-export const selectNamespaces: MakeVerb = ({ worker, choices, views }) => ({
+export const selectNamespaces: MakeCommand = ({ worker, choices, views }) => ({
   id: 'kubesets.selectNamespaces',
   async run() {
     const known = await worker.request(requests.namespaces).catch((error: unknown) => {

@@ -24,7 +24,7 @@ import type { NodeRow, Row } from '../../state/rows/rows.ts';
 import type { RowSources } from '../../state/rows/storeView.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { requests, type RowRef } from '../../rpc/protocol.ts';
-import type { Answers } from '../../rpc/requestRouter.ts';
+import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { setResources } from '../../state/session/findSet.ts';
 import type { RowService } from '../../state/session/rowService.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -37,15 +37,15 @@ interface Deps {
 }
 
 /** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
-const LEASE = 20_000;
+const SESSION_LEASE_MS = 20_000;
 /** The maximum number of events or Services that are read. */
-const MOST = 500;
+const MAX_OBJECTS = 500;
 /** How long (ms) to wait for metrics. If they arrive later, the next update shows them. */
 const METRICS_WAIT = 300;
 
 /** Answers requests for the details of a pod, set or node. Reads no Secrets. */
-export function serveDetails(answers: Answers, deps: Deps): void {
-  answers.on(requests.details, async (wanted, signal) => {
+export function serveDetails(router: RequestRouter, deps: Deps): void {
+  router.on(requests.details, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
     const { sources, usage } = deps.rows(session);
     const row = findRow(wanted.key, sources);
@@ -61,7 +61,7 @@ export function serveDetails(answers: Answers, deps: Deps): void {
       containers: details.containers.map((one) => ({ ...one, ...usageIn(containers, one) })),
     };
   });
-  answers.on(requests.yaml, async (wanted, signal) => {
+  router.on(requests.yaml, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
     const object = objectOf(findRow(wanted.key, deps.rows(session).sources));
     if (!object) assertListed(session, wanted);
@@ -98,7 +98,7 @@ async function open({ sessions, clock }: Deps, wanted: RowRef, signal: AbortSign
   try {
     while (!hasLoaded(session, namespace)) await next(session.onDidChange, signal);
   } finally {
-    clock.after(LEASE, () => pin.dispose());
+    clock.after(SESSION_LEASE_MS, () => pin.dispose());
   }
   return session;
 }
@@ -153,8 +153,8 @@ function objectOf(row: Row | undefined): ObjectPath | undefined {
       const { kind, namespace, name, uid } = row.set;
       return { kind, namespace, name, uid, path: pathOf('apis/apps/v1', `${row.kind}s`, name, namespace) };
     }
-    case 'slot':
-    case 'place':
+    case 'ordinal':
+    case 'nodeMember':
     case 'nodePod': {
       if (!row.pod) return undefined;
       const { namespace, name, uid } = row.pod.ref;
@@ -190,7 +190,7 @@ async function readDetails(
   const list = async (plural: string, fieldSelector?: string): Promise<Part<RawObject>> => {
     const path = `/api/v1/namespaces/${encodeURIComponent(about?.namespace ?? '')}/${plural}`;
     const trim = (raw: unknown): RawObject => raw as RawObject;
-    return part(plural, listFirst({ client, path, query: { fieldSelector }, trim, signal }, MOST));
+    return part(plural, listFirst({ client, path, query: { fieldSelector }, trim, signal }, MAX_OBJECTS));
   };
   const [raw, events, services] = await Promise.all([
     object && getObject(client, object.path, signal),
@@ -240,7 +240,11 @@ async function part<T>(plural: string, page: Promise<Page<T>>): Promise<Part<T>>
     if (complete) return { items };
     return {
       items,
-      problem: l10n.t('Only the first {0} {1} were read. Use kubectl to see all of them.', MOST, plural),
+      problem: l10n.t(
+        'Only the first {0} {1} were read. Use kubectl to see all of them.',
+        MAX_OBJECTS,
+        plural,
+      ),
     };
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'forbidden') throw error;

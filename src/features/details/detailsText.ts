@@ -9,7 +9,7 @@ import { reasonText } from '../../state/causes/reasonText.ts';
 import { usageLines } from '../../state/rows/usageText.ts';
 
 /** Longer cells don't widen their column. The reason of an event can have a million characters. */
-const WIDEST = 100;
+const MAX_COLUMN_WIDTH = 100;
 
 type Line = readonly string[];
 
@@ -72,8 +72,8 @@ function titleOf(row: Row): string {
     case 'statefulset':
     case 'daemonset':
       return `${row.set.kind} ${row.set.namespace}/${row.set.name}`;
-    case 'slot':
-    case 'place':
+    case 'ordinal':
+    case 'nodeMember':
     case 'nodePod': {
       const pod = row.pod ? `Pod ${row.pod.ref.namespace}/${row.pod.ref.name}` : label;
       return row.set ? `${pod} (${row.set.kind} ${row.set.name})` : pod;
@@ -150,7 +150,7 @@ function table(lines: readonly Line[]): readonly string[] {
     (known, line) =>
       line
         .slice(0, -1)
-        .map((cell, i) => Math.max(known[i] ?? 0, cell.length > WIDEST ? 0 : cell.length))
+        .map((cell, i) => Math.max(known[i] ?? 0, cell.length > MAX_COLUMN_WIDTH ? 0 : cell.length))
         .concat(known.slice(line.length - 1)),
     [],
   );

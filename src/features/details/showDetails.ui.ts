@@ -1,21 +1,21 @@
 import * as vscode from 'vscode';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { yamlScheme } from '../../host/contributions.ts';
-import { setTarget } from '../../host/pickers.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { selectedSet } from '../../host/pickers.ts';
+import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { requests, type RowRef } from '../../rpc/protocol.ts';
-import { targetRef, type SetRef } from '../../state/objects/refs.ts';
+import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { formatKey } from '../../state/rows/keys.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import { detailsText } from './detailsText.ts';
 import { LiveDocuments } from './liveDocuments.ui.ts';
 
-export const showDetails: MakeVerb = ({ worker }) => {
+export const showDetails: MakeCommand = ({ worker }) => {
   const documents = new LiveDocuments('kubesets-details');
   return {
     id: 'kubesets.showDetails',
     async run(...args) {
-      await forEachTarget(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
+      await forEachSelected(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
         documents.open(`${object.name}.kube-details`, object.key, async (isRefresh) =>
           detailsText(
             await worker.request(requests.details, { ...object.ref, isRefresh }),
@@ -28,12 +28,12 @@ export const showDetails: MakeVerb = ({ worker }) => {
 };
 
 /** *Show YAML*: the object as the API server returns it, without managed fields. */
-export const showYaml: MakeVerb = ({ worker }) => {
+export const showYaml: MakeCommand = ({ worker }) => {
   const documents = new LiveDocuments(yamlScheme);
   return {
     id: 'kubesets.showYaml',
     async run(...args) {
-      await forEachTarget(await objects(worker, args, vscode.l10n.t('Show YAML')), nameOf, (object) =>
+      await forEachSelected(await objects(worker, args, vscode.l10n.t('Show YAML')), nameOf, (object) =>
         documents.open(`${object.name}.yaml`, object.key, (isRefresh) =>
           worker.request(requests.yaml, { ...object.ref, isRefresh }),
         ),
@@ -51,12 +51,12 @@ interface ShownObject {
 const nameOf = ({ name }: ShownObject): string => name;
 
 async function objects(
-  worker: VerbDeps['worker'],
+  worker: CommandDeps['worker'],
   [clicked, selected]: readonly unknown[],
   title: string,
 ): Promise<readonly ShownObject[]> {
   const rows = rowsOf(clicked, selected).flatMap((row) => shownObject(row) ?? []);
-  return rows.length > 0 ? rows : [ofSet(await setTarget(worker, clicked, title))];
+  return rows.length > 0 ? rows : [ofSet(await selectedSet(worker, clicked, title))];
 }
 
 function shownObject(row: Row): ShownObject | undefined {
@@ -64,9 +64,9 @@ function shownObject(row: Row): ShownObject | undefined {
     case 'statefulset':
     case 'daemonset':
       return ofSet(row.set);
-    case 'slot':
+    case 'ordinal':
       return shown(row.name, row.key, row.set);
-    case 'place':
+    case 'nodeMember':
       return shown(row.pod?.ref.name ?? row.node, row.key, row.set);
     case 'nodePod': {
       const { set, ordinal, pod } = row;
@@ -75,12 +75,12 @@ function shownObject(row: Row): ShownObject | undefined {
       const { context, uid } = set;
       const key =
         ordinal === undefined
-          ? formatKey({ kind: 'place', context, uid, node: pod.node ?? '' })
-          : formatKey({ kind: 'slot', context, uid, ordinal });
+          ? formatKey({ kind: 'nodeMember', context, uid, node: pod.node ?? '' })
+          : formatKey({ kind: 'ordinal', context, uid, ordinal });
       return shown(pod.ref.name, key, set);
     }
     case 'node':
-      return { name: row.name, key: row.key, ref: { target: targetRef(row), key: row.key } };
+      return { name: row.name, key: row.key, ref: { target: clusterRef(row), key: row.key } };
     default:
       return undefined;
   }
@@ -90,6 +90,6 @@ function ofSet(set: SetRef): ShownObject {
   return shown(set.name, formatKey({ kind: 'set', context: set.context, uid: set.uid }), set);
 }
 
-function shown(name: string, key: string, place: Omit<SetRef, 'kind'>): ShownObject {
-  return { name, key, ref: { target: targetRef(place), namespace: place.namespace, key } };
+function shown(name: string, key: string, member: Omit<SetRef, 'kind'>): ShownObject {
+  return { name, key, ref: { target: clusterRef(member), namespace: member.namespace, key } };
 }

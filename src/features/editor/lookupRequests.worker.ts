@@ -1,4 +1,4 @@
-import type { KeyedKind, KindRef, KnownKeys, Listing } from '../../state/objects/lookups.ts';
+import type { KeyedKind, KindRef, ObjectKeys, Listing } from '../../state/objects/lookups.ts';
 import type { Client } from '../../kube/client.ts';
 import { listNames } from '../../kube/api/list.ts';
 import { getObject } from '../../kube/api/objects.ts';
@@ -6,7 +6,7 @@ import { getObject } from '../../kube/api/objects.ts';
 // Cluster requests that support code completion and validation while the user edits a manifest.
 
 /** The maximum number of names to list. */
-const MOST = 1000;
+const MAX_NAMES = 1000;
 /** The timeout in ms. It is short, because the user is typing. */
 const TIMEOUT = 5000;
 
@@ -32,14 +32,14 @@ export async function objectNames(
   namespace: string | undefined,
 ): Promise<Listing<string>> {
   const path = collection(kind, namespace);
-  const { names, complete } = await listNames({ client, path, timeout: TIMEOUT }, MOST);
+  const { names, complete } = await listNames({ client, path, timeout: TIMEOUT }, MAX_NAMES);
   return { items: [...names].sort(), complete };
 }
 
 export async function keyNames(
   client: Client,
   { kind, namespace, name }: { readonly kind: KeyedKind; readonly namespace: string; readonly name: string },
-): Promise<KnownKeys> {
+): Promise<ObjectKeys> {
   const path = `${collection({ apiVersion: 'v1', kind }, namespace)}/${encodeURIComponent(name)}`;
   const object = await getObject(client, path, undefined, TIMEOUT);
   if (!object) return { exists: false };

@@ -1,10 +1,10 @@
 import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { knowledge, type Known } from '../../rpc/protocol.ts';
-import type { Answers } from '../../rpc/requestRouter.ts';
-import { landing, typedPlacement } from '../../state/members/placementPreview.ts';
-import type { KnownLabel, Listing } from '../../state/objects/lookups.ts';
+import { lookups, type Lookup } from '../../rpc/protocol.ts';
+import type { RequestRouter } from '../../rpc/requestRouter.ts';
+import { placementPreview, typedPlacement } from '../../state/members/placementPreview.ts';
+import type { NodeLabel, Listing } from '../../state/objects/lookups.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -24,35 +24,35 @@ interface Deps {
 }
 
 /**
- * Answers the requests in {@link knowledge}, which help users to edit manifests. The result is null if nothing is connected, the user has
+ * Answers the requests in {@link lookups}, which help users to edit manifests. The result is null if nothing is connected, the user has
  * no permission or the server doesn't respond in time.
  */
-export function serveKnowledge(answers: Answers, deps: Deps): void {
+export function serveLookups(router: RequestRouter, deps: Deps): void {
   const { sessions } = deps;
   const kept = new ResponseCache(deps);
-  const ask = <T>(key: string, question: (session: Session) => Promise<T>): Promise<Known<T>> => {
+  const ask = <T>(key: string, question: (session: Session) => Promise<T>): Promise<Lookup<T>> => {
     const session = live(sessions);
     return session ? kept.get(session, key, question) : Promise.resolve(null);
   };
-  answers.on(knowledge.version, () => ask('version', ({ client }) => serverVersion(client)));
-  answers.on(knowledge.names, ({ namespace, ...kind }) =>
+  router.on(lookups.version, () => ask('version', ({ client }) => serverVersion(client)));
+  router.on(lookups.names, ({ namespace, ...kind }) =>
     ask(`names/${kind.apiVersion}/${kind.kind}/${namespace}`, ({ client }) =>
       objectNames(client, kind, namespace),
     ),
   );
-  answers.on(knowledge.keys, (wanted) => {
+  router.on(lookups.keys, (wanted) => {
     if (wanted.kind === 'Secret' && sessions.settings.readSecrets === false) return null;
     const key = `keys/${wanted.kind}/${wanted.namespace}/${wanted.name}`;
     return ask(key, ({ client }) => keyNames(client, wanted));
   });
-  answers.on(knowledge.nodeLabels, () => {
+  router.on(lookups.nodeLabels, () => {
     const nodes = live(sessions)?.store.nodes;
     return nodes ? ask('nodeLabels', () => Promise.resolve(labelsOf(nodes))) : null;
   });
-  answers.on(knowledge.landing, ({ podSpec }) => {
+  router.on(lookups.placementPreview, ({ podSpec }) => {
     const nodes = live(sessions)?.store.nodes;
     const spec = typedPlacement(podSpec);
-    return nodes && spec ? landing(spec, nodes) : null;
+    return nodes && spec ? placementPreview(spec, nodes) : null;
   });
 }
 
@@ -76,25 +76,29 @@ class ResponseCache {
   }
 
   /** Returns null if the request fails or the session is no longer connected. */
-  async get<T>(session: Session, key: string, question: (session: Session) => Promise<T>): Promise<Known<T>> {
-    const answers = this.#answers.get(session) ?? new Map<string, Answer>();
-    this.#answers.set(session, answers);
+  async get<T>(
+    session: Session,
+    key: string,
+    question: (session: Session) => Promise<T>,
+  ): Promise<Lookup<T>> {
+    const router = this.#answers.get(session) ?? new Map<string, Answer>();
+    this.#answers.set(session, router);
     const now = this.#deps.clock.now();
-    for (const [old, { at }] of answers) if (at !== undefined && now - at >= CACHE_TIME) answers.delete(old);
-    let answer = answers.get(key);
+    for (const [old, { at }] of router) if (at !== undefined && now - at >= CACHE_TIME) router.delete(old);
+    let answer = router.get(key);
     if (!answer) {
       answer = { value: this.#ask(key, () => question(session)), at: undefined };
-      answers.set(key, answer);
+      router.set(key, answer);
     }
     try {
-      const value = (await answer.value) as Known<T>;
+      const value = (await answer.value) as Lookup<T>;
       return live(this.#deps.sessions) === session ? value : null;
     } finally {
       answer.at ??= this.#deps.clock.now();
     }
   }
 
-  async #ask<T>(key: string, question: () => Promise<T>): Promise<Known<T>> {
+  async #ask<T>(key: string, question: () => Promise<T>): Promise<Lookup<T>> {
     try {
       return await question();
     } catch (error) {
@@ -106,7 +110,7 @@ class ResponseCache {
   }
 }
 
-function labelsOf(nodes: readonly Node[]): Listing<KnownLabel> {
+function labelsOf(nodes: readonly Node[]): Listing<NodeLabel> {
   const counts = new Map<string, Map<string, number>>();
   for (const { meta } of nodes) {
     for (const [key, value] of Object.entries(meta.labels)) {
@@ -114,7 +118,7 @@ function labelsOf(nodes: readonly Node[]): Listing<KnownLabel> {
       counts.set(key, values.set(value, (values.get(value) ?? 0) + 1));
     }
   }
-  const labels = [...counts].map(([key, values]): KnownLabel => {
+  const labels = [...counts].map(([key, values]): NodeLabel => {
     const frequent = [...values].sort(([a, n], [b, m]) => m - n || compareNames(a, b));
     return {
       key,

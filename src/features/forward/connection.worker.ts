@@ -75,7 +75,7 @@ export class Connection {
   /**
    * Handles a pod change. A pending connection switches to the current pod. An established connection keeps its pod until that pod is gone.
    */
-  onPlaceChange(): void {
+  onMemberChange(): void {
     const { occupancy } = this.#host;
     if (this.#pod === undefined || this.#pod.uid === occupancy.present) return;
     this.#connecting?.abort(MOVED);

@@ -52,7 +52,7 @@ export class Connections {
     return this.#lastError;
   }
 
-  /** Connects a client to the pod described by `to`. When the pod changes, call `onPlaceChange` on the returned connection. */
+  /** Connects a client to the pod described by `to`. When the pod changes, call `onMemberChange` on the returned connection. */
   serve(
     socket: Socket,
     to: Pick<ConnectionHost, 'remotePort' | 'occupancy' | 'carriers' | 'request'>,
@@ -81,8 +81,8 @@ export class Connections {
     return connection;
   }
 
-  onPlaceChange(): void {
-    for (const connection of [...this.#all]) connection.onPlaceChange();
+  onMemberChange(): void {
+    for (const connection of [...this.#all]) connection.onMemberChange();
   }
 
   destroy(): void {

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { reachableAddress } from './external.ui.ts';
 import { singleForwardsOf } from './stopForward.ui.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
-export const copyForwardAddress: MakeVerb = () => ({
+export const copyForwardAddress: MakeCommand = () => ({
   id: 'kubesets.copyForwardAddress',
   async run(...args) {
     const forwards = singleForwardsOf(args);

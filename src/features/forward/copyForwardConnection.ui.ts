@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import { forEachTarget, listNames } from '../../host/selection.ts';
+import { forEachSelected, listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { requests, type ConnectionString } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
@@ -17,32 +17,32 @@ import { singleForwardsOf } from './stopForward.ui.ts';
  * *Copy Connection String* copies URLs for clients on the user's machine. The credentials are taken from the pod's environment
  * variables.
  */
-export const copyForwardConnection: MakeVerb = ({ worker, settings }) => ({
+export const copyForwardConnection: MakeCommand = ({ worker, settings }) => ({
   id: 'kubesets.copyForwardConnection',
   async run(...args) {
     const forwards = singleForwardsOf(args);
     const copied: { readonly name: string; readonly text: string }[] = [];
     const unread = new Set<string>();
     try {
-      await forEachTarget(
+      await forEachSelected(
         forwards,
         (row) => present(row).label,
         async (row) => {
           const address = await reachableAddress(row.address, row.localPort);
           if (address.includes('/')) throw notDirect(address);
           const { id } = row;
-          let place: { readonly name: string; readonly namespace: string };
+          let member: { readonly name: string; readonly namespace: string };
           let answer: ConnectionString;
           if (row.kind === 'names') {
             const set = await chooseSet(worker, row);
             answer = await worker.request(nameRequests.connectionString, { id, set, address });
-            place = set;
+            member = set;
           } else {
             answer = await worker.request(requests.connectionString, { id, address });
-            place = { name: row.place, namespace: row.namespace };
+            member = { name: row.member, namespace: row.namespace };
           }
-          copied.push({ name: place.name, text: answer.text });
-          for (const name of answer.unread) unread.add(`${place.namespace}/${name}`);
+          copied.push({ name: member.name, text: answer.text });
+          for (const name of answer.unread) unread.add(`${member.namespace}/${name}`);
         },
       );
     } finally {
@@ -73,7 +73,7 @@ async function chooseSet(worker: WorkerClient, { id, namespaces }: NamesRow): Pr
   const [only, ...others] = sets;
   if (!only) {
     throw new UserError({
-      code: 'no-such-place',
+      code: 'no-such-member',
       message: vscode.l10n.t('No StatefulSet in {0}.', namespaces.join(', ')),
     });
   }

@@ -9,17 +9,17 @@ import type { ForwardState } from '../../state/rows/rows.ts';
 import { Connections, type ForwardLimits } from './connections.worker.ts';
 import { countingClock, type CountingClock } from './counting.worker.ts';
 import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
-import { Occupancy, placeLabel } from './member.worker.ts';
+import { Occupancy, memberLabel } from './member.worker.ts';
 import { Carriers } from './tunnel/carriers.worker.ts';
-import type { ForwardCounts, ForwardIdentity, Occupant, PlaceWatch, Reach } from './types.ts';
+import type { ForwardCounts, ForwardIdentity, Occupant, MemberWatch, PodConnector } from './types.ts';
 
 export interface ForwardOptions extends WantedPort {
   readonly identity: ForwardIdentity;
   /** The address to listen on. Defaults to loopback. */
   readonly address?: string;
   /** The watch on the target pod. The forward disposes of the watch. */
-  readonly place: PlaceWatch;
-  readonly reach: Reach;
+  readonly member: MemberWatch;
+  readonly connector: PodConnector;
   readonly clock: Clock;
   readonly log?: Log;
   readonly limits?: Partial<ForwardLimits>;
@@ -52,15 +52,15 @@ export class Forward implements Disposable {
     this.#options = options;
     this.identity = options.identity;
     this.#port = options.localPort;
-    this.label = placeLabel(options.identity.place);
+    this.label = memberLabel(options.identity.member);
     this.address = options.address === undefined || options.address === '' ? LOOPBACK : options.address;
     this.#clock = countingClock(options.clock);
-    this.#occupancy = new Occupancy(options.place, this.#clock);
-    this.#carriers = new Carriers(options.reach, options.identity.namespace, this.#clock);
+    this.#occupancy = new Occupancy(options.member, this.#clock);
+    this.#carriers = new Carriers(options.connector, options.identity.namespace, this.#clock);
     const { limits, log } = options;
     const onChange = (): void => this.#changed.fire();
     this.#connections = new Connections({ clock: this.#clock, limits, log, onChange });
-    this.#watching = options.place.onDidChange((occupant) => this.#onPlaceChange(occupant));
+    this.#watching = options.member.onDidChange((occupant) => this.#onMemberChange(occupant));
   }
 
   get state(): ForwardState {
@@ -79,7 +79,7 @@ export class Forward implements Disposable {
   }
 
   get server(): string {
-    return this.#options.reach.server;
+    return this.#options.connector.server;
   }
 
   get exposed(): boolean {
@@ -113,7 +113,7 @@ export class Forward implements Disposable {
       this.#close(error instanceof UserError ? error.message : String(error));
       throw error;
     }
-    this.#followPlace();
+    this.#followMember();
   }
 
   get isClosed(): boolean {
@@ -139,22 +139,22 @@ export class Forward implements Disposable {
     this.#listener?.close();
     this.#listener = undefined;
     this.#watching.dispose();
-    this.#options.place.dispose();
+    this.#options.member.dispose();
     this.#state = { is: 'closed', why };
     this.#connections.destroy();
     this.#carriers.dispose();
     this.#changed.fire();
   }
 
-  #onPlaceChange(occupant: Occupant): void {
+  #onMemberChange(occupant: Occupant): void {
     if (occupant.is === 'absent' && occupant.forGood) return this.#close(occupant.why);
     this.#occupancy.note();
-    this.#connections.onPlaceChange();
+    this.#connections.onMemberChange();
     this.#carriers.keepOnly(this.#occupancy.present);
-    this.#followPlace();
+    this.#followMember();
   }
 
-  #followPlace(): void {
+  #followMember(): void {
     if (this.isClosed || !this.#listener) return;
     const { servable } = this.#occupancy;
     const next: ForwardState = servable ? { is: 'listening' } : { is: 'waiting', why: this.#occupancy.why };

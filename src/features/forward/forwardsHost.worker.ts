@@ -7,17 +7,17 @@ import type { Client } from '../../kube/client.ts';
 import { podState } from '../../state/members/podState.ts';
 import { podName } from '../../state/objects/names.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
-import { targetRef, type TargetRef } from '../../state/objects/refs.ts';
-import { targetChanged } from '../../state/session/sameCluster.ts';
+import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
+import { clusterChanged } from '../../state/session/sameCluster.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { Store } from '../../state/store/store.ts';
-import { watchPlace } from './memberWatch.worker.ts';
+import { watchMember } from './memberWatch.worker.ts';
 import type { StartForward } from './protocol.ts';
 import { Forwards, isForwardId } from './registry.worker.ts';
 import type { SetForwards } from './setForwards.worker.ts';
-import { reachThrough } from './tunnel/podConnector.worker.ts';
-import type { ForwardIdentity, Occupant, Reach } from './types.ts';
+import { podConnector } from './tunnel/podConnector.worker.ts';
+import type { ForwardIdentity, Occupant, PodConnector } from './types.ts';
 
 /**
  * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.
@@ -26,12 +26,12 @@ export function makeForwards(sessions: Sessions, clock: Clock): Forwards {
   return new Forwards({
     clock,
     address: () => sessions.settings.forwardAddress,
-    watchPlace(identity) {
+    watchMember(identity) {
       const own = new DisposableStore();
       const session = sessions.get(identity);
       if (session) own.add(sessions.pin(session, identity.namespace));
       const watch = own.add(
-        watchPlace(
+        watchMember(
           () => sessions.get(identity),
           sessions.onDidReplace,
           (now) => (now ? occupantAt(now, identity, now.client.clock.date()) : ended(identity)),
@@ -45,25 +45,25 @@ export function makeForwards(sessions: Sessions, clock: Clock): Forwards {
         dispose: () => own.dispose(),
       };
     },
-    reach: (identity) => reachOf(sessions, identity),
+    connector: (identity) => connectorOf(sessions, identity),
   });
 }
 
 /** Connects to a target through its session. Sessions can be replaced, so the session is looked up on each use. */
-export function reachOf(sessions: Sessions, target: TargetRef): Reach {
+export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnector {
   const client = (): Client => {
     const session = sessions.get(target);
-    if (!session) throw targetChanged(target.context);
+    if (!session) throw clusterChanged(target.context);
     return session.client;
   };
-  return reachThrough({
+  return podConnector({
     server: client().server,
     connect: async (...args) => client().connect(...args),
   });
 }
 
 function ended({ context }: ForwardIdentity): Occupant {
-  const why = [targetChanged(context).message, l10n.t('Start the forward again.')].join(' ');
+  const why = [clusterChanged(context).message, l10n.t('Start the forward again.')].join(' ');
   return { is: 'absent', why, forGood: true };
 }
 
@@ -73,18 +73,19 @@ export async function startForward(
   { identity, localPort, restores, isExact = false, memberPorts = {}, reserved = [] }: StartForward,
 ): Promise<string> {
   const session = await sessions.of(identity);
-  const bound = { ...identity, ...targetRef(session.store) };
-  if (restores !== undefined && !isForwardId(restores, bound)) throw targetChanged(identity.context);
+  const bound = { ...identity, ...clusterRef(session.store) };
+  if (restores !== undefined && !isForwardId(restores, bound)) throw clusterChanged(identity.context);
   const pin = sessions.pin(session);
   try {
-    const { place } = bound;
+    const { member } = bound;
     await assertMayForward(session, bound.namespace, restores !== undefined);
     const denied = session.denied('pods', bound.namespace);
     if (denied && restores === undefined) throw new UserError(denied);
-    if (place.kind !== 'set') return await forwards.start({ ...bound, place }, localPort, isExact, reserved);
+    if (member.kind !== 'set')
+      return await forwards.start({ ...bound, member }, localPort, isExact, reserved);
     return await sets.start(
       session,
-      { identity: { ...bound, place }, localPort, memberPorts, reserved },
+      { identity: { ...bound, member }, localPort, memberPorts, reserved },
       isExact,
     );
   } finally {
@@ -125,7 +126,7 @@ export async function assertMayForward(
 /** Returns the pod that a forward points to, or the reason why there is none. Returns undefined while the lists are loading. */
 export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
   const { store } = session;
-  if (!session.listed(['pods', ...SETS[identity.place.kind]], identity.namespace)) return undefined;
+  if (!session.listed(['pods', ...SETS[identity.member.kind]], identity.namespace)) return undefined;
   const pods = podsAt(store, identity);
   const staying = pods.find((pod) => pod.meta.deleting === undefined);
   const leaving = pods.filter((pod) => pod.meta.deleting !== undefined);
@@ -135,22 +136,22 @@ export function occupantAt(session: Session, identity: ForwardIdentity, now: num
   return leaving.length === 0 ? found : { ...found, leaving: leaving.map((pod) => pod.meta.uid) };
 }
 
-const SETS = { slot: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
+const SETS = { ordinal: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
 
 /**
  * Returns the pods that match a forward's ordinal or node, oldest first.
  * A DaemonSet's old and new pods can briefly exist on the same node.
  */
-function podsAt(store: Store, { namespace, place }: ForwardIdentity): readonly Pod[] {
-  if (place.kind === 'node') {
+function podsAt(store: Store, { namespace, member }: ForwardIdentity): readonly Pod[] {
+  if (member.kind === 'node') {
     return store
-      .podsOn(place.node)
-      .filter((pod) => isOf(pod, 'DaemonSet', namespace, place.set))
+      .podsOn(member.node)
+      .filter((pod) => isOf(pod, 'DaemonSet', namespace, member.set))
       .sort((a, b) => a.meta.created - b.meta.created);
   }
-  const name = place.kind === 'pod' ? place.name : podName(place.set, place.ordinal);
+  const name = member.kind === 'pod' ? member.name : podName(member.set, member.ordinal);
   const pod = store.podNamed(namespace, name);
-  return pod && (place.kind === 'pod' || isOf(pod, 'StatefulSet', namespace, place.set)) ? [pod] : [];
+  return pod && (member.kind === 'pod' || isOf(pod, 'StatefulSet', namespace, member.set)) ? [pod] : [];
 }
 
 /** Matches the set by name rather than UID. A set that is deleted and applied again gets a new UID, but its pods keep their identities. */
@@ -161,14 +162,14 @@ function isOf({ meta, revision }: Pod, kind: SetObject['kind'], namespace: strin
   return meta.owner.kind === kind && meta.owner.name === set;
 }
 
-function whyAbsent(store: Store, { namespace, place }: ForwardIdentity, leaving: Pod | undefined): string {
+function whyAbsent(store: Store, { namespace, member }: ForwardIdentity, leaving: Pod | undefined): string {
   if (leaving) return l10n.t('pod {0} is terminating', leaving.meta.name);
-  if (place.kind === 'pod') return l10n.t("pod {0} doesn't exist", place.name);
-  const kind = place.kind === 'slot' ? 'StatefulSet' : 'DaemonSet';
-  if (!store.setNamed(kind, namespace, place.set)) return l10n.t("{0} {1} doesn't exist", kind, place.set);
-  return place.kind === 'slot'
-    ? l10n.t("pod {0} doesn't exist", podName(place.set, place.ordinal))
-    : l10n.t('{0} has no pod on {1}', place.set, place.node);
+  if (member.kind === 'pod') return l10n.t("pod {0} doesn't exist", member.name);
+  const kind = member.kind === 'ordinal' ? 'StatefulSet' : 'DaemonSet';
+  if (!store.setNamed(kind, namespace, member.set)) return l10n.t("{0} {1} doesn't exist", kind, member.set);
+  return member.kind === 'ordinal'
+    ? l10n.t("pod {0} doesn't exist", podName(member.set, member.ordinal))
+    : l10n.t('{0} has no pod on {1}', member.set, member.node);
 }
 
 /** A pod accepts connections once it is Ready, even before minReadySeconds have passed. */

@@ -1,17 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { EveryPlace, ForwardIdentity, ForwardPlace, Occupant, PlaceWatch, PresentPod } from './types.ts';
+import type {
+  AllMembers,
+  ForwardIdentity,
+  ForwardMember,
+  Occupant,
+  MemberWatch,
+  PresentPod,
+} from './types.ts';
 
 /** Returns the name to show: `mongodb-0`, `fluentd on node-3` */
-export function placeLabel(place: ForwardPlace): string {
-  switch (place.kind) {
-    case 'slot':
-      return `${place.set}-${place.ordinal}`;
+export function memberLabel(member: ForwardMember): string {
+  switch (member.kind) {
+    case 'ordinal':
+      return `${member.set}-${member.ordinal}`;
     case 'node':
-      return l10n.t('{0} on {1}', place.set, place.node);
+      return l10n.t('{0} on {1}', member.set, member.node);
     case 'pod':
-      return place.name;
+      return member.name;
   }
 }
 
@@ -19,33 +26,41 @@ export function placeLabel(place: ForwardPlace): string {
  * Returns a key that identifies a forward.
  * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
  */
-export function identityKey(identity: ForwardIdentity<ForwardPlace | EveryPlace>): string {
-  const { context, targetId, namespace, place, remotePort, memberOf } = identity;
-  return JSON.stringify([context, targetId, namespace, place.kind, ...partsOf(place), remotePort, memberOf]);
+export function identityKey(identity: ForwardIdentity<ForwardMember | AllMembers>): string {
+  const { context, clusterId, namespace, member, remotePort, memberOf } = identity;
+  return JSON.stringify([
+    context,
+    clusterId,
+    namespace,
+    member.kind,
+    ...partsOf(member),
+    remotePort,
+    memberOf,
+  ]);
 }
 
-function partsOf(place: ForwardPlace | EveryPlace): readonly (string | number)[] {
-  switch (place.kind) {
-    case 'slot':
-      return [place.set, place.ordinal];
+function partsOf(member: ForwardMember | AllMembers): readonly (string | number)[] {
+  switch (member.kind) {
+    case 'ordinal':
+      return [member.set, member.ordinal];
     case 'node':
-      return [place.set, place.node];
+      return [member.set, member.node];
     case 'pod':
-      return [place.name];
+      return [member.name];
     case 'set':
-      return [place.setKind, place.set];
+      return [member.setKind, member.set];
   }
 }
 
 /** Selects the pod for new connections, or waits until there is one. */
 export class Occupancy {
-  readonly #place: PlaceWatch;
+  readonly #place: MemberWatch;
   readonly #clock: Clock;
   /** UID of the last pod that accepted connections. */
   #accepted: string | undefined;
 
-  constructor(place: PlaceWatch, clock: Clock) {
-    this.#place = place;
+  constructor(member: MemberWatch, clock: Clock) {
+    this.#place = member;
     this.#clock = clock;
     this.note();
   }

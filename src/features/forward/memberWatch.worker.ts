@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
-import type { Occupant, PlaceWatch } from '../forward/types.ts';
+import type { Occupant, MemberWatch } from '../forward/types.ts';
 import type { Session } from '../../state/session/session.ts';
 
 /**
@@ -9,11 +9,11 @@ import type { Session } from '../../state/session/session.ts';
  * `session` returns undefined if the context now has a different target.
  * `occupantAt` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
  */
-export function watchPlace(
+export function watchMember(
   session: () => Session | undefined,
   replaced: Event<void>,
   occupantAt: (session: Session | undefined) => Occupant | undefined,
-): PlaceWatch {
+): MemberWatch {
   const changed = new Emitter<Occupant>();
   let bound: Session | undefined;
   let subscriptions: readonly Disposable[] = [];

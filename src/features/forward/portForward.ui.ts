@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
-import { isManifestTarget } from '../../host/contributions.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
+import { isManifestSelection } from '../../host/contributions.ts';
 import { showStatus } from '../../host/notify.ts';
-import { placeTargets, setTarget, type PlaceTarget } from '../../host/pickers.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { selectedMembers, selectedSet, type SelectedMember } from '../../host/pickers.ts';
+import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import { requests } from '../../rpc/protocol.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
-import { targetRef, type SetRef } from '../../state/objects/refs.ts';
+import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import type { ForwardRow, ForwardSetRow } from '../../state/rows/rows.ts';
 import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
@@ -16,18 +16,18 @@ import { forwardsOf } from './stopForward.ui.ts';
 
 type Identity = StartForward['identity'];
 
-export const portForward: MakeVerb = (deps) => ({
+export const portForward: MakeCommand = (deps) => ({
   id: 'kubesets.portForward',
   async run(...args) {
     const title = vscode.l10n.t('Port Forward');
-    const targets = await placeTargets(deps.worker, args, {
+    const targets = await selectedMembers(deps.worker, args, {
       title,
       skipsSingleChoice: true,
       accepts: (row) => row.state !== 'excluded',
       none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
     });
     const [arg] = args;
-    const wanted = isManifestTarget(arg) ? arg.manifest.port : undefined;
+    const wanted = isManifestSelection(arg) ? arg.manifest.port : undefined;
     // Asks only once for pods with the same ports.
     const chosen = new Map<string, Ports>();
     return startAll(deps, targets, present, async (target) => {
@@ -43,24 +43,24 @@ export const portForward: MakeVerb = (deps) => ({
 });
 
 /** *Port Forward All* forwards consecutive local ports to all pods of the selected sets. */
-export const portForwardAll: MakeVerb = (deps) => ({
+export const portForwardAll: MakeCommand = (deps) => ({
   id: 'kubesets.portForwardAll',
   async run(...args) {
     const title = vscode.l10n.t('Port Forward All');
     const selected = rowsOf(args[0], args[1]).flatMap((row) =>
       row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [],
     );
-    const sets = selected.length > 0 ? selected : [await setTarget(deps.worker, args[0], title)];
+    const sets = selected.length > 0 ? selected : [await selectedSet(deps.worker, args[0], title)];
     return startAll(deps, sets, setLabel, async (ref) => {
-      const { set, ports: declared } = await deps.worker.request(requests.places, ref);
+      const { set, ports: declared } = await deps.worker.request(requests.members, ref);
       const { remotePort, localPort } = await askPorts(declared, title);
-      const place = { kind: 'set', setKind: set.kind, set: set.name } as const;
-      return { identity: { ...targetRef(set), namespace: set.namespace, place, remotePort }, localPort };
+      const member = { kind: 'set', setKind: set.kind, set: set.name } as const;
+      return { identity: { ...clusterRef(set), namespace: set.namespace, member, remotePort }, localPort };
     });
   },
 });
 
-export const changeForwardPorts: MakeVerb = (deps) => ({
+export const changeForwardPorts: MakeCommand = (deps) => ({
   id: 'kubesets.changeForwardPorts',
   async run(...args) {
     const { worker } = deps;
@@ -82,13 +82,13 @@ export const changeForwardPorts: MakeVerb = (deps) => ({
 
 /** Starts a forward for each target and reveals the last one. */
 async function startAll<T>(
-  { worker, views }: VerbDeps,
+  { worker, views }: CommandDeps,
   targets: readonly T[],
   present: (target: T) => { readonly label: string },
   requestFor: (target: T) => Promise<StartForward>,
 ): Promise<ForwardRow | ForwardSetRow | undefined> {
   const started: (ForwardRow | ForwardSetRow)[] = [];
-  await forEachTarget(
+  await forEachSelected(
     targets,
     (target) => present(target).label,
     async (target) => {
@@ -113,23 +113,23 @@ async function startAll<T>(
 const nextPort = (port: number) => (port === 0 ? 0 : (port + 1) % 65_536);
 const setLabel = ({ name }: SetRef) => ({ label: name });
 
-function portsOf(target: PlaceTarget): readonly PortFacts[] {
+function portsOf(target: SelectedMember): readonly PortFacts[] {
   return target.kind === 'nodePod' ? target.pod.ports : (target.pod?.ports ?? target.ports);
 }
 
-function identityOf(target: PlaceTarget): Omit<Identity, 'remotePort'> {
+function identityOf(target: SelectedMember): Omit<Identity, 'remotePort'> {
   const ref = target.kind === 'nodePod' ? target.pod.ref : target.set;
-  return { ...targetRef(ref), namespace: ref.namespace, place: placeOf(target) };
+  return { ...clusterRef(ref), namespace: ref.namespace, member: memberOf(target) };
 }
 
-function placeOf(target: PlaceTarget): Identity['place'] {
-  if (target.kind === 'slot') return slot(target.set, target.ordinal);
-  if (target.kind === 'place') return node(target.set, target.node);
+function memberOf(target: SelectedMember): Identity['member'] {
+  if (target.kind === 'ordinal') return atOrdinal(target.set, target.ordinal);
+  if (target.kind === 'nodeMember') return node(target.set, target.node);
   const { set, pod, ordinal } = target;
-  if (set && ordinal !== undefined) return slot(set, ordinal);
+  if (set && ordinal !== undefined) return atOrdinal(set, ordinal);
   if (set && pod.node !== undefined) return node(set, pod.node);
   return { kind: 'pod', name: pod.ref.name };
 }
 
-const slot = ({ name }: SetRef, ordinal: number) => ({ kind: 'slot', set: name, ordinal }) as const;
+const atOrdinal = ({ name }: SetRef, ordinal: number) => ({ kind: 'ordinal', set: name, ordinal }) as const;
 const node = ({ name }: SetRef, node: string) => ({ kind: 'node', set: name, node }) as const;

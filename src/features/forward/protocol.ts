@@ -1,7 +1,7 @@
-import type { EveryPlace, ForwardIdentity, ForwardPlace } from '../forward/types.ts';
+import type { AllMembers, ForwardIdentity, ForwardMember } from '../forward/types.ts';
 
 export interface StartForward {
-  readonly identity: ForwardIdentity<ForwardPlace | EveryPlace>;
+  readonly identity: ForwardIdentity<ForwardMember | AllMembers>;
   /** The local port, or 0 for any free port. If the requested port is in use, the next free port is used. */
   readonly localPort: number;
   /** If true, fail when the local port is in use. Otherwise, use the next free port. */

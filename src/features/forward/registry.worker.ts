@@ -8,7 +8,14 @@ import type { ForwardLimits } from './connections.worker.ts';
 import { Forward } from './forward.worker.ts';
 import { LOOPBACK, type WantedPort } from './listener.worker.ts';
 import { identityKey } from './member.worker.ts';
-import type { EveryPlace, ForwardCounts, ForwardIdentity, ForwardPlace, PlaceWatch, Reach } from './types.ts';
+import type {
+  AllMembers,
+  ForwardCounts,
+  ForwardIdentity,
+  ForwardMember,
+  MemberWatch,
+  PodConnector,
+} from './types.ts';
 
 export interface ForwardsHost {
   readonly clock: Clock;
@@ -17,8 +24,8 @@ export interface ForwardsHost {
   /** Returns the address to listen on. Called whenever a forward starts. */
   address(): string;
   /** Starts a watch on the target pod. The forward disposes of the watch. */
-  watchPlace(identity: ForwardIdentity): PlaceWatch;
-  reach(identity: ForwardIdentity): Reach;
+  watchMember(identity: ForwardIdentity): MemberWatch;
+  connector(identity: ForwardIdentity): PodConnector;
 }
 
 /** Reports a forward's new or changed row. `row` is undefined if the forward was removed. */
@@ -120,8 +127,8 @@ export class Forwards implements Disposable {
       identity,
       ...wanted,
       address,
-      place: this.#host.watchPlace(identity),
-      reach: this.#host.reach(identity),
+      member: this.#host.watchMember(identity),
+      connector: this.#host.connector(identity),
       clock: this.#host.clock,
       ...(this.#host.log ? { log: this.#host.log } : {}),
       ...(this.#host.limits ? { limits: this.#host.limits } : {}),
@@ -151,14 +158,14 @@ export class Forwards implements Disposable {
 }
 
 export function forwardId(
-  identity: ForwardIdentity<ForwardPlace | EveryPlace>,
+  identity: ForwardIdentity<ForwardMember | AllMembers>,
   localPort: number | string,
 ): string {
   return `${identityKey(identity)}@${localPort}`;
 }
 
 /** Returns whether the ID belongs to a forward with this identity, on any local port. */
-export function isForwardId(id: string, identity: ForwardIdentity<ForwardPlace | EveryPlace>): boolean {
+export function isForwardId(id: string, identity: ForwardIdentity<ForwardMember | AllMembers>): boolean {
   return id.startsWith(forwardId(identity, ''));
 }
 
@@ -172,7 +179,7 @@ export function toRow(id: string, forward: Forward): ForwardRow {
     context: forward.identity.context,
     server: forward.server,
     namespace: forward.identity.namespace,
-    place: forward.label,
+    member: forward.label,
     remotePort: forward.identity.remotePort,
     localPort: forward.localPort,
     ...(forward.wantedPort === undefined ? {} : { wantedPort: forward.wantedPort }),

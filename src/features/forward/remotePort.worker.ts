@@ -4,7 +4,7 @@ import type { PortFacts } from '../../state/objects/objects.ts';
 
 /**
  * Resolves a pod's port to a number. A port name is looked up among the containers' TCP ports.
- * @throws UserError (`no-such-place`) with the available ports
+ * @throws UserError (`no-such-member`) with the available ports
  */
 export function resolvePort(remotePort: number | string, pod: string, ports: readonly PortFacts[]): number {
   if (typeof remotePort === 'number') return remotePort;
@@ -13,7 +13,7 @@ export function resolvePort(remotePort: number | string, pod: string, ports: rea
   if (found) return found.port;
   const known = tcp.map((port) => (port.name === undefined ? `${port.port}` : `${port.name} (${port.port})`));
   throw new UserError({
-    code: 'no-such-place',
+    code: 'no-such-member',
     message: l10n.t('{0} has no port named {1}', pod, remotePort),
     remedy:
       known.length === 0

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { lostForwardsText } from '../../host/errors.ts';
 import { notify, showStatus } from '../../host/notify.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
-export const saveForwards: MakeVerb = ({ worker, choices }) => ({
+export const saveForwards: MakeCommand = ({ worker, choices }) => ({
   id: 'kubesets.saveForwards',
   async run() {
     await choices.setForwards(worker.forwards);
@@ -16,7 +16,7 @@ export const saveForwards: MakeVerb = ({ worker, choices }) => ({
 });
 
 /** *Restore Port Forwards* starts the saved port forwards, but only on the same server and as the same user. */
-export const restoreForwards: MakeVerb = ({ worker, choices }) => ({
+export const restoreForwards: MakeCommand = ({ worker, choices }) => ({
   id: 'kubesets.restoreForwards',
   async run() {
     const { lost } = await worker.restoreForwards(choices.forwards);

@@ -3,14 +3,14 @@ import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { isOutage, place as placeOn } from '../../state/members/placement.ts';
+import { isOutage, placementOn as placeOn } from '../../state/members/placement.ts';
 import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
 import type { ForwardSetRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { StartForward } from './protocol.ts';
 import { forwardId, type Forwards } from './registry.worker.ts';
-import type { EveryPlace, ForwardIdentity, ForwardPlace } from './types.ts';
+import type { AllMembers, ForwardIdentity, ForwardMember } from './types.ts';
 
 /** The maximum number of pods to forward to. Each one needs a local port. */
 const MAX_PODS = 100;
@@ -41,10 +41,10 @@ export class SetForwards implements Disposable {
     const known = this.#sets.get(id);
     if (known && !known.isClosed) return id;
     this.stop(id);
-    const live = session.store.setNamed(identity.place.setKind, identity.namespace, identity.place.set);
+    const live = session.store.setNamed(identity.member.setKind, identity.namespace, identity.member.set);
     const replicas = live?.kind === 'StatefulSet' ? live.replicas : 0;
-    const count = Math.max(replicas, placesOf(session, identity)?.all.length ?? 0);
-    if (count > MAX_PODS) throw tooMany(identity.place.set, count);
+    const count = Math.max(replicas, membersOf(session, identity)?.all.length ?? 0);
+    if (count > MAX_PODS) throw tooMany(identity.member.set, count);
     const set = new SetForward(id, wanted, this.#deps, session);
     this.#sets.set(id, set);
     try {
@@ -76,7 +76,7 @@ export class SetForwards implements Disposable {
 }
 
 interface Wanted extends Pick<StartForward, 'localPort' | 'memberPorts' | 'reserved'> {
-  readonly identity: ForwardIdentity<EveryPlace>;
+  readonly identity: ForwardIdentity<AllMembers>;
 }
 
 class SetForward implements Disposable {
@@ -84,7 +84,7 @@ class SetForward implements Disposable {
   readonly #wanted: Wanted;
   readonly #deps: Deps;
   /** The IDs of the forwards, by ordinal or node. */
-  readonly #members = new Map<string, string>();
+  readonly #forwardIds = new Map<string, string>();
   /** The ports to restore, by ordinal or node. */
   readonly #saved: ReadonlyMap<string, number>;
   readonly #pin: Disposable;
@@ -104,9 +104,9 @@ class SetForward implements Disposable {
     const { identity, localPort } = this.#wanted;
     const forwards = this.#deps.forwards.list().filter(({ memberOf }) => memberOf === this.#id);
     const ports = new Map(this.#isRestoring ? this.#saved : []);
-    for (const member of forwards) {
-      const place = this.#deps.forwards.get(member.id)?.identity.place;
-      if (place) ports.set(memberKey(place), member.localPort);
+    for (const forward of forwards) {
+      const member = this.#deps.forwards.get(forward.id)?.identity.member;
+      if (member) ports.set(memberKey(member), forward.localPort);
     }
     return {
       kind: 'forwardSet',
@@ -115,7 +115,7 @@ class SetForward implements Disposable {
       id: this.#id,
       context: identity.context,
       namespace: identity.namespace,
-      place: identity.place.set,
+      member: identity.member.set,
       remotePort: identity.remotePort,
       localPort,
       memberPorts: Object.fromEntries(ports),
@@ -127,13 +127,13 @@ class SetForward implements Disposable {
   get isClosed(): boolean {
     const { sessions, forwards } = this.#deps;
     if (!sessions.get(this.#wanted.identity)) return true;
-    return [...this.#members.values()].some((id) => forwards.get(id)?.isClosed);
+    return [...this.#forwardIds.values()].some((id) => forwards.get(id)?.isClosed);
   }
 
   async start(isExact: boolean): Promise<void> {
     // Don't wait until the set is listed, because other forwards could take these ports in the meantime.
     for (const key of this.#saved.keys())
-      await this.#add(memberAt(this.#wanted.identity.place, key), isExact);
+      await this.#add(memberAt(this.#wanted.identity.member, key), isExact);
     this.#isRestoring = false;
     await this.#align(isExact && this.#saved.size === 0);
     this.#followLater(INTERVAL);
@@ -158,31 +158,31 @@ class SetForward implements Disposable {
     const { sessions, forwards } = this.#deps;
     const { identity } = this.#wanted;
     const session = sessions.get(identity);
-    const found = session && placesOf(session, identity);
+    const found = session && membersOf(session, identity);
     if (!found) return;
-    const places = new Map(found.all.slice(0, MAX_PODS).map((place) => [memberKey(place), place]));
-    for (const [key, id] of found.isComplete ? this.#members : []) {
-      if (places.has(key)) continue;
-      this.#members.delete(key);
+    const members = new Map(found.all.slice(0, MAX_PODS).map((member) => [memberKey(member), member]));
+    for (const [key, id] of found.isComplete ? this.#forwardIds : []) {
+      if (members.has(key)) continue;
+      this.#forwardIds.delete(key);
       forwards.stop(id);
     }
-    for (const place of places.values()) await this.#add(place, isExact);
+    for (const member of members.values()) await this.#add(member, isExact);
   }
 
-  async #add(place: ForwardPlace, isExact: boolean): Promise<void> {
+  async #add(member: ForwardMember, isExact: boolean): Promise<void> {
     const { forwards } = this.#deps;
     const { identity, reserved } = this.#wanted;
-    const key = memberKey(place);
-    if (this.#isStopped || this.#members.has(key)) return;
+    const key = memberKey(member);
+    if (this.#isStopped || this.#forwardIds.has(key)) return;
     const port = this.#saved.get(key) ?? this.#nextPort();
-    const id = await forwards.start({ ...identity, place, memberOf: this.#id }, port, isExact, reserved);
+    const id = await forwards.start({ ...identity, member, memberOf: this.#id }, port, isExact, reserved);
     if (this.#isStopped) forwards.stop(id);
-    else this.#members.set(key, id);
+    else this.#forwardIds.set(key, id);
   }
 
   #nextPort(): number {
     const { forwards } = this.#deps;
-    const used = [...this.#members.values()].map((id) => forwards.get(id)?.localPort ?? 0);
+    const used = [...this.#forwardIds.values()].map((id) => forwards.get(id)?.localPort ?? 0);
     let next = used.length === 0 ? this.#wanted.localPort : Math.max(...used) + 1;
     while (this.#wanted.reserved?.includes(next)) next++;
     return next < 65_536 ? next : 0;
@@ -191,32 +191,39 @@ class SetForward implements Disposable {
   dispose(): void {
     this.#isStopped = true;
     this.#timer?.dispose();
-    for (const id of this.#members.values()) this.#deps.forwards.stop(id);
+    for (const id of this.#forwardIds.values()) this.#deps.forwards.stop(id);
     this.#pin.dispose();
   }
 }
 
 /** Returns the ordinal or node. Unlike a label, it doesn't depend on the display language. */
-function memberKey(place: ForwardPlace): string {
-  return place.kind === 'slot' ? String(place.ordinal) : place.kind === 'node' ? place.node : place.name;
+function memberKey(member: ForwardMember): string {
+  return member.kind === 'ordinal'
+    ? String(member.ordinal)
+    : member.kind === 'node'
+      ? member.node
+      : member.name;
 }
 
 /** Reverses {@link memberKey}. */
-function memberAt({ setKind, set }: EveryPlace, key: string): ForwardPlace {
+function memberAt({ setKind, set }: AllMembers, key: string): ForwardMember {
   return setKind === 'StatefulSet'
-    ? { kind: 'slot', set, ordinal: Number(key) }
+    ? { kind: 'ordinal', set, ordinal: Number(key) }
     : { kind: 'node', set, node: key };
 }
 
-interface Places {
-  readonly all: readonly ForwardPlace[];
+interface SetMembers {
+  readonly all: readonly ForwardMember[];
   /** Whether all nodes of a DaemonSet are known. If not, a node without a pod may still belong to the set. */
   readonly isComplete: boolean;
 }
 
 /** Returns a set's ordinals or nodes, including those without a pod. Returns undefined if the set doesn't exist or is still loading. */
-function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryPlace>): Places | undefined {
-  const { setKind, set: name } = place;
+function membersOf(
+  session: Session,
+  { namespace, member }: ForwardIdentity<AllMembers>,
+): SetMembers | undefined {
+  const { setKind, set: name } = member;
   const { store } = session;
   const resource = setKind === 'StatefulSet' ? 'statefulsets' : 'daemonsets';
   if (!session.listed([resource, 'pods'], namespace)) return undefined;
@@ -229,7 +236,7 @@ function placesOf(session: Session, { namespace, place }: ForwardIdentity<EveryP
     const existing = pods.flatMap((pod) => parseOrdinal(name, pod.meta.name) ?? []);
     const ordinals = [...new Set([...range, ...existing])].sort((a, b) => a - b);
     return {
-      all: ordinals.map((ordinal) => ({ kind: 'slot', set: name, ordinal })),
+      all: ordinals.map((ordinal) => ({ kind: 'ordinal', set: name, ordinal })),
       isComplete: true,
     };
   }

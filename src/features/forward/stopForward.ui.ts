@@ -5,12 +5,12 @@ import { pick } from '../../host/quickInput.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
 import { requests } from '../../rpc/protocol.ts';
 import { present } from '../../state/rows/present.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import { forEachSelected, rowsOf } from '../../host/selection.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 
 type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
-export const stopForward: MakeVerb = ({ worker }) => ({
+export const stopForward: MakeCommand = ({ worker }) => ({
   id: 'kubesets.stopForward',
   async run(...args) {
     const selected = forwardsOf(args);
@@ -19,7 +19,7 @@ export const stopForward: MakeVerb = ({ worker }) => ({
   },
 });
 
-export const stopAllForwards: MakeVerb = ({ worker }) => ({
+export const stopAllForwards: MakeCommand = ({ worker }) => ({
   id: 'kubesets.stopAllForwards',
   async run() {
     // If the worker is restarting, it must not start the forwards again.
@@ -53,15 +53,15 @@ export function singleForwardsOf([clicked, selected]: readonly unknown[]): reado
   return [...new Map(forwards.map((forward) => [forward.id, forward])).values()];
 }
 
-function stopAll(worker: VerbDeps['worker'], forwards: readonly TopRow[]): Promise<void> {
-  return forEachTarget(
+function stopAll(worker: CommandDeps['worker'], forwards: readonly TopRow[]): Promise<void> {
+  return forEachSelected(
     forwards,
     (forward) => present(forward).label,
     ({ id }) => worker.stopForward(id),
   );
 }
 
-async function pickForward(worker: VerbDeps['worker']): Promise<TopRow> {
+async function pickForward(worker: CommandDeps['worker']): Promise<TopRow> {
   const forwards = worker.running ? await worker.request(requests.forwards) : [];
   if (forwards.length === 0) {
     void notify('information', vscode.l10n.t('No port forwards.'));

@@ -1,23 +1,23 @@
 import type { WebSocket } from 'ws';
 import type { Event } from '../../base/emitter.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
-import type { TargetRef } from '../../state/objects/refs.ts';
+import type { ClusterRef } from '../../state/objects/refs.ts';
 
 /** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
-export type ForwardPlace =
-  | { readonly kind: 'slot'; readonly set: string; readonly ordinal: number }
+export type ForwardMember =
+  | { readonly kind: 'ordinal'; readonly set: string; readonly ordinal: number }
   | { readonly kind: 'node'; readonly set: string; readonly node: string }
   | { readonly kind: 'pod'; readonly name: string };
 
-export interface EveryPlace {
+export interface AllMembers {
   readonly kind: 'set';
   readonly setKind: 'StatefulSet' | 'DaemonSet';
   readonly set: string;
 }
 
-export interface ForwardIdentity<P extends ForwardPlace | EveryPlace = ForwardPlace> extends TargetRef {
+export interface ForwardIdentity<P extends ForwardMember | AllMembers = ForwardMember> extends ClusterRef {
   readonly namespace: string;
-  readonly place: P;
+  readonly member: P;
   /** A port number or the name of a container port. A name is looked up in the current pod. */
   readonly remotePort: number | string;
   /** The ID of the group that this forward belongs to, when all of a set's pods are forwarded. Undefined for a standalone forward. */
@@ -46,7 +46,7 @@ export type Occupant = (
 ) & { readonly leaving?: readonly string[] };
 
 /** Watches the worker's store for changes to a forward's pod. */
-export interface PlaceWatch {
+export interface MemberWatch {
   readonly occupant: Occupant;
   readonly onDidChange: Event<Occupant>;
   dispose(): void;
@@ -56,7 +56,7 @@ export interface PlaceWatch {
  * Connects to pods through an API server. The WebSockets are open but **paused**, so that no early frame is lost. The caller must
  * resume them. Rejects with UserErrors: `not-found` and `gone` mean that the pod doesn't exist any more.
  */
-export interface Reach {
+export interface PodConnector {
   readonly server: string;
   /** Whether to try tunnels. Becomes false if the server rejects a tunnel but accepts a channel. */
   hasTunnels: boolean;

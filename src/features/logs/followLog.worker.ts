@@ -34,9 +34,9 @@ export interface LogOptions {
 }
 
 /** The number of lines to reread after reconnecting. */
-const TAIL = 5_000;
+const REREAD_LINES = 5_000;
 /** How far (ms) the clock of a node may be behind that of the API server. */
-const SKEW = 10_000;
+const MAX_CLOCK_SKEW_MS = 10_000;
 /** The maximum line length in characters. Longer lines are split to save memory. */
 const LONGEST_LINE = 256 << 10;
 
@@ -103,7 +103,7 @@ class LogFollower {
     this.#options = options;
     this.#wasAllowed = options.fromStart === true;
     this.#name = options.name ?? pod.name;
-    this.#lines = new LogLines(this.#name, TAIL);
+    this.#lines = new LogLines(this.#name, REREAD_LINES);
   }
 
   async follow(): Promise<void> {
@@ -147,7 +147,7 @@ class LogFollower {
   }
 
   get #beginning(): Query {
-    const { fromStart, tail = TAIL, range } = this.#options;
+    const { fromStart, tail = REREAD_LINES, range } = this.#options;
     if (fromStart || range?.since === 0) return {};
     if (range?.since !== undefined) return { sinceTime: seconds(range.since) };
     return this.#wantsTail ? { tailLines: tail } : {};
@@ -172,7 +172,7 @@ class LogFollower {
     this.#complete = false;
     this.#wantsTail = before === undefined;
     this.#openedAt = undefined;
-    this.#lines = new LogLines(this.#name, TAIL);
+    this.#lines = new LogLines(this.#name, REREAD_LINES);
   }
 
   /**
@@ -188,7 +188,7 @@ class LogFollower {
         await this.#stream({ ...query, sinceTime: seconds(since) }, 'ignore');
       return;
     }
-    if (await this.#stream({ ...query, ...this.#beginning, tailLines: TAIL }, 'stop')) return;
+    if (await this.#stream({ ...query, ...this.#beginning, tailLines: REREAD_LINES }, 'stop')) return;
     await this.#stream({ ...query, sinceTime: seconds(latest) }, 'report');
   }
 
@@ -211,7 +211,7 @@ class LogFollower {
     });
     this.#wasAllowed = true;
     this.#denials = 0;
-    this.#openedAt ??= this.#client.clock.date() - SKEW;
+    this.#openedAt ??= this.#client.clock.date() - MAX_CLOCK_SKEW_MS;
     this.#lines.reconnected();
     const splitter = new LineSplitter(LONGEST_LINE, CONTINUED);
     const { until = Infinity } = this.#options.range ?? {};

@@ -29,7 +29,7 @@ interface PodLog {
  * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only if `range` ends in the past.
  * Rejects when the signal aborts. Also rejects if the log can't be read and there is no `onError`.
  */
-export async function followPlace(
+export async function followMember(
   session: Session,
   log: Omit<PodLog, 'fromStart'>,
   signal: AbortSignal,

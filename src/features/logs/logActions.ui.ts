@@ -4,11 +4,11 @@ import { showStatus, withStatus } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { parseFilter, parseRange, type LogRange } from './logs.ts';
 import { requests } from '../../rpc/protocol.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
 // The commands in a log editor's title bar.
 
-export const filterLog: MakeVerb = ({ podLogs }) => ({
+export const filterLog: MakeCommand = ({ podLogs }) => ({
   id: 'kubesets.filterLog',
   async run(arg) {
     const log = podLogs.find(arg);
@@ -22,17 +22,17 @@ export const filterLog: MakeVerb = ({ podLogs }) => ({
   },
 });
 
-export const pauseLog: MakeVerb = ({ podLogs }) => ({
+export const pauseLog: MakeCommand = ({ podLogs }) => ({
   id: 'kubesets.pauseLog',
   run: (arg) => podLogs.show(podLogs.find(arg), { paused: true }),
 });
 
-export const resumeLog: MakeVerb = ({ podLogs }) => ({
+export const resumeLog: MakeCommand = ({ podLogs }) => ({
   id: 'kubesets.resumeLog',
   run: (arg) => podLogs.show(podLogs.find(arg), { paused: false }),
 });
 
-export const toggleLogTimestamps: MakeVerb = ({ podLogs }) => ({
+export const toggleLogTimestamps: MakeCommand = ({ podLogs }) => ({
   id: 'kubesets.toggleLogTimestamps',
   async run(arg) {
     const log = podLogs.find(arg);
@@ -40,7 +40,7 @@ export const toggleLogTimestamps: MakeVerb = ({ podLogs }) => ({
   },
 });
 
-export const togglePreviousLog: MakeVerb = ({ podLogs }) => ({
+export const togglePreviousLog: MakeCommand = ({ podLogs }) => ({
   id: 'kubesets.togglePreviousLog',
   async run(arg) {
     const log = podLogs.find(arg);
@@ -48,7 +48,7 @@ export const togglePreviousLog: MakeVerb = ({ podLogs }) => ({
   },
 });
 
-export const selectLogRange: MakeVerb = ({ podLogs }) => ({
+export const selectLogRange: MakeCommand = ({ podLogs }) => ({
   id: 'kubesets.selectLogRange',
   async run(arg) {
     const log = podLogs.find(arg);
@@ -57,7 +57,7 @@ export const selectLogRange: MakeVerb = ({ podLogs }) => ({
   },
 });
 
-export const saveLog: MakeVerb = ({ worker, podLogs }) => ({
+export const saveLog: MakeCommand = ({ worker, podLogs }) => ({
   id: 'kubesets.saveLog',
   async run(arg) {
     const { uri } = podLogs.find(arg);

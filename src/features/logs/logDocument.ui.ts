@@ -7,10 +7,10 @@ const KEPT = { lines: 5_000, characters: 2 << 20 };
 const UPDATE = { interval: 250, timeout: 2_000 };
 
 /** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
-const MOVED = 20;
+const SCROLL_DELAY_MS = 20;
 
 /** The number of consecutive lines that identify a position. */
-const ANCHOR = 3;
+const ANCHOR_LINES = 3;
 
 interface View {
   /** The first visible line. */
@@ -80,7 +80,7 @@ export class LogDocument {
     this.#anchors.clear();
     for (const [column, view] of this.#views) {
       if (view.isFollowing) continue;
-      const at = findLines(lines, this.#given.lines.slice(view.top, view.top + ANCHOR));
+      const at = findLines(lines, this.#given.lines.slice(view.top, view.top + ANCHOR_LINES));
       if (at < 0) this.#views.delete(column);
       else this.#anchors.set(column, at + (isPartial ? 1 : 0));
     }
@@ -129,7 +129,7 @@ export class LogDocument {
       reveal(editor, before.top, vscode.TextEditorRevealType.AtTop);
       return;
     }
-    const isScrolledUp = top < before.top && now - this.#shown.at > MOVED;
+    const isScrolledUp = top < before.top && now - this.#shown.at > SCROLL_DELAY_MS;
     const isFollowing = isAtEnd || (before.isFollowing && !isScrolledUp);
     this.#views.set(editor.viewColumn, { top, isFollowing });
     if (isFollowing && !isAtEnd) this.#revealEnd(editor);

@@ -3,7 +3,7 @@ import { withoutControls } from '../../base/visible.ts';
 /** The kubelet's timestamp in front of each line: RFC 3339 with nanoseconds. */
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-]\d\d:\d\d) ?/;
 /** The length of a timestamp without the fractional seconds and time zone. */
-const SECOND = 19;
+const SECONDS_LENGTH = 19;
 /** Marks the continuation of a long line, so that a container can't forge a timestamp or the name of another pod there. */
 export const CONTINUED = '... ';
 
@@ -75,7 +75,8 @@ export class LogLines {
       if (second === undefined || zone === undefined) return 0;
       this.#second = { text: second, at: Date.parse(second + zone) };
     }
-    const fraction = raw[SECOND] === '.' ? parseFloat(raw.slice(SECOND, SECOND + 10)) : 0;
+    const fraction =
+      raw[SECONDS_LENGTH] === '.' ? parseFloat(raw.slice(SECONDS_LENGTH, SECONDS_LENGTH + 10)) : 0;
     if (Number.isNaN(this.#second.at + fraction)) return 0;
     this.#latest = this.#second.at + fraction * 1000;
     return this.#latest;

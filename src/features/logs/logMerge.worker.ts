@@ -5,11 +5,11 @@ import type { LogLine } from './logLines.ts';
 /** The maximum number of characters that a source can buffer while it waits for other sources. */
 const ROOM = 256 << 10;
 /** After a source sends lines, the other sources wait this long (ms) for it to send more. */
-const LATE = 250;
+const MORE_LINES_WAIT_MS = 250;
 /** Other sources wait this long (ms) for the first line of a new source. */
-const OPENING = 2_000;
+const FIRST_LINE_WAIT_MS = 2_000;
 /** The maximum time (ms) to hold back a line. A limit is needed because a source may have a wrong clock or be very slow. */
-const PATIENCE = 5_000;
+const MAX_DELAY_MS = 5_000;
 /** The interval (ms) between deliveries. Deliveries are more frequent when a buffer is full. */
 const INTERVAL = 50;
 
@@ -61,7 +61,7 @@ export class LogMerge implements Disposable {
       lines: [],
       size: 0,
       latest: 0,
-      awaitedUntil: this.#clock.now() + OPENING,
+      awaitedUntil: this.#clock.now() + FIRST_LINE_WAIT_MS,
       heldSince: undefined,
       isBehind: false,
       hasEnded: false,
@@ -99,7 +99,7 @@ export class LogMerge implements Disposable {
       source.lines.push(isLater ? line : { ...line, at: source.latest });
       source.size += line.raw.length;
     }
-    source.awaitedUntil = this.#clock.now() + LATE;
+    source.awaitedUntil = this.#clock.now() + MORE_LINES_WAIT_MS;
     this.#awaitFullSources(source.awaitedUntil);
     source.isBehind &&= source.latest < this.#latest;
     const isFull = source.size >= ROOM;
@@ -139,7 +139,7 @@ export class LogMerge implements Disposable {
   #resume(): void {
     for (const source of this.#sources) {
       if (source.resume.length === 0 || source.size >= ROOM) continue;
-      source.awaitedUntil = this.#clock.now() + LATE;
+      source.awaitedUntil = this.#clock.now() + MORE_LINES_WAIT_MS;
       for (const go of source.resume.splice(0)) go();
     }
   }
@@ -150,14 +150,14 @@ export class LogMerge implements Disposable {
     const slowest = this.#slowest(now);
     const end = slowest?.latest ?? Infinity;
     // The wait for a source's first line can outlast the wait for the others.
-    if (end === 0) this.#awaitFullSources(now + LATE);
+    if (end === 0) this.#awaitFullSources(now + MORE_LINES_WAIT_MS);
     const taken: LogLine[] = [];
     let isHeldLong = false;
     for (const source of this.#sources) {
       moveLines(source, end, taken);
       if (source.lines.length > 0) source.heldSince ??= now;
       else if (source.hasEnded) this.#sources.delete(source);
-      isHeldLong ||= now - (source.heldSince ?? now) >= PATIENCE;
+      isHeldLong ||= now - (source.heldSince ?? now) >= MAX_DELAY_MS;
     }
     if (slowest && isHeldLong) slowest.isBehind = true;
     taken.sort((a, b) => a.at - b.at);
@@ -168,7 +168,7 @@ export class LogMerge implements Disposable {
 
   /** Resets the waiting times while old lines are being read. Their timestamps advance much faster than a clock, even a wrong one. */
   #waitWhileCatchingUp(): void {
-    if (this.#latest - this.#checkpoint < 4 * PATIENCE) return;
+    if (this.#latest - this.#checkpoint < 4 * MAX_DELAY_MS) return;
     this.#checkpoint = this.#latest;
     for (const source of this.#sources) source.heldSince = undefined;
   }

@@ -6,7 +6,7 @@ import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import { podRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import { noticeLine } from './followLog.worker.ts';
-import { followPlace } from './followMember.worker.ts';
+import { followMember } from './followMember.worker.ts';
 import { LogFile, save } from './logFile.worker.ts';
 import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
@@ -14,7 +14,7 @@ import type { LogPart, LogView, OpenLog } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
-const MOST = 100;
+const MAX_CONTAINERS = 100;
 /** The number of recent lines to load at the start. `all` is the total for all containers, and `each` is the minimum for one container. */
 const TAIL = { all: 5_000, each: 100 };
 
@@ -27,7 +27,7 @@ interface Deps {
   readonly onEnd: (error: UserError | undefined) => void;
 }
 
-interface Place {
+interface LogMember {
   /** An identifier that stays the same when the pod is re-created. */
   readonly key: string;
   readonly pod: PodRef;
@@ -43,9 +43,9 @@ export class LogStream implements Disposable {
   readonly #own = new DisposableStore();
   readonly #viewer: LogViewer;
   readonly #merge: LogMerge;
-  readonly #places = new Map<string, Place & { readonly own: AbortController }>();
+  readonly #members = new Map<string, LogMember & { readonly own: AbortController }>();
   /** The places whose logs are still being followed. The merged log ends when none are left. */
-  readonly #running = new Set<Place>();
+  readonly #running = new Set<LogMember>();
   #error: UserError | undefined;
   /** The text of the last line if it was a notice. */
   #notice = '';
@@ -104,8 +104,8 @@ export class LogStream implements Disposable {
       follow();
       return;
     }
-    const places = of.pods.flatMap(({ pod, containers }) => placesOf(pod.uid, pod, containers));
-    this.#follow(places);
+    const members = of.pods.flatMap(({ pod, containers }) => membersOf(pod.uid, pod, containers));
+    this.#follow(members);
   }
 
   #followSet(wanted: SetRef, containers: readonly string[]): void {
@@ -113,7 +113,7 @@ export class LogStream implements Disposable {
     const { store } = session;
     if (!session.listed(['pods'], wanted.namespace)) {
       const failure = session.failure('pods', wanted.namespace);
-      if (failure && this.#places.size === 0) this.#report(failure.message);
+      if (failure && this.#members.size === 0) this.#report(failure.message);
       return;
     }
     const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
@@ -121,60 +121,63 @@ export class LogStream implements Disposable {
     this.#follow(
       pods.flatMap((pod) => {
         const node = wanted.kind === 'DaemonSet' ? pod.targetNode : undefined;
-        return placesOf(placeKey(pod, wanted), podRef(pod, store), containers, node);
+        return membersOf(memberKey(pod, wanted), podRef(pod, store), containers, node);
       }),
     );
-    if (this.#places.size === 0) this.#report(whyEmpty(wanted, set, session));
+    if (this.#members.size === 0) this.#report(whyEmpty(wanted, set, session));
   }
 
-  #follow(places: readonly Place[]): void {
-    const added = places.filter(({ key }) => !this.#places.has(key));
-    const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, places.length)));
-    if (this.#places.size + added.length > MOST) this.#leaveGone(places);
-    for (const place of added) {
-      if (this.#places.size === MOST) {
+  #follow(members: readonly LogMember[]): void {
+    const added = members.filter(({ key }) => !this.#members.has(key));
+    const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, members.length)));
+    if (this.#members.size + added.length > MAX_CONTAINERS) this.#leaveGone(members);
+    for (const member of added) {
+      if (this.#members.size === MAX_CONTAINERS) {
         this.#report(
-          l10n.t('Only the first {0} logs are shown. To see other logs, select only their pods.', MOST),
+          l10n.t(
+            'Only the first {0} logs are shown. To see other logs, select only their pods.',
+            MAX_CONTAINERS,
+          ),
         );
         return;
       }
       const own = new AbortController();
-      this.#places.set(place.key, { ...place, own });
-      void this.#run(place, tail, AbortSignal.any([this.#deps.signal, own.signal]));
+      this.#members.set(member.key, { ...member, own });
+      void this.#run(member, tail, AbortSignal.any([this.#deps.signal, own.signal]));
     }
   }
 
   /** Stops waiting for pods on deleted nodes, to make room for other logs. */
-  #leaveGone(present: readonly Place[]): void {
+  #leaveGone(present: readonly LogMember[]): void {
     const keys = new Set(present.map(({ key }) => key));
-    for (const { key, node, own } of this.#places.values()) {
+    for (const { key, node, own } of this.#members.values()) {
       if (node === undefined || keys.has(key) || this.#deps.session.store.node(node)) continue;
       own.abort(cancelled());
-      this.#places.delete(key);
+      this.#members.delete(key);
     }
   }
 
-  async #run(place: Place, tail: number, signal: AbortSignal): Promise<void> {
-    const { pod, container } = place;
+  async #run(member: LogMember, tail: number, signal: AbortSignal): Promise<void> {
+    const { pod, container } = member;
     const { session } = this.#deps;
     const { range, of } = this.#request;
     const source = this.#merge.add();
     const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
-    const begin = (): void => void this.#running.add(place);
+    const begin = (): void => void this.#running.add(member);
     const end = (): void => {
-      if (this.#running.delete(place) && this.#running.size === 0) this.#deps.onEnd(this.#error);
+      if (this.#running.delete(member) && this.#running.size === 0) this.#deps.onEnd(this.#error);
     };
     const onError = async (error: UserError, { name }: PodRef): Promise<void> => {
-      if (this.#places.size > 1) await source.write([noticeLine(`${name}${suffix}: ${error.message}`)]);
+      if (this.#members.size > 1) await source.write([noticeLine(`${name}${suffix}: ${error.message}`)]);
       else this.#error = error;
       end();
     };
     const listener = { onLines: source.write, onError, onSuccessor: begin };
     begin();
     try {
-      await followPlace(session, { pod, container, tail, range, suffix, ...listener }, signal);
+      await followMember(session, { pod, container, tail, range, suffix, ...listener }, signal);
     } catch (error) {
-      this.#running.delete(place);
+      this.#running.delete(member);
       if (!signal.aborted) throw error;
     } finally {
       source.dispose();
@@ -206,12 +209,17 @@ export class LogStream implements Disposable {
   }
 }
 
-function placesOf(key: string, pod: PodRef, containers: readonly string[], node?: string): readonly Place[] {
+function membersOf(
+  key: string,
+  pod: PodRef,
+  containers: readonly string[],
+  node?: string,
+): readonly LogMember[] {
   if (containers.length === 0) return [{ key, pod, container: undefined, node }];
   return containers.map((container) => ({ key: `${key}/${container}`, pod, container, node }));
 }
 
-function placeKey(pod: Pod, { kind }: SetRef): string {
+function memberKey(pod: Pod, { kind }: SetRef): string {
   return kind === 'StatefulSet' ? pod.meta.name : `${pod.meta.owner?.uid}/${pod.targetNode}`;
 }
 

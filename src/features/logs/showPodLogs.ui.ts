@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
-import { isManifestTarget } from '../../host/contributions.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
+import { isManifestSelection } from '../../host/contributions.ts';
 import { containersPicker } from '../../host/pickContainer.ts';
-import { isPlace, podTargets, setTarget } from '../../host/pickers.ts';
+import { isMember, selectedPods, selectedSet } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
-import { targetRef, type SetRef } from '../../state/objects/refs.ts';
+import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import type { PodFacts, Row } from '../../state/rows/rows.ts';
 import type { PodLogs } from './podLogs.ui.ts';
@@ -15,13 +15,13 @@ type Choice =
   { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };
 
 /** *Show Pod Logs*: follows the log of a pod, or the merged logs of several pods or of a whole set. */
-export const showLogs: MakeVerb = ({ worker, podLogs }) => ({
+export const showPodLogs: MakeCommand = ({ worker, podLogs }) => ({
   id: 'kubesets.showLogs',
   async run(...args) {
     const title = vscode.l10n.t('Show Pod Logs');
     const pickContainers = containersPicker();
     const rows = rowsOf(args[0], args[1]);
-    const pods = rows.flatMap((row) => (isPlace(row) && row.pod ? [row.pod] : []));
+    const pods = rows.flatMap((row) => (isMember(row) && row.pod ? [row.pod] : []));
     const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
     for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
     if (choices.length === 0) choices.push(await choose(worker, args, title));
@@ -36,27 +36,31 @@ function setOf(row: Row): readonly SetRef[] {
   return row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [];
 }
 
-async function contentOf(worker: VerbDeps['worker'], set: SetRef) {
+async function contentOf(worker: CommandDeps['worker'], set: SetRef) {
   const { kind, namespace, name } = set;
-  const { places, containers } = await worker.request(requests.places, {
+  const { members, containers } = await worker.request(requests.members, {
     kind,
     namespace,
     name,
-    ...targetRef(set),
+    ...clusterRef(set),
   });
   // Prefer a pod's containers to the template's, because they include injected containers.
-  return { places, containers: places.find(({ pod }) => pod)?.pod?.containers ?? containers };
+  return { members, containers: members.find(({ pod }) => pod)?.pod?.containers ?? containers };
 }
 
 /** Asks the user to choose pods, unless the command was invoked on tree rows. */
-async function choose(worker: VerbDeps['worker'], args: readonly unknown[], title: string): Promise<Choice> {
+async function choose(
+  worker: CommandDeps['worker'],
+  args: readonly unknown[],
+  title: string,
+): Promise<Choice> {
   const [arg] = args;
-  const isOnePod = isManifestTarget(arg) && arg.manifest.ordinal !== undefined;
+  const isOnePod = isManifestSelection(arg) && arg.manifest.ordinal !== undefined;
   if (isOnePod || rowsOf(arg, args[1]).length > 0)
-    return { pods: (await podTargets(worker, args, title)).map(({ pod }) => pod) };
-  const set = await setTarget(worker, arg, title);
-  const { places, containers } = await contentOf(worker, set);
-  const choices = places.flatMap((row) => {
+    return { pods: (await selectedPods(worker, args, title)).map(({ pod }) => pod) };
+  const set = await selectedSet(worker, arg, title);
+  const { members, containers } = await contentOf(worker, set);
+  const choices = members.flatMap((row) => {
     const { label, description } = present(row);
     return row.pod ? [{ label, description, pod: row.pod }] : [];
   });

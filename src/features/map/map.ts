@@ -1,5 +1,5 @@
 import type { SetRef } from '../../state/objects/refs.ts';
-import type { PlaceState, Reason } from '../../state/rows/rows.ts';
+import type { MemberState, Reason } from '../../state/rows/rows.ts';
 
 // The content of maps. The worker computes it, and the webview draws it.
 
@@ -13,7 +13,7 @@ export interface MapQuery {
 }
 
 /** The state of a DaemonSet's pod, or the state of a node and its pods. */
-export type TileState = PlaceState | 'nodeNotReady' | 'podsNotReady' | 'cordoned';
+export type TileState = MemberState | 'nodeNotReady' | 'podsNotReady' | 'cordoned';
 
 export interface Tile {
   readonly name: string;
@@ -31,7 +31,7 @@ export interface Tile {
 
 /** A period during which an ordinal stays in one state. It ends when the next phase begins. */
 export interface Phase {
-  readonly state: PlaceState;
+  readonly state: MemberState;
   /** When the phase began (ms since 1970). */
   readonly since: number;
   /** True if the phase may have begun before `since`. */

@@ -6,8 +6,8 @@ import { podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import { explainPod, isProblem } from '../../state/causes/podReasons.ts';
 import { isNodeReady, strandedSince, type StateFacts } from '../../state/members/podState.ts';
 import { WORST_FIRST, type Reason } from '../../state/rows/rows.ts';
-import { coverageOf, expectStateChange, podSources, slotsOf } from '../../state/rows/setRows.ts';
-import type { Slot } from '../../state/members/ordinalMembers.ts';
+import { nodeMembersOf, expectStateChange, podSources, ordinalMembersOf } from '../../state/rows/setRows.ts';
+import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
 import type { RowSources } from '../../state/rows/storeView.ts';
 
 /** Labels that are useful for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
@@ -80,11 +80,11 @@ function failedAt({ meta, conditions }: Pod): number {
 }
 
 export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSources): readonly Tile[] {
-  return coverageOf(set, sources).places.map((place) => {
-    const { node: name, pod, state } = place;
+  return nodeMembersOf(set, sources).members.map((member) => {
+    const { node: name, pod, state } = member;
     const node = sources.view.node(name);
-    const since = pod && isProblem(place) ? { since: strandedSince(pod, node) ?? failedAt(pod) } : {};
-    return { name, ...(node ? groupOf(node, groupBy) : {}), state, ...since, ...reasonOf(place) };
+    const since = pod && isProblem(member) ? { since: strandedSince(pod, node) ?? failedAt(pod) } : {};
+    return { name, ...(node ? groupOf(node, groupBy) : {}), state, ...since, ...reasonOf(member) };
   });
 }
 
@@ -103,9 +103,9 @@ function reasonOf({ reasons: [reason] }: StateFacts): { readonly reason?: Reason
 export function timelines(set: StatefulSet, sources: RowSources, history: PodHistory): readonly Timeline[] {
   const { view, now } = sources;
   const { namespace } = set.meta;
-  return slotsOf(set, sources).slots.map((found) => {
-    const slot = found.pod ? found : { ...found, ...orphan(set, found, sources) };
-    const { pod, state, name } = slot;
+  return ordinalMembersOf(set, sources).ordinals.map((found) => {
+    const member = found.pod ? found : { ...found, ...orphan(set, found, sources) };
+    const { pod, state, name } = member;
     const key = podKey(namespace, name);
     const node = view.node(pod?.nodeName ?? '');
     const phases: readonly Phase[] = pod
@@ -115,12 +115,12 @@ export function timelines(set: StatefulSet, sources: RowSources, history: PodHis
           [{ state, since: now }]
         : history.vacant(key, state, now);
     const zone = node?.meta.labels[ZONE];
-    return { name, phases, ...reasonOf(slot), ...(zone === undefined ? {} : { zone }) };
+    return { name, phases, ...reasonOf(member), ...(zone === undefined ? {} : { zone }) };
   });
 }
 
 /** Returns the pod left behind by an earlier, deleted set of the same name, if there is one. The new set will adopt this pod. */
-function orphan(set: StatefulSet, { name }: Slot, sources: RowSources): Partial<Slot> {
+function orphan(set: StatefulSet, { name }: OrdinalMember, sources: RowSources): Partial<OrdinalMember> {
   const { view, now } = sources;
   const pod = view.podNamed(set.meta.namespace, name);
   return pod ? { pod, ...explainPod(pod, set.minReadySeconds, podSources(view), now) } : {};

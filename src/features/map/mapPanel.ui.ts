@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { CommandDeps } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
 import { requests } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { MapMessage, MapQuery, MapRequest, MapStart } from './map.ts';
 import { mapPage } from './mapPage.ts';
 
-interface Deps extends Pick<VerbDeps, 'worker' | 'views' | 'log' | 'extensionUri'> {
+interface Deps extends Pick<CommandDeps, 'worker' | 'views' | 'log' | 'extensionUri'> {
   /** Returns why the map may be outdated, or ''. */
   status(): string;
 }
@@ -95,7 +95,7 @@ export class MapPanel {
     const path = await worker.request(requests.mapRow, { id: this.#id, name });
     if (path.length > 0 && (await views.revealRow(view, path))) return;
     throw new UserError({
-      code: 'no-such-place',
+      code: 'no-such-member',
       message: vscode.l10n.t('{0} no longer exists.', name),
     });
   }

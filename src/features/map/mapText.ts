@@ -3,7 +3,7 @@ import { visible } from '../../base/visible.ts';
 import { formatDuration } from '../../base/duration.ts';
 import type { Phase, Tile, TileState, Timeline } from './map.ts';
 import { causeText } from '../../state/causes/causeText.ts';
-import { placeText } from '../../state/rows/podText.ts';
+import { memberText } from '../../state/rows/podText.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import { join, podsText } from '../../state/rows/rowText.ts';
 
@@ -31,7 +31,7 @@ export function tileText({ state, reason, pod, pods }: Tile): string {
     case 'podsNotReady':
       return visible(join([pod, cause].filter(Boolean).join(': '), count));
     default:
-      return visible(join(placeText({ state, reasons: reason ? [reason] : [] }), count));
+      return visible(join(memberText({ state, reasons: reason ? [reason] : [] }), count));
   }
 }
 
@@ -42,7 +42,7 @@ export function problemText({ state, reason }: Pick<Tile, 'state' | 'reason'>): 
 
 export function timelineText({ phases, reason }: Timeline): string {
   const state = phases.at(-1)?.state ?? 'unknown';
-  return visible(placeText({ state, reasons: reason ? [reason] : [] }));
+  return visible(memberText({ state, reasons: reason ? [reason] : [] }));
 }
 
 /** For example `Ready for 5m`. */

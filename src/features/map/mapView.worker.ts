@@ -3,7 +3,7 @@ import type { SetObject } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { RowSources, StoreView } from '../../state/rows/storeView.ts';
 import { resourceOf } from '../../state/session/findSet.ts';
-import type { Touched } from '../../state/store/storeChange.ts';
+import type { StoreChange } from '../../state/store/storeChange.ts';
 import type { MapChange, MapContent, MapQuery, Tile, Timeline } from './map.ts';
 import { daemonSetTiles, groupLabels, nodeTile, timelines } from './mapItems.ts';
 
@@ -20,7 +20,7 @@ const NONE: Items = { tiles: [], timelines: [] };
 export function currentSet(set: SetRef, view: StoreView): SetObject | undefined {
   const known = view.set(set.uid);
   // A set with the same name in another cluster is a different set.
-  if (known || set.context !== view.context || set.targetId !== view.targetId) return known;
+  if (known || set.context !== view.context || set.clusterId !== view.clusterId) return known;
   return view.setNamed(set.kind, set.namespace, set.name);
 }
 
@@ -51,7 +51,7 @@ export class MapView {
   }
 
   /** Marks what must be computed again after a change in the store. */
-  touch({ sets, nodes, pods, gone }: Touched): void {
+  touch({ sets, nodes, pods, gone }: StoreChange): void {
     const { set } = this.#query;
     if (set) {
       const uid = this.#set?.meta.uid ?? '';

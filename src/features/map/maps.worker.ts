@@ -5,7 +5,7 @@ import type { MapContent, MapQuery, MapUpdate } from './map.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import type { PodHistory } from '../../state/members/podHistory.ts';
 import type { RowSources } from '../../state/rows/storeView.ts';
-import { Alarm } from '../../base/deadlineTimer.ts';
+import { DeadlineTimer } from '../../base/deadlineTimer.ts';
 import { currentSet, MapView } from './mapView.worker.ts';
 import type { ResourceName } from '../../state/store/resources.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -29,14 +29,14 @@ export class Maps implements Disposable {
   readonly #queries = new Map<string, MapQuery>();
   readonly #views = new Map<string, MapView>();
   readonly #update: Coalescer;
-  readonly #alarm: Alarm;
+  readonly #deadline: DeadlineTimer;
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
   #listed = '';
 
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#update = this.#store.add(new Coalescer(deps.clock, INTERVAL, () => this.#flush()));
-    this.#alarm = this.#store.add(new Alarm(deps.clock, () => this.#update.request()));
+    this.#deadline = this.#store.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
     const request = (): void => {
       if (this.#queries.size > 0) this.#update.request();
     };
@@ -67,9 +67,11 @@ export class Maps implements Disposable {
     const set = currentSet(query.set, store);
     if (!set) return undefined;
     const { kind, meta } = set;
-    if (kind === 'DaemonSet') return formatKey({ kind: 'place', context, uid: meta.uid, node: name });
+    if (kind === 'DaemonSet') return formatKey({ kind: 'nodeMember', context, uid: meta.uid, node: name });
     const ordinal = parseOrdinal(meta.name, name);
-    return ordinal === undefined ? undefined : formatKey({ kind: 'slot', context, uid: meta.uid, ordinal });
+    return ordinal === undefined
+      ? undefined
+      : formatKey({ kind: 'ordinal', context, uid: meta.uid, ordinal });
   }
 
   #content(query: MapQuery): MapContent | undefined {
@@ -78,7 +80,7 @@ export class Maps implements Disposable {
     const view = new MapView(query, () => this.#deps.sources(session), this.#deps.history(session));
     this.#views.set(query.id, view);
     const content = view.content();
-    this.#alarm.request(view.until);
+    this.#deadline.request(view.until);
     return content;
   }
 
@@ -90,7 +92,7 @@ export class Maps implements Disposable {
       const change = view?.change();
       if (content) this.#deps.send({ id, content });
       if (change) this.#deps.send({ id, change });
-      if (view) this.#alarm.request(view.until);
+      if (view) this.#deadline.request(view.until);
     }
   }
 

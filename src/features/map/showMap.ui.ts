@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { timeText } from '../../base/timeText.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 import { pick } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
@@ -9,7 +9,7 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { MapPanel } from './mapPanel.ui.ts';
 
 /** *Show Map* shows the cluster's nodes, a DaemonSet's nodes, or a timeline of a StatefulSet's pods. */
-export const showMap: MakeVerb = (deps) => {
+export const showMap: MakeCommand = (deps) => {
   const { worker, log } = deps;
   /** The open maps by {@link mapId}. */
   const panels = new Map<string, MapPanel>();
@@ -68,7 +68,7 @@ export const showMap: MakeVerb = (deps) => {
 
 /** Returns an ID that stays the same when the set is re-created. '' is the map of all nodes. */
 function mapId(set: SetRef | undefined): string {
-  return set ? [set.context, set.targetId, set.kind, set.namespace, set.name].join('/') : '';
+  return set ? [set.context, set.clusterId, set.kind, set.namespace, set.name].join('/') : '';
 }
 
 function statusText({ watch, error, server, liveAt }: ConnectionState): string {

@@ -1,6 +1,6 @@
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
-export const showLog: MakeVerb = ({ log }) => ({
+export const showOutput: MakeCommand = ({ log }) => ({
   id: 'kubesets.showLog',
   run() {
     log.show();

@@ -5,17 +5,17 @@ import {
   existingObject,
   objectsOf,
   suggestions,
-  type KnownObject,
+  type ExistingObject,
 } from '../../manifests/scaffold/existingObjects.ts';
 import { problemOf, scaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, Question, System } from '../../manifests/scaffold/system.ts';
 import { showInstallGuide } from './installGuide.ui.ts';
 import { askAll, type Step } from '../../host/multiStep.ts';
-import { liveObjects, withReach } from './scaffoldFacts.ui.ts';
+import { liveObjects, withPlacement } from './scaffoldFacts.ui.ts';
 import { exists, freeName, openUnsaved, saveFiles, targetFolder } from './scaffoldFolder.ui.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { CommandDeps } from '../../host/command.ts';
 
-type Deps = Pick<VerbDeps, 'choices' | 'manifests' | 'cluster' | 'settings'>;
+type Deps = Pick<CommandDeps, 'choices' | 'manifests' | 'cluster' | 'settings'>;
 
 const systemStepId = 'system';
 const fileStepId = 'file';
@@ -29,7 +29,7 @@ export async function runScaffold(
 ): Promise<void> {
   const systems = catalogue(kind);
   const guides = kind === 'DaemonSet' ? installGuides() : [];
-  const objectsInFiles = (): readonly KnownObject[] =>
+  const objectsInFiles = (): readonly ExistingObject[] =>
     objectsOf(
       [...deps.manifests()].map(({ uri, manifest }) => ({
         where: vscode.workspace.asRelativePath(vscode.Uri.parse(uri)),
@@ -119,7 +119,7 @@ function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof 
 }
 
 /** Returns the objects in the workspace's files. If a cluster is connected, also returns the cluster's objects in `namespace`. */
-type FindObjects = (namespace: string | undefined) => Promise<readonly KnownObject[]>;
+type FindObjects = (namespace: string | undefined) => Promise<readonly ExistingObject[]>;
 
 /** If a question hasn't been asked yet, `answers` holds its answer from the previous run, provided that answer is still valid. */
 async function questionStep(
@@ -127,13 +127,13 @@ async function questionStep(
   question: Question,
   answers: Answers,
   findObjects: FindObjects,
-  cluster: VerbDeps['cluster'],
+  cluster: CommandDeps['cluster'],
 ): Promise<Step> {
   const { id, title } = question;
   const base = { id: `${system.id}/${id}`, title, value: answers[id] ?? question.default };
   if (question.type === 'choice') {
     const choosesNodes = system.kind === 'DaemonSet' && id === 'nodes';
-    const options = choosesNodes ? await withReach(cluster, system, answers, question) : question.options;
+    const options = choosesNodes ? await withPlacement(cluster, system, answers, question) : question.options;
     return { ...base, type: 'choice', options };
   }
   const { suggests } = question;

@@ -2,21 +2,21 @@ import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
 import type { LiveCluster } from '../../host/liveCluster.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
-import type { KnownObject } from '../../manifests/scaffold/existingObjects.ts';
+import type { ExistingObject } from '../../manifests/scaffold/existingObjects.ts';
 import { scaffold } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, ChoiceQuestion, System } from '../../manifests/scaffold/system.ts';
-import { landingText } from '../../state/members/placementText.ts';
+import { placementText } from '../../state/members/placementText.ts';
 
 // Facts from the connected cluster, used in scaffold questions. These functions never reject.
 // If the cluster doesn't respond within a second, they return partial or empty results.
 
-type Cluster = Pick<LiveCluster, 'live' | 'names' | 'landing'>;
+type Cluster = Pick<LiveCluster, 'live' | 'names' | 'placementPreview'>;
 
 /** Returns the cluster's namespaces and storage classes, plus the StatefulSets, DaemonSets and Secrets in `namespace`. */
 export async function liveObjects(
   cluster: Cluster,
   namespace: string | undefined,
-): Promise<readonly KnownObject[]> {
+): Promise<readonly ExistingObject[]> {
   const context = cluster.live?.context;
   if (context === undefined) return [];
   const where = l10n.t('context {0}', visible(context));
@@ -40,7 +40,7 @@ const kinds = [
 ];
 
 /** For a question about where a DaemonSet runs, adds the number of matching nodes to each option. */
-export async function withReach(
+export async function withPlacement(
   cluster: Cluster,
   system: System,
   answers: Answers,
@@ -50,9 +50,9 @@ export async function withReach(
   return Promise.all(
     question.options.map(async (option) => {
       const { text } = scaffold(system, { ...answers, [question.id]: option.value }, zeroes);
-      const landing = await cluster.landing(daemonPodSpec(text));
-      if (!landing) return option;
-      return { ...option, detail: `${visible(landingText(landing))} — ${option.detail}` };
+      const placementPreview = await cluster.placementPreview(daemonPodSpec(text));
+      if (!placementPreview) return option;
+      return { ...option, detail: `${visible(placementText(placementPreview))} — ${option.detail}` };
     }),
   );
 }

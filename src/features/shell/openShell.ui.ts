@@ -1,22 +1,22 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 import { containerPicker } from '../../host/pickContainer.ts';
-import { podTargets } from '../../host/pickers.ts';
-import { forEachTarget } from '../../host/selection.ts';
+import { selectedPods } from '../../host/pickers.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { requests } from '../../rpc/protocol.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 
 let count = 0;
 
-export const openShell: MakeVerb = ({ worker }) => ({
+export const openShell: MakeCommand = ({ worker }) => ({
   id: 'kubesets.openShell',
   async run(...args) {
     const pickContainer = containerPicker();
-    await forEachTarget(
-      await podTargets(worker, args, vscode.l10n.t('Open Shell')),
+    await forEachSelected(
+      await selectedPods(worker, args, vscode.l10n.t('Open Shell')),
       ({ pod }) => pod.ref.name,
       async ({ pod }) => {
         const container = await pickContainer(pod.containers);

@@ -25,7 +25,7 @@ const MAX_BUFFERED = 1 << 20;
 
 const CTRL_C = '\x03';
 /** How many characters of the output backlog to show after Ctrl-C. */
-const SHOWN = 4_000;
+const MAX_BACKLOG_CHARS = 4_000;
 /** After Ctrl-C, output is treated as backlog until it pauses for `silence` ms, or until `most` ms have passed. */
 const ARRIVED = { silence: 200, most: 1_000 };
 
@@ -143,7 +143,7 @@ class RemoteShell implements Shell {
   }
 
   #skip(interrupted: Interrupted, text: string): void {
-    interrupted.text = (interrupted.text + text).slice(-SHOWN);
+    interrupted.text = (interrupted.text + text).slice(-MAX_BACKLOG_CHARS);
     if (performance.now() - interrupted.since > ARRIVED.most) this.#showRest();
     else interrupted.timer.refresh();
   }
@@ -154,7 +154,7 @@ class RemoteShell implements Shell {
     clearTimeout(timer);
     this.#interrupted = undefined;
     // Resume at the start of a line, because truncating the text may have split a control sequence.
-    if (!this.#ended) this.#emit(text.length < SHOWN ? text : text.slice(text.indexOf('\n') + 1));
+    if (!this.#ended) this.#emit(text.length < MAX_BACKLOG_CHARS ? text : text.slice(text.indexOf('\n') + 1));
   }
 
   #end(): void {

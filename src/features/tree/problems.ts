@@ -1,7 +1,7 @@
 import { isProblem } from '../../state/causes/podReasons.ts';
-import { WORST_FIRST, type PlaceState, type Row } from '../../state/rows/rows.ts';
+import { WORST_FIRST, type MemberState, type Row } from '../../state/rows/rows.ts';
 
-const HEALTHY: ReadonlySet<PlaceState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
+const HEALTHY: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
 
 /** Returns the rows that *Show Only Problems* keeps, with the worst first. */
 export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[]): readonly T[] {
@@ -21,7 +21,7 @@ export function comesFirst(row: Row, children?: readonly Row[]): boolean {
     case 'statefulset':
     case 'daemonset':
       return row.unready?.isProblem === true || row.terminatingClaim !== undefined;
-    case 'place':
+    case 'nodeMember':
       return isProblem(row) || row.terminatingClaim !== undefined;
     default:
       return false;
@@ -44,8 +44,8 @@ function readinessRank(row: Row): number | undefined {
       return row.unready || row.ready < (row.eligible ?? row.desired)
         ? stateRank(row.unready?.state)
         : undefined;
-    case 'slot':
-    case 'place':
+    case 'ordinal':
+    case 'nodeMember':
     case 'nodePod':
       return HEALTHY.has(row.state) ? undefined : stateRank(row.state);
     case 'fold':
@@ -57,6 +57,6 @@ function readinessRank(row: Row): number | undefined {
   }
 }
 
-function stateRank(state: PlaceState | undefined): number {
+function stateRank(state: MemberState | undefined): number {
   return state === undefined ? WORST_FIRST.length : WORST_FIRST.indexOf(state);
 }

@@ -24,7 +24,7 @@ export class StatusItem implements Disposable {
       return;
     }
     const shown = namespaces === undefined ? namespace : namespaces.join(', ');
-    const place = withoutIcons([context, shown].filter(Boolean).join(' · '));
+    const location = withoutIcons([context, shown].filter(Boolean).join(' · '));
     const notes = [
       ...(isOutdated ? [vscode.l10n.t('kubeconfig changed')] : []),
       ...(isProtected ? [vscode.l10n.t('protected')] : []),
@@ -32,7 +32,7 @@ export class StatusItem implements Disposable {
     ];
     this.#item.text = [
       isOutdated ? '$(refresh)' : readOnly ? '$(lock)' : '$(server-environment)',
-      place,
+      location,
       ...notes.map((note) => `(${note})`),
     ].join(' ');
     const command: CommandId = isOutdated ? 'kubesets.refresh' : 'kubesets.selectContext';
@@ -41,7 +41,7 @@ export class StatusItem implements Disposable {
       ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.')
       : tooltipOf(state);
     this.#item.accessibilityInformation = {
-      label: [vscode.l10n.t('Kubernetes context {0}', place), ...notes].join(', '),
+      label: [vscode.l10n.t('Kubernetes context {0}', location), ...notes].join(', '),
       role: 'button',
     };
     this.#item.backgroundColor = isProtected

@@ -13,10 +13,10 @@ import { RowTree, type RowNode, type TreeNode } from './rowTree.ui.ts';
 import { StatusItem } from './statusItem.ui.ts';
 
 /** How long (ms) views show the notice that the worker was restarted. */
-const NOTICE = 60_000;
+const RESTART_NOTICE_MS = 60_000;
 
 /** How long views wait for a connection before they show that they are connecting, in ms. */
-const PATIENCE = 500;
+const CONNECTING_DELAY_MS = 500;
 
 interface Deps {
   readonly worker: WorkerClient;
@@ -71,7 +71,7 @@ export class Views implements Disposable {
   #notify(text: string | undefined, isTemporary: boolean): void {
     clearTimeout(this.#noticeTimer);
     this.#notice = text;
-    if (isTemporary) this.#noticeTimer = setTimeout(() => this.#notify(undefined, false), NOTICE);
+    if (isTemporary) this.#noticeTimer = setTimeout(() => this.#notify(undefined, false), RESTART_NOTICE_MS);
     this.#update();
   }
 
@@ -200,7 +200,7 @@ export class Views implements Disposable {
     clearTimeout(this.#connecting);
     // Most connections succeed quickly. An immediate message would only flicker and delay the first rows (see `setMessage`).
     const isBrief = state.watch.is === 'connecting' && state.watch.plugin === undefined;
-    if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), PATIENCE);
+    if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), CONNECTING_DELAY_MS);
     else this.#showConnection(state);
   }
 

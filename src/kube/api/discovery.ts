@@ -21,7 +21,7 @@ interface ResourceList {
 }
 
 /** How long (ms) a response is cached. A custom kind can be reinstalled with a different scope or plural name. */
-const KEPT = 10_000;
+const CACHE_MS = 10_000;
 
 // Each client has its own cache, because API servers serve different resources.
 const cache = new WeakMap<Client, Map<string, { readonly list: ResourceList; readonly at: number }>>();
@@ -46,7 +46,7 @@ export async function resourceOf(
   const lists = cache.get(client) ?? new Map<string, { list: ResourceList; at: number }>();
   cache.set(client, lists);
   const last = lists.get(root);
-  for (const kept of [last && performance.now() - last.at < KEPT ? last.list : undefined, undefined]) {
+  for (const kept of [last && performance.now() - last.at < CACHE_MS ? last.list : undefined, undefined]) {
     const list = kept ?? (await fetchResources(client, root, apiVersion, signal));
     if (!kept) lists.set(root, { list, at: performance.now() });
     const found = list.resources?.find((r) => r.kind === kind && !r.name.includes('/'));

@@ -34,14 +34,14 @@ export interface Page<T> {
 }
 
 /** The first page is small, so that something can be shown soon. */
-const FIRST = 500;
+const FIRST_PAGE_SIZE = 500;
 /**
  * The size of later pages.
  * Larger pages would save round trips, but a page of this size already reaches `MAX_BYTES` if objects average 64 KB.
  */
-const NEXT = 2_000;
+const PAGE_SIZE = 2_000;
 /** How long (ms) objects are decoded without a pause. */
-const TURN = 1;
+const DECODE_SLICE_MS = 1;
 
 /**
  * Lists up to `most` objects page by page, and trims them immediately to save memory. Prefetches the next page.
@@ -68,11 +68,11 @@ export async function* listPages<T>(
     return page;
   };
   let left = most;
-  let size = Math.min(FIRST, left);
+  let size = Math.min(FIRST_PAGE_SIZE, left);
   for (let next: Promise<RawList> | undefined = read(size); next;) {
     const { metadata, items }: RawList = await next;
     left -= size;
-    size = Math.min(NEXT, left);
+    size = Math.min(PAGE_SIZE, left);
     next = metadata?.continue && left > 0 ? read(size, metadata.continue) : undefined;
     const objects = await trimAll(items ?? [], trim);
     yield { objects, resourceVersion: metadata?.resourceVersion ?? '', complete: !metadata?.continue };
@@ -82,13 +82,13 @@ export async function* listPages<T>(
 /** Pauses regularly, so that the worker can answer requests and receive the next page. It reads one request per turn of the event loop. */
 async function trimAll<T>(items: Iterable<unknown>, trim: ListOptions<T>['trim']): Promise<readonly T[]> {
   const objects: T[] = [];
-  let pauseAt = performance.now() + TURN;
+  let pauseAt = performance.now() + DECODE_SLICE_MS;
   for (const raw of items) {
     const object = trim(raw);
     if (object !== undefined) objects.push(object);
     if (performance.now() < pauseAt) continue;
     await setImmediate();
-    pauseAt = performance.now() + TURN;
+    pauseAt = performance.now() + DECODE_SLICE_MS;
   }
   return objects;
 }

@@ -20,16 +20,16 @@ type Value = Record<string, unknown>;
 type Range = readonly [start: number, end: number];
 
 /** A field while one response is being decoded. */
-interface Slot {
+interface FieldDecoder {
   readonly name: string;
   readonly type: Exclude<Type, Message> | 'message';
   readonly repeated: boolean;
-  readonly fields: Slots;
+  readonly fields: FieldDecoders;
   /** The field's latest value of each length, and where it starts in the response. */
   readonly latest: ({ start: number; value: unknown } | undefined)[];
 }
 
-type Slots = readonly (Slot | undefined)[];
+type FieldDecoders = readonly (FieldDecoder | undefined)[];
 
 /** Longer values rarely repeat. */
 const MAX_REUSED_BYTES = 128;
@@ -68,19 +68,19 @@ export function isProtobuf(response: Buffer): boolean {
  */
 export function decodeList(response: Buffer, item: Message): Value {
   const reader = new Reader(response);
-  const raw = reader.read(slotsOf(LIST), [PREFIX.length, response.length])['raw'] as Value | undefined;
+  const raw = reader.read(decodersOf(LIST), [PREFIX.length, response.length])['raw'] as Value | undefined;
   if (!raw) throw malformed();
   const ranges = (raw['items'] ?? []) as readonly Range[];
-  const slots = slotsOf(item);
+  const fields = decodersOf(item);
   function* items(): Generator<Value> {
-    for (const range of ranges) yield reader.read(slots, range);
+    for (const range of ranges) yield reader.read(fields, range);
   }
   return { ...raw, items: items() };
 }
 
 /** Returns an error response as JSON. */
 export function decodeStatus(response: Buffer): string {
-  const { raw } = new Reader(response).read(slotsOf(STATUS), [PREFIX.length, response.length]);
+  const { raw } = new Reader(response).read(decodersOf(STATUS), [PREFIX.length, response.length]);
   return JSON.stringify({ kind: 'Status', ...(raw as Value) });
 }
 
@@ -92,18 +92,18 @@ function malformed(): UserError {
   });
 }
 
-function slotsOf(message: Message): Slots {
-  const slots: Slot[] = [];
+function decodersOf(message: Message): FieldDecoders {
+  const fields: FieldDecoder[] = [];
   for (const [number, [name, type, repeated]] of Object.entries(message)) {
-    slots[Number(number)] = {
+    fields[Number(number)] = {
       name,
       type: typeof type === 'string' ? type : 'message',
       repeated: repeated !== undefined,
-      fields: slotsOf(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
+      fields: decodersOf(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
       latest: [],
     };
   }
-  return slots;
+  return fields;
 }
 
 class Reader {
@@ -115,59 +115,59 @@ class Reader {
   }
 
   /** @throws UserError if the message is malformed */
-  read(slots: Slots, [start, end]: Range): Value {
+  read(fields: FieldDecoders, [start, end]: Range): Value {
     this.#at = start;
-    return this.#message(slots, end, {});
+    return this.#message(fields, end, {});
   }
 
-  #message(slots: Slots, end: number, value: Value): Value {
+  #message(fields: FieldDecoders, end: number, value: Value): Value {
     while (this.#at < end) {
       const tag = this.#number();
-      const slot = slots[tag >>> 3];
+      const field = fields[tag >>> 3];
       // Kubernetes uses only two wire types: 0 for numbers, and 2 for strings, bytes and messages.
       if ((tag & 7) === 0) {
         const number = this.#number();
-        if (slot) value[slot.name] = slot.type === 'boolean' ? number !== 0 : number;
+        if (field) value[field.name] = field.type === 'boolean' ? number !== 0 : number;
         continue;
       }
       const next = this.#number() + this.#at;
       if (!((tag & 7) === 2 && next >= this.#at && next <= end)) throw malformed();
-      if (slot && (next > this.#at || slot.type === 'stringOrEmpty')) this.#add(value, slot, next);
+      if (field && (next > this.#at || field.type === 'stringOrEmpty')) this.#add(value, field, next);
       this.#at = next;
     }
     return value;
   }
 
-  #add(to: Value, slot: Slot, end: number): void {
-    const { name, type } = slot;
+  #add(to: Value, field: FieldDecoder, end: number): void {
+    const { name, type } = field;
     if (name === '') {
-      this.#message(slot.fields, end, to);
+      this.#message(field.fields, end, to);
       return;
     }
-    const value = this.#reused(slot, end);
+    const value = this.#reused(field, end);
     if (type === 'strings' || type === 'quantities') {
       const entry = value as { key?: string; value?: string };
       ((to[name] ??= {}) as Value)[entry.key ?? ''] = entry.value ?? '';
-    } else if (!slot.repeated) to[name] = value;
+    } else if (!field.repeated) to[name] = value;
     else if (to[name]) (to[name] as unknown[]).push(value);
     else to[name] = [value];
   }
 
   /** Decodes a value unless it repeats. The pods of a set are listed together and mostly equal, and comparing is faster than decoding. */
-  #reused(slot: Slot, end: number): unknown {
+  #reused(field: FieldDecoder, end: number): unknown {
     const start = this.#at;
-    if (end - start > MAX_REUSED_BYTES) return this.#value(slot, end);
-    const latest = (slot.latest[end - start] ??= { start, value: this.#value(slot, end) });
+    if (end - start > MAX_REUSED_BYTES) return this.#value(field, end);
+    const latest = (field.latest[end - start] ??= { start, value: this.#value(field, end) });
     const bytes = this.#bytes;
     const distance = start - latest.start;
     let at = end - 1;
     while (at >= start && bytes[at] === bytes[at - distance]) at--;
-    if (at >= start) latest.value = this.#value(slot, end);
+    if (at >= start) latest.value = this.#value(field, end);
     latest.start = start;
     return latest.value;
   }
 
-  #value({ type, fields }: Slot, end: number): unknown {
+  #value({ type, fields }: FieldDecoder, end: number): unknown {
     if (type === 'string' || type === 'stringOrEmpty') return this.#bytes.toString(undefined, this.#at, end);
     if (type === 'range') return [this.#at, end];
     const value = this.#message(fields, end, {});

@@ -15,7 +15,7 @@ import type { Delta, Watched, WatchState } from './types.ts';
 /** A permission counts as lost after this many consecutive denials. An API server denies all requests for a while during startup. */
 export const MAX_DENIALS = 4;
 /** A watch that lasts this long (ms) counts as successful and resets the back-off. */
-const LASTED = 5_000;
+const STABLE_AFTER_MS = 5_000;
 
 export interface WatchOptions<T> {
   readonly client: Client;
@@ -144,7 +144,7 @@ class Supervised<T> {
   hurry(): void {
     // Ignore frequent calls. Otherwise, watches that keep failing could make each other retry without a delay.
     const now = this.#options.clock.now();
-    if (now - this.#hurried < LASTED) return;
+    if (now - this.#hurried < STABLE_AFTER_MS) return;
     this.#hurried = now;
     this.#waiting.abort(cancelled());
   }
@@ -186,7 +186,7 @@ class Supervised<T> {
       }
       if (clock.now() - started < 1000) throw endedEarly(client.server);
     } finally {
-      if (clock.now() - started >= LASTED) this.#backoff.reset();
+      if (clock.now() - started >= STABLE_AFTER_MS) this.#backoff.reset();
     }
   }
 

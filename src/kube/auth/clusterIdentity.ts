@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ClusterEntry, Target, UserEntry } from './types.ts';
+import type { ClusterEntry, ClusterIdentity, UserEntry } from './types.ts';
 
 /**
  * Returns a fingerprint of a server and user. An operation must stop if the fingerprint changes, even if the context keeps its name.
@@ -8,7 +8,7 @@ import type { ClusterEntry, Target, UserEntry } from './types.ts';
  * The fingerprint omits credentials that tools renew automatically (auth provider tokens, exec plugin output and file contents).
  * It also omits passwords, because the fingerprint leaves this thread and could be used to check guesses.
  */
-export function targetId({ cluster, user }: Target): string {
+export function clusterId({ cluster, user }: ClusterIdentity): string {
   const text = JSON.stringify([server(cluster), account(user)]);
   return createHash('sha256').update(text).digest('base64url').slice(0, 16);
 }

@@ -4,10 +4,10 @@ import type { TlsMaterial } from '../http/dialer.ts';
 import { oidcToken } from './oidc.ts';
 import type { CredentialsDeps } from './pluginCredential.ts';
 import { PluginCredential } from './pluginCredential.ts';
-import type { Target, UserEntry } from './types.ts';
+import type { ClusterIdentity, UserEntry } from './types.ts';
 
 /** How often (ms) to reread credential files. client-go uses the same interval for tokens. */
-const REREAD = 60_000;
+const REREAD_INTERVAL_MS = 60_000;
 
 /** Headers and TLS material for requests. Remains the same object until something changes. */
 export interface Credential {
@@ -17,14 +17,14 @@ export interface Credential {
 
 /** Gets, caches and renews the credentials for a target. Reads and runs nothing before the first call. */
 export class Credentials {
-  readonly #target: Target;
+  readonly #target: ClusterIdentity;
   readonly #deps: CredentialsDeps;
   readonly #files = new Map<string, { readonly at: number; readonly text: string }>();
   readonly #plugin: PluginCredential | undefined;
   #kept: Credential | undefined;
   #withheld = false;
 
-  constructor(target: Target, deps: CredentialsDeps) {
+  constructor(target: ClusterIdentity, deps: CredentialsDeps) {
     this.#target = target;
     this.#deps = deps;
     this.#plugin = target.user.exec && new PluginCredential(target.user.exec, target.cluster, deps);
@@ -134,7 +134,7 @@ export class Credentials {
   async #file(what: string, path: string): Promise<string> {
     const now = this.#deps.clock.now();
     const kept = this.#files.get(path);
-    if (kept && now - kept.at < REREAD) return kept.text;
+    if (kept && now - kept.at < REREAD_INTERVAL_MS) return kept.text;
     try {
       const text = await this.#deps.readFile(path);
       this.#files.set(path, { at: now, text });

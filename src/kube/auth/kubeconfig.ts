@@ -3,7 +3,7 @@ import { delimiter, join, resolve } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { parseKubeconfigFile, type KubeconfigFile } from './kubeconfigFile.ts';
-import type { ClusterEntry, ContextInfo, Env, Kubeconfig, Target, UserEntry } from './types.ts';
+import type { ClusterEntry, ContextInfo, Env, Kubeconfig, ClusterIdentity, UserEntry } from './types.ts';
 
 export interface KubeconfigDeps {
   /** Reads a UTF-8 file. Rejects with code `ENOENT` if it doesn't exist. */
@@ -70,7 +70,7 @@ class Merged implements Kubeconfig {
     }));
   }
 
-  target(contextName?: string): Target {
+  target(contextName?: string): ClusterIdentity {
     const name = contextName ?? this.currentContext;
     if (name === undefined) throw this.#noContext();
     const context = this.contexts.find((c) => c.name === name);

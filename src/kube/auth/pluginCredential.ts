@@ -17,14 +17,14 @@ export interface CredentialsDeps {
 /** The plugin's time limit in ms. It allows for a browser login with two-factor authentication. */
 const TIMEOUT = 180_000;
 /** Credentials are renewed this many ms before they expire. */
-const SKEW = 30_000;
+const RENEW_BEFORE_MS = 30_000;
 /** If a plugin runs this long (ms) and then fails, it was probably waiting for the user. A retry would only open another login page. */
-const WAITED = 10_000;
+const INTERACTIVE_AFTER_MS = 10_000;
 /** The delay before a failed plugin runs again. The short delay applies to plugins that never prompt the user. */
 const RERUN_DELAY = 5 * 60_000;
 const SHORT_RERUN_DELAY = 5_000;
 /** If the server rejects a new credential within this time (ms), renewing it again won't help. */
-const PROBATION = 60_000;
+const MIN_CREDENTIAL_AGE_MS = 60_000;
 
 interface Kept {
   readonly credential: ExecCredential;
@@ -68,7 +68,7 @@ export class PluginCredential {
   reject(): void {
     const now = this.#deps.clock.now();
     if (now < this.#rejectedUntil) return;
-    if (this.#kept?.replacement && now - this.#kept.at < PROBATION) {
+    if (this.#kept?.replacement && now - this.#kept.at < MIN_CREDENTIAL_AGE_MS) {
       this.#rejectedUntil = now + RERUN_DELAY;
       return;
     }
@@ -117,13 +117,13 @@ export class PluginCredential {
   #isGood({ credential, at }: Kept): boolean {
     const { clock } = this.#deps;
     const { expires = Infinity } = credential;
-    return clock.date() < expires - SKEW || clock.now() < at + 5_000;
+    return clock.date() < expires - RENEW_BEFORE_MS || clock.now() < at + 5_000;
   }
 
   #delayAfter(error: unknown, ran: number): number {
     const mayAsk = error instanceof UserError && error.reason === SIGN_IN;
     if (!mayAsk) return SHORT_RERUN_DELAY;
-    if (ran >= WAITED) return Infinity;
+    if (ran >= INTERACTIVE_AFTER_MS) return Infinity;
     return this.#entry.interactiveMode === 'Never' ? SHORT_RERUN_DELAY : RERUN_DELAY;
   }
 }

@@ -59,7 +59,7 @@ export interface UserEntry {
 }
 
 /** An API server and the user who connects to it. */
-export interface Target {
+export interface ClusterIdentity {
   readonly context: ContextInfo;
   readonly cluster: ClusterEntry;
   readonly user: UserEntry;
@@ -71,7 +71,7 @@ export interface Kubeconfig {
   /** The absolute paths of the files that were read, in order of priority. */
   readonly files: readonly string[];
   /** Returns the target of a context, by default the current one. @throws UserError (`no-kubeconfig`, `bad-kubeconfig`) */
-  target(contextName?: string): Target;
+  target(contextName?: string): ClusterIdentity;
 }
 
 export type Env = Readonly<Record<string, string | undefined>>;

@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import type { Clock } from '../../base/timers.ts';
 
 /** If the server's date goes back by more than this (ms), its clock was changed. */
-const DIFFERENT = 5_000;
+const MAX_CLOCK_JUMP_MS = 5_000;
 
 /**
  * A clock that follows the API server's time. Use it to interpret object timestamps, because the local clock can be wrong.
@@ -22,7 +22,7 @@ export class ServerClock implements Clock {
     const ahead = Date.parse(header ?? '') - this.#clock.now();
     if (Number.isNaN(ahead)) return;
     // The header is rounded down to seconds and delayed by the network. The largest difference is therefore the most accurate.
-    if (this.#ahead === undefined || ahead > this.#ahead || ahead < this.#ahead - DIFFERENT)
+    if (this.#ahead === undefined || ahead > this.#ahead || ahead < this.#ahead - MAX_CLOCK_JUMP_MS)
       this.#ahead = ahead;
   }
 

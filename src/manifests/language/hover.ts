@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { clusterDomain } from '../../base/clusterDomain.ts';
 import type { TextRange } from '../../base/text.ts';
-import { nodeAt, stepsWithin, type Place } from '../yaml/locate.ts';
+import { nodeAt, stepsWithin, type NodeAtOffset } from '../yaml/locate.ts';
 import { at, entryOf, type Path, type YamlNode } from '../yaml/nodes.ts';
 import { setOf } from '../yaml/objects.ts';
 import type { KubeObject, Manifest } from '../yaml/parse.ts';
@@ -46,7 +46,7 @@ export function hoverAt(
   return markdown.length > 0 ? { range, markdown } : undefined;
 }
 
-function tokenAt({ node, onKey }: Place): TextRange | undefined {
+function tokenAt({ node, onKey }: NodeAtOffset): TextRange | undefined {
   if (onKey) return entryOf(node)?.keyRange;
   return node.kind === 'scalar' && node.range.end > node.range.start ? node.range : undefined;
 }

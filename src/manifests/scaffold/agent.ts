@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as node from './agentParts.ts';
-import { imageQuestion, pathQuestion, placeQuestions, textScalar } from './common.ts';
+import { imageQuestion, pathQuestion, destinationQuestions, textScalar } from './common.ts';
 import { nameScalar } from './names.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 export function genericDaemonSet(): System {
@@ -13,23 +13,23 @@ export function genericDaemonSet(): System {
     title: l10n.t('Other agent'),
     description: l10n.t('Reads a host path, and stores its own state on the node'),
     questions: [
-      ...placeQuestions(['DaemonSet'], 'agent', 'agents'),
+      ...destinationQuestions(['DaemonSet'], 'agent', 'agents'),
       imageQuestion('registry.example.com/agent:1.0.0'),
       pathQuestion('reads', l10n.t('Host path to read'), '/var/log'),
       node.nodesQuestion(),
     ],
-    render({ place, answer }) {
+    render({ destination, answer }) {
       return [
-        node.serviceAccount(place),
-        agent(place, textScalar(answer('image')), answer('reads'), answer('nodes')),
+        node.serviceAccount(destination),
+        agent(destination, textScalar(answer('image')), answer('reads'), answer('nodes')),
       ];
     },
   };
 }
 
-function agent(place: Place, image: string, hostPath: string, nodes: string): readonly Piece[] {
-  const { name } = place;
-  return pieces`${node.daemonSetHead(place)}      serviceAccountName: ${nameScalar(name)}
+function agent(destination: Destination, image: string, hostPath: string, nodes: string): readonly Piece[] {
+  const { name } = destination;
+  return pieces`${node.daemonSetHead(destination)}      serviceAccountName: ${nameScalar(name)}
       automountServiceAccountToken: ${stop('token', 'false')} # set to true if the agent uses the Kubernetes API
       terminationGracePeriodSeconds: 30
 ${node.tolerations(nodes)}      nodeSelector:

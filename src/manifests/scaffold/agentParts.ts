@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { clusterWideName, namespaceScalar } from './common.ts';
 import { nameScalar } from './names.ts';
 import { metadata, podLabels } from './parts.ts';
-import type { ChoiceQuestion, Place } from './system.ts';
+import type { ChoiceQuestion, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 // Parts that most node agents have in common.
@@ -52,18 +52,18 @@ export function tolerations(nodes: string): string {
 `;
 }
 
-export function serviceAccount(place: Place): readonly Piece[] {
+export function serviceAccount(destination: Destination): readonly Piece[] {
   return pieces`apiVersion: v1
 kind: ServiceAccount
-${metadata(place)}`;
+${metadata(destination)}`;
 }
 
 /** Returns a ClusterRole and a ClusterRoleBinding. They allow a log agent to read the metadata that it adds to log entries. */
 export function logReaderRole(
-  place: Place,
+  destination: Destination,
   resources = '"namespaces", "pods"',
 ): readonly (readonly Piece[])[] {
-  const { name, namespace } = place;
+  const { name, namespace } = destination;
   const roleName = clusterWideName(name, namespace);
   const head = pieces`metadata:
   name: ${roleName}
@@ -94,13 +94,13 @@ subjects:
 }
 
 /** Returns the beginning of a DaemonSet, up to the `spec` of its pod. */
-export function daemonSetHead(place: Place): readonly Piece[] {
+export function daemonSetHead(destination: Destination): readonly Piece[] {
   return pieces`apiVersion: apps/v1
 kind: DaemonSet
-${metadata(place)}spec:
+${metadata(destination)}spec:
   selector:
     matchLabels:
-${podLabels(place.name, undefined, 6)}  updateStrategy:
+${podLabels(destination.name, undefined, 6)}  updateStrategy:
     type: RollingUpdate
     rollingUpdate:
       # The number of nodes that are updated at the same time.
@@ -108,7 +108,7 @@ ${podLabels(place.name, undefined, 6)}  updateStrategy:
   template:
     metadata:
       labels:
-${podLabels(place.name, undefined, 8)}    spec:
+${podLabels(destination.name, undefined, 8)}    spec:
 `;
 }
 
@@ -116,7 +116,7 @@ ${podLabels(place.name, undefined, 8)}    spec:
  * Returns a pattern for the log files of the agent's own container. The kubelet names them `<pod>_<namespace>_<container>-<ID>.log`.
  * `wildcard` matches any text: `*` in a glob, `.*` in a regular expression.
  */
-export function ownLogs({ name, namespace }: Place, container: string, wildcard = '*'): string {
+export function ownLogs({ name, namespace }: Destination, container: string, wildcard = '*'): string {
   // The API server shortens the prefix of a generated pod name to 58 characters.
   const prefix = `${name}-`.slice(0, 58);
   return `/var/log/containers/${prefix}${wildcard}_${namespace}_${container}-${wildcard}.log`;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, sizeQuestion } from './common.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const cql = { name: 'cql', port: 9042 };
@@ -18,7 +18,7 @@ export function cassandra(): System {
     title: 'Cassandra',
     description: l10n.t('Official image with one or three nodes'),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'cassandra', 'cassandra'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'cassandra', 'cassandra'),
       {
         type: 'choice',
         id: 'replicas',
@@ -31,28 +31,33 @@ export function cassandra(): System {
       },
       sizeQuestion('20Gi'),
     ],
-    render({ place, answer }) {
+    render({ destination, answer }) {
       const several = answer('replicas') !== '1';
       return [
-        parts.headlessService(place, ports),
-        parts.clientService(place, [cql]),
-        ...(several ? [parts.disruptionBudget(place)] : []),
-        statefulSet(place, answer('replicas'), several, answer('size')),
+        parts.headlessService(destination, ports),
+        parts.clientService(destination, [cql]),
+        ...(several ? [parts.disruptionBudget(destination)] : []),
+        statefulSet(destination, answer('replicas'), several, answer('size')),
       ];
     },
   };
 }
 
-function statefulSet(place: Place, replicas: string, several: boolean, size: string): readonly Piece[] {
-  const { name, namespace } = place;
+function statefulSet(
+  destination: Destination,
+  replicas: string,
+  several: boolean,
+  size: string,
+): readonly Piece[] {
+  const { name, namespace } = destination;
   const ordinals = several ? [0, 1] : [0];
-  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${place.domain}`;
+  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${destination.domain}`;
   // YAML ignores an escaped line break in double quotes.
   const seeds = ordinals
     .map((n) => `                ${host(n)}${n === ordinals.length - 1 ? '"' : ',\\'}\n`)
     .join('');
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  # Before you scale down, run "nodetool decommission" in the last pod. Otherwise its data is lost.
   replicas: ${replicas}
 `,

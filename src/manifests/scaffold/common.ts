@@ -7,7 +7,7 @@ import { pieces, type Piece } from './template.ts';
  * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` reserves room for the longest suffix that the
  * scaffold appends to the name.
  */
-export function placeQuestions(
+export function destinationQuestions(
   kinds: readonly NameKind[],
   name: string,
   namespace: string,

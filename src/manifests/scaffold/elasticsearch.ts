@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, secretQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
 import { nameScalar } from './names.ts';
 import * as parts from './parts.ts';
 import { password } from './secrets.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const http = { name: 'http', port: 9200 };
@@ -20,7 +20,7 @@ export function elasticsearch(): System {
     title: 'Elasticsearch',
     description: l10n.t("Elastic's image with one or three nodes"),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'elasticsearch', 'elasticsearch'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'elasticsearch', 'elasticsearch'),
       {
         type: 'choice',
         id: 'replicas',
@@ -39,7 +39,7 @@ export function elasticsearch(): System {
       ...secretQuestions('password'),
     ],
     render(input) {
-      const { place, answer, random } = input;
+      const { destination, answer, random } = input;
       const several = answer('replicas') !== '1';
       const credentials = parts.credentials(input, '-credentials', {
         password: pieces`  # For the user "elastic". Used only when the volume is empty: later changes have no effect.
@@ -47,16 +47,16 @@ export function elasticsearch(): System {
       });
       return [
         ...credentials.objects,
-        parts.headlessService(place, ports),
-        parts.clientService(place, [http]),
-        ...(several ? [parts.disruptionBudget(place)] : []),
-        statefulSet(place, answer('replicas'), several, credentials, answer('size')),
+        parts.headlessService(destination, ports),
+        parts.clientService(destination, [http]),
+        ...(several ? [parts.disruptionBudget(destination)] : []),
+        statefulSet(destination, answer('replicas'), several, credentials, answer('size')),
       ];
     },
   };
 }
 
-function discovery({ name }: Place): string {
+function discovery({ name }: Destination): string {
   const masters = [0, 1, 2].map((n) => `${name}-${n}`).join(',');
   return `            - name: discovery.seed_hosts
               value: "${name}"
@@ -82,15 +82,15 @@ const singleNode = `            - name: discovery.type
 `;
 
 function statefulSet(
-  place: Place,
+  destination: Destination,
   replicas: string,
   several: boolean,
   credentials: parts.Credentials,
   size: string,
 ): readonly Piece[] {
-  const { name } = place;
+  const { name } = destination;
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  replicas: ${replicas}
 ${several ? '  # Starts all nodes at the same time, because none is ready before a majority has joined.\n  podManagementPolicy: Parallel\n' : ''}`,
     credentials,
@@ -112,7 +112,7 @@ ${parts.containerPorts(ports)}            - name: readiness
           env:
 ${parts.fromField('node.name', 'metadata.name')}            - name: cluster.name
               value: "${stop('cluster', name)}"
-${several ? discovery(place) : singleNode}            # Remove this for better performance if vm.max_map_count is at least 1048576 on the nodes.
+${several ? discovery(destination) : singleNode}            # Remove this for better performance if vm.max_map_count is at least 1048576 on the nodes.
             - name: node.store.allow_mmap
               value: "false"
             # This port is open while the node is part of the cluster.

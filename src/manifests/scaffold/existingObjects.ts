@@ -5,7 +5,7 @@ import { nameOf, type ObjectName } from './layout.ts';
 import { problemOf, scaffold } from './scaffold.ts';
 import type { Answers, SuggestedKind, System } from './system.ts';
 
-export interface KnownObject extends ObjectName {
+export interface ExistingObject extends ObjectName {
   /** The display name of the file or context that contains the object. */
   readonly where: string;
   /** The keys of a Secret. */
@@ -15,7 +15,7 @@ export interface KnownObject extends ObjectName {
 /** Returns every named object in the manifests. `where` identifies each object's file. */
 export function objectsOf(
   files: Iterable<{ readonly where: string; readonly manifest: Manifest }>,
-): readonly KnownObject[] {
+): readonly ExistingObject[] {
   return [...files].flatMap(({ where, manifest }) =>
     manifest.documents.flatMap(({ objects }) =>
       objects.flatMap(({ kind, name, namespace, node }) =>
@@ -41,7 +41,7 @@ export interface Suggestion {
 export function suggestions(
   kind: SuggestedKind,
   namespace: string | undefined,
-  objects: readonly KnownObject[],
+  objects: readonly ExistingObject[],
 ): readonly Suggestion[] {
   const names = new Map<string, string>();
   for (const object of objects) {
@@ -61,7 +61,7 @@ const zeroes = (count: number): Uint8Array => new Uint8Array(count);
 export function existingObject(
   system: System,
   answers: Answers,
-  objects: readonly KnownObject[],
+  objects: readonly ExistingObject[],
 ): string | undefined {
   if (objects.length === 0) return undefined;
   const valid = system.questions.every((q) => problemOf(q, answers[q.id] ?? q.default) === undefined);

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as agent from './agentParts.ts';
-import { placeQuestions } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import { nameScalar } from './names.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 /** Filebeat, based on elastic/beats, deploy/kubernetes/filebeat-kubernetes.yaml. */
@@ -13,30 +13,30 @@ export function filebeat(): System {
     kind: 'DaemonSet',
     title: 'Filebeat',
     description: l10n.t('Sends container logs to Elasticsearch'),
-    questions: [...placeQuestions(['DaemonSet'], 'filebeat', 'logging'), agent.nodesQuestion()],
-    render({ place, answer }) {
+    questions: [...destinationQuestions(['DaemonSet'], 'filebeat', 'logging'), agent.nodesQuestion()],
+    render({ destination, answer }) {
       return [
-        agent.serviceAccount(place),
-        ...agent.logReaderRole(place, '"namespaces", "pods", "nodes"'),
-        configMap(place),
-        daemonSet(place, answer('nodes')),
+        agent.serviceAccount(destination),
+        ...agent.logReaderRole(destination, '"namespaces", "pods", "nodes"'),
+        configMap(destination),
+        daemonSet(destination, answer('nodes')),
       ];
     },
   };
 }
 
-function configMap(place: Place): readonly Piece[] {
+function configMap(destination: Destination): readonly Piece[] {
   return pieces`# Restart the DaemonSet after a change: Filebeat reads this only when it starts.
 apiVersion: v1
 kind: ConfigMap
-${parts.metadata(place)}data:
+${parts.metadata(destination)}data:
   filebeat.yml: |
     filebeat.inputs:
       - type: filestream
         id: container-logs
         paths: ["/var/log/containers/*.log"]
         # Skips Filebeat's own log. Update this if you rename the DaemonSet or change its namespace.
-        prospector.scanner.exclude_files: ['${agent.ownLogs(place, 'filebeat', '.*')}']
+        prospector.scanner.exclude_files: ['${agent.ownLogs(destination, 'filebeat', '.*')}']
         prospector.scanner.symlinks: true
         prospector.scanner.fingerprint.enabled: true
         file_identity.fingerprint: ~
@@ -65,9 +65,9 @@ function optionalSecret(variable: string, key: string): readonly Piece[] {
 `;
 }
 
-function daemonSet(place: Place, nodes: string): readonly Piece[] {
-  const { name } = place;
-  return pieces`${agent.daemonSetHead(place)}${agent.logAgentPod(place.name, nodes)}      containers:
+function daemonSet(destination: Destination, nodes: string): readonly Piece[] {
+  const { name } = destination;
+  return pieces`${agent.daemonSetHead(destination)}${agent.logAgentPod(destination.name, nodes)}      containers:
         - name: filebeat
           image: docker.elastic.co/beats/filebeat-wolfi:${stop('tag', '9.5.2')}
           args: ["-c", "/etc/filebeat/filebeat.yml", "-e"]

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as agent from './agentParts.ts';
-import { placeQuestions } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import { nameScalar } from './names.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 /** Fluent Bit, based on fluent/helm-charts, charts/fluent-bit. */
@@ -13,23 +13,23 @@ export function fluentBit(): System {
     kind: 'DaemonSet',
     title: 'Fluent Bit',
     description: l10n.t('Lightweight agent that sends container logs to an output of your choice'),
-    questions: [...placeQuestions(['DaemonSet'], 'fluent-bit', 'logging'), agent.nodesQuestion()],
-    render({ place, answer }) {
+    questions: [...destinationQuestions(['DaemonSet'], 'fluent-bit', 'logging'), agent.nodesQuestion()],
+    render({ destination, answer }) {
       return [
-        agent.serviceAccount(place),
-        ...agent.logReaderRole(place),
-        configMap(place),
-        daemonSet(place, answer('nodes')),
+        agent.serviceAccount(destination),
+        ...agent.logReaderRole(destination),
+        configMap(destination),
+        daemonSet(destination, answer('nodes')),
       ];
     },
   };
 }
 
-function configMap(place: Place): readonly Piece[] {
+function configMap(destination: Destination): readonly Piece[] {
   return pieces`# Restart the DaemonSet after a change: Fluent Bit reads this only when it starts.
 apiVersion: v1
 kind: ConfigMap
-${parts.metadata(place)}data:
+${parts.metadata(destination)}data:
   fluent-bit.yaml: |
     service:
       http_server: on
@@ -40,7 +40,7 @@ ${parts.metadata(place)}data:
         - name: tail
           path: /var/log/containers/*.log
           # Skips Fluent Bit's own log. Update this if you rename the DaemonSet or change its namespace.
-          exclude_path: ${agent.ownLogs(place, 'fluent-bit')}
+          exclude_path: ${agent.ownLogs(destination, 'fluent-bit')}
           tag: kube.*
           multiline.parser: docker, cri
           # Stores the read position of each file.
@@ -59,9 +59,9 @@ ${parts.metadata(place)}data:
 `;
 }
 
-function daemonSet(place: Place, nodes: string): readonly Piece[] {
-  const { name } = place;
-  return pieces`${agent.daemonSetHead(place)}${agent.logAgentPod(place.name, nodes)}      containers:
+function daemonSet(destination: Destination, nodes: string): readonly Piece[] {
+  const { name } = destination;
+  return pieces`${agent.daemonSetHead(destination)}${agent.logAgentPod(destination.name, nodes)}      containers:
         - name: fluent-bit
           image: cr.fluentbit.io/fluent/fluent-bit:${stop('tag', '5.1.1')}
           args: ["--config=/fluent-bit/etc/conf/fluent-bit.yaml"]

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as agent from './agentParts.ts';
-import { placeQuestions } from './common.ts';
-import type { System, Place } from './system.ts';
+import { destinationQuestions } from './common.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 /** Fluentd from fluent/fluentd-kubernetes-daemonset. The Elasticsearch variant of the image is configured through environment variables. */
@@ -11,15 +11,19 @@ export function fluentd(): System {
     kind: 'DaemonSet',
     title: 'Fluentd',
     description: l10n.t('Sends container logs to Elasticsearch'),
-    questions: [...placeQuestions(['DaemonSet'], 'fluentd', 'logging'), agent.nodesQuestion()],
-    render({ place, answer }) {
-      return [agent.serviceAccount(place), ...agent.logReaderRole(place), daemonSet(place, answer('nodes'))];
+    questions: [...destinationQuestions(['DaemonSet'], 'fluentd', 'logging'), agent.nodesQuestion()],
+    render({ destination, answer }) {
+      return [
+        agent.serviceAccount(destination),
+        ...agent.logReaderRole(destination),
+        daemonSet(destination, answer('nodes')),
+      ];
     },
   };
 }
 
-function daemonSet(place: Place, nodes: string): readonly Piece[] {
-  return pieces`${agent.daemonSetHead(place)}${agent.logAgentPod(place.name, nodes)}${container(place)}      volumes:
+function daemonSet(destination: Destination, nodes: string): readonly Piece[] {
+  return pieces`${agent.daemonSetHead(destination)}${agent.logAgentPod(destination.name, nodes)}${container(destination)}      volumes:
         - name: logs
           hostPath:
             path: /var/log
@@ -31,7 +35,7 @@ function daemonSet(place: Place, nodes: string): readonly Piece[] {
 `;
 }
 
-function container(place: Place): readonly Piece[] {
+function container(destination: Destination): readonly Piece[] {
   return pieces`      containers:
         - name: fluentd
           # For amd64. For arm64, use v1.19.3-debian-elasticsearch9-arm64-1.1.
@@ -66,7 +70,7 @@ function container(place: Place): readonly Piece[] {
               value: "%Y-%m-%dT%H:%M:%S.%N%:z"
             # Skips Fluentd's own log. Update this if you rename the DaemonSet or change its namespace.
             - name: FLUENT_CONTAINER_TAIL_EXCLUDE_PATH
-              value: ${agent.ownLogs(place, 'fluentd')}
+              value: ${agent.ownLogs(destination, 'fluentd')}
             # Stores the read position of each file in /var/lib/fluentd. Both are required, relative to /var/log.
             - name: FLUENT_POS_DIR
               value: ../lib/fluentd

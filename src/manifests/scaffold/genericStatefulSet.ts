@@ -2,14 +2,14 @@ import * as l10n from '@vscode/l10n';
 import {
   imageQuestion,
   pathQuestion,
-  placeQuestions,
+  destinationQuestions,
   portQuestion,
   sizeQuestion,
   textScalar,
 } from './common.ts';
 import { nameScalar } from './names.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 export function genericStatefulSet(): System {
@@ -19,32 +19,32 @@ export function genericStatefulSet(): System {
     title: l10n.t('Other image'),
     description: l10n.t('With a volume for each pod, and a headless Service'),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'app', 'app'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'app', 'app'),
       imageQuestion('registry.example.com/app:1.0.0'),
       portQuestion('8080'),
       pathQuestion('data', l10n.t('Data path in the container'), '/var/lib/app'),
       sizeQuestion('1Gi'),
     ],
-    render({ place, answer }) {
+    render({ destination, answer }) {
       const ports = [{ name: 'main', port: Number(answer('port')) }];
       return [
-        parts.headlessService(place, ports, { peers: false }),
-        statefulSet(place, answer('image'), ports, answer('data'), answer('size')),
+        parts.headlessService(destination, ports, { peers: false }),
+        statefulSet(destination, answer('image'), ports, answer('data'), answer('size')),
       ];
     },
   };
 }
 
 function statefulSet(
-  place: Place,
+  destination: Destination,
   image: string,
   ports: readonly { readonly name: string; readonly port: number }[],
   data: string,
   size: string,
 ): readonly Piece[] {
-  const { name } = place;
+  const { name } = destination;
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  replicas: ${stop('replicas', '1')}
 `,
   )}      # Time to shut down before the pod is killed.

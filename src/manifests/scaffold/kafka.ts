@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, sizeQuestion } from './common.ts';
 import * as parts from './parts.ts';
 import type { RandomBytes } from './secrets.ts';
-import type { Objects, System, Place } from './system.ts';
+import type { Objects, System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const broker = { name: 'kafka', port: 9092 };
@@ -22,7 +22,7 @@ export function kafka(): System {
     description: l10n.t('Official image in KRaft mode, without ZooKeeper'),
     questions: [
       // The StatefulSets are named <name>-controller and <name>-broker.
-      ...placeQuestions(['StatefulSet', 'Service'], 'kafka', 'kafka', '-controller'.length),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'kafka', 'kafka', '-controller'.length),
       {
         type: 'choice',
         id: 'shape',
@@ -43,10 +43,12 @@ export function kafka(): System {
       },
       sizeQuestion('20Gi'),
     ],
-    render({ place, answer, random }) {
+    render({ destination, answer, random }) {
       const size = answer('size');
       const id = clusterId(random);
-      return answer('shape') === 'single' ? singleNode(place, id, size) : cluster(place, id, size);
+      return answer('shape') === 'single'
+        ? singleNode(destination, id, size)
+        : cluster(destination, id, size);
     },
   };
 }
@@ -64,10 +66,10 @@ function clusterId(random: RandomBytes): string {
   return text.replace(/^-/, 'A');
 }
 
-function cluster(place: Place, id: string, size: string): Objects {
-  const { name, namespace } = place;
+function cluster(destination: Destination, id: string, size: string): Objects {
+  const { name, namespace } = destination;
   const host = (n: number): string =>
-    `${n}@${name}-controller-${n}.${name}-controller.${namespace}.svc.${place.domain}:9093`;
+    `${n}@${name}-controller-${n}.${name}-controller.${namespace}.svc.${destination.domain}:9093`;
   const voters = [0, 1, 2].map(host);
   const common = [
     variable('CLUSTER_ID', id),
@@ -87,17 +89,17 @@ ${voters.map((voter, i) => `                ${voter}${i < 2 ? ',' : '"'}${i < 2 
   const brokers = [
     common,
     variable('KAFKA_PROCESS_ROLES', 'broker'),
-    listeners(place, `${name}-broker`),
+    listeners(destination, `${name}-broker`),
     replication(3, 2),
     logDirs,
   ].join('');
   return [
-    parts.headlessService(place, [controller], { suffix: '-controller', component: 'controller' }),
-    parts.headlessService(place, [broker], { suffix: '-broker', component: 'broker' }),
-    parts.clientService(place, [broker], 'broker'),
-    parts.disruptionBudget(place, 'controller'),
-    parts.disruptionBudget(place, 'broker'),
-    statefulSet(place, {
+    parts.headlessService(destination, [controller], { suffix: '-controller', component: 'controller' }),
+    parts.headlessService(destination, [broker], { suffix: '-broker', component: 'broker' }),
+    parts.clientService(destination, [broker], 'broker'),
+    parts.disruptionBudget(destination, 'controller'),
+    parts.disruptionBudget(destination, 'broker'),
+    statefulSet(destination, {
       component: 'controller',
       replicas: '3',
       start: 0,
@@ -106,7 +108,7 @@ ${voters.map((voter, i) => `                ${voter}${i < 2 ? ',' : '"'}${i < 2 
       size: stop('controllers', '5Gi'),
       memory: '1Gi',
     }),
-    statefulSet(place, {
+    statefulSet(destination, {
       component: 'broker',
       replicas: '3',
       start: firstBroker,
@@ -118,7 +120,7 @@ ${voters.map((voter, i) => `                ${voter}${i < 2 ? ',' : '"'}${i < 2 
   ];
 }
 
-function singleNode(place: Place, id: string, size: string): Objects {
+function singleNode(destination: Destination, id: string, size: string): Objects {
   const env = [
     variable('CLUSTER_ID', id),
     variable('KAFKA_NODE_ID', '0'),
@@ -126,13 +128,13 @@ function singleNode(place: Place, id: string, size: string): Objects {
     variable('KAFKA_CONTROLLER_LISTENER_NAMES', 'CONTROLLER'),
     variable('KAFKA_LISTENER_SECURITY_PROTOCOL_MAP', 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT'),
     variable('KAFKA_CONTROLLER_QUORUM_VOTERS', '0@localhost:9093'),
-    listeners(place, place.name, ',CONTROLLER://:9093'),
+    listeners(destination, destination.name, ',CONTROLLER://:9093'),
     replication(1, 1),
     logDirs,
   ].join('');
   return [
-    parts.headlessService(place, [broker], { peers: false }),
-    statefulSet(place, {
+    parts.headlessService(destination, [broker], { peers: false }),
+    statefulSet(destination, {
       component: undefined,
       replicas: '1',
       start: 0,
@@ -149,7 +151,7 @@ const variable = (name: string, value: string): string =>
   `            - name: ${name}\n              value: "${value}"\n`;
 
 /** Returns the variables for a broker's listeners. A variable must be defined before another one refers to it with `$(…)`. */
-function listeners({ domain }: Place, service: string, more = ''): string {
+function listeners({ domain }: Destination, service: string, more = ''): string {
   return [
     parts.fromField('POD_NAME', 'metadata.name'),
     parts.fromField('POD_NAMESPACE', 'metadata.namespace'),
@@ -188,7 +190,7 @@ interface KafkaSet {
   readonly memory: string;
 }
 
-function statefulSet(place: Place, set: KafkaSet): readonly Piece[] {
+function statefulSet(destination: Destination, set: KafkaSet): readonly Piece[] {
   const { component, replicas, start, ports, env, size, memory } = set;
   const suffix = component === undefined ? '' : `-${component}`;
   const several = replicas !== '1';
@@ -197,14 +199,14 @@ function statefulSet(place: Place, set: KafkaSet): readonly Piece[] {
       ? ''
       : `  # Ordinals are node IDs, and the controllers use 0, 1 and 2.\n  ordinals:\n    start: ${start}\n`;
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  replicas: ${replicas}
 ${ordinals}${several ? '  # Starts all pods at the same time, because none is ready before a majority has joined.\n  podManagementPolicy: Parallel\n' : ''}`,
     { component },
   )}      # Time to hand over partitions to other brokers.
       terminationGracePeriodSeconds: 120
       # No service links: the image would read their KAFKA_* variables as configuration.
-${parts.podSecurity(1000, 'appuser')}${several ? parts.spread(place.name, component) : ''}      containers:
+${parts.podSecurity(1000, 'appuser')}${several ? parts.spread(destination.name, component) : ''}      containers:
         - name: ${component ?? 'kafka'}
           image: apache/kafka:${stop('tag', '4.3.1')}
 ${parts.containerPorts(ports)}          env:
@@ -220,5 +222,5 @@ ${env}          startupProbe:
 ${parts.resources('500m', memory, component)}${parts.containerSecurity}          volumeMounts:
             - name: data
               mountPath: /var/lib/kafka/data
-${parts.claims(place.name + suffix, [{ name: 'data', size }])}`;
+${parts.claims(destination.name + suffix, [{ name: 'data', size }])}`;
 }

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, secretQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
 import { nameScalar } from './names.ts';
 import * as parts from './parts.ts';
 import { password } from './secrets.ts';
-import type { Place, RenderInput, System } from './system.ts';
+import type { Destination, RenderInput, System } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const ports = [{ name: 'mongodb', port: 27017 }];
@@ -18,7 +18,7 @@ export function mongodb(): System {
     title: 'MongoDB',
     description: l10n.t('Official image, standalone or as a replica set'),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'mongodb', 'mongodb'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'mongodb', 'mongodb'),
       {
         type: 'choice',
         id: 'replicas',
@@ -42,16 +42,16 @@ export function mongodb(): System {
       ...secretQuestions('username, password'),
     ],
     render(input) {
-      const { place, answer } = input;
+      const { destination, answer } = input;
       const topology = answer('replicas') as Topology;
       const isReplicaSet = topology === 'replicaSet';
       const keys = credentials(input, isReplicaSet);
       return [
         ...keys.objects,
-        parts.headlessService(place, ports, { peers: isReplicaSet }),
-        ...(isReplicaSet ? [parts.disruptionBudget(place)] : []),
-        statefulSet(place, topology, keys, answer('size')),
-        ...(isReplicaSet ? [initiate(place, keys.name)] : []),
+        parts.headlessService(destination, ports, { peers: isReplicaSet }),
+        ...(isReplicaSet ? [parts.disruptionBudget(destination)] : []),
+        statefulSet(destination, topology, keys, answer('size')),
+        ...(isReplicaSet ? [initiate(destination, keys.name)] : []),
       ];
     },
   };
@@ -76,16 +76,16 @@ const replicaSetArgs = `          args: ["--replSet", "rs0", "--keyFile", "/etc/
 `;
 
 function statefulSet(
-  place: Place,
+  destination: Destination,
   topology: Topology,
   credentials: parts.Credentials,
   size: string,
 ): readonly Piece[] {
-  const { name } = place;
+  const { name } = destination;
   const keys = credentials.name;
   const isReplicaSet = topology === 'replicaSet';
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`${topology === '3' ? independent : ''}  replicas: ${isReplicaSet ? '3' : stop('replicas', topology)}
 `,
     credentials,
@@ -152,14 +152,14 @@ function keyMount(keys: string): string {
 }
 
 /** Returns a Job that initiates the replica set. */
-function initiate(place: Place, keys: string): readonly Piece[] {
-  const { name, namespace } = place;
-  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${place.domain}:27017`;
+function initiate(destination: Destination, keys: string): readonly Piece[] {
+  const { name, namespace } = destination;
+  const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${destination.domain}:27017`;
   const members = [0, 1, 2].map((n) => `                  { _id: ${n}, host: "${host(n)}" },\n`).join('');
   return pieces`# Initiates the replica set if this hasn't been done yet.
 apiVersion: batch/v1
 kind: Job
-${parts.metadata(place, '-initiate')}spec:
+${parts.metadata(destination, '-initiate')}spec:
   backoffLimit: 20
   template:
     metadata:

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, secretQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
 import * as parts from './parts.ts';
 import { password } from './secrets.ts';
-import type { Place, RenderInput, System } from './system.ts';
+import type { Destination, RenderInput, System } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const ports = [{ name: 'mysql', port: 3306 }];
@@ -15,17 +15,17 @@ export function mysql(): System {
     title: 'MySQL',
     description: l10n.t('Official image, one server'),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'mysql', 'mysql'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'mysql', 'mysql'),
       sizeQuestion('10Gi'),
       ...secretQuestions('root-password, username, password, database'),
     ],
     render(input) {
-      const { place, answer, random } = input;
+      const { destination, answer, random } = input;
       const keys = credentials(input, password(random), password(random));
       return [
         ...keys.objects,
-        parts.headlessService(place, ports, { peers: false }),
-        statefulSet(place, keys, answer('size')),
+        parts.headlessService(destination, ports, { peers: false }),
+        statefulSet(destination, keys, answer('size')),
       ];
     },
   };
@@ -41,11 +41,15 @@ function credentials(input: RenderInput, root: string, user: string): parts.Cred
   });
 }
 
-function statefulSet(place: Place, credentials: parts.Credentials, size: string): readonly Piece[] {
-  const { name } = place;
+function statefulSet(
+  destination: Destination,
+  credentials: parts.Credentials,
+  size: string,
+): readonly Piece[] {
+  const { name } = destination;
   const keys = credentials.name;
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  # More replicas would be independent databases. For failover, use an operator such as MySQL Operator.
   replicas: 1
 `,

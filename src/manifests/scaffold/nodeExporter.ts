@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as agent from './agentParts.ts';
-import { placeQuestions } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 /** Prometheus node-exporter, based on prometheus-operator/kube-prometheus, manifests/nodeExporter-*. */
@@ -13,31 +13,31 @@ export function nodeExporter(): System {
     title: 'node-exporter',
     description: l10n.t('Prometheus metrics of each node: CPU, memory, disks and network'),
     questions: [
-      ...placeQuestions(['DaemonSet', 'Service'], 'node-exporter', 'monitoring'),
+      ...destinationQuestions(['DaemonSet', 'Service'], 'node-exporter', 'monitoring'),
       agent.nodesQuestion('every'),
     ],
-    render({ place, answer }) {
-      return [service(place), daemonSet(place, answer('nodes'))];
+    render({ destination, answer }) {
+      return [service(destination), daemonSet(destination, answer('nodes'))];
     },
   };
 }
 
-function service(place: Place): readonly Piece[] {
+function service(destination: Destination): readonly Piece[] {
   return pieces`# Headless, so that Prometheus discovers each pod.
 apiVersion: v1
 kind: Service
-${parts.metadata(place)}spec:
+${parts.metadata(destination)}spec:
   clusterIP: None
   selector:
-${parts.podLabels(place.name, undefined, 4)}  ports:
+${parts.podLabels(destination.name, undefined, 4)}  ports:
     - name: metrics
       port: 9100
       targetPort: metrics
 `;
 }
 
-function daemonSet(place: Place, nodes: string): readonly Piece[] {
-  return pieces`${agent.daemonSetHead(place)}      # Required to measure the node's network and processes.
+function daemonSet(destination: Destination, nodes: string): readonly Piece[] {
+  return pieces`${agent.daemonSetHead(destination)}      # Required to measure the node's network and processes.
       hostNetwork: true
       hostPID: true
       dnsPolicy: ClusterFirstWithHostNet

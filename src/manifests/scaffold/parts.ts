@@ -1,6 +1,6 @@
 import { namespaceScalar } from './common.ts';
 import { nameScalar } from './names.ts';
-import type { Objects, Place, RenderInput } from './system.ts';
+import type { Objects, Destination, RenderInput } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 // YAML fragments that most manifests share. Each fragment is already indented for the place where it is inserted.
@@ -10,7 +10,7 @@ export interface Port {
   readonly port: number;
 }
 
-export function metadata({ name, namespace }: Place, suffix = ''): readonly Piece[] {
+export function metadata({ name, namespace }: Destination, suffix = ''): readonly Piece[] {
   return pieces`metadata:
   name: ${nameScalar(name + suffix)}
   namespace: ${namespaceScalar(namespace)}
@@ -28,7 +28,7 @@ export function podLabels(name: string, component: string | undefined, indent: n
 
 /** Returns the headless Service that gives pods their DNS names. With `peers`, the names resolve even before the pods are ready. */
 export function headlessService(
-  place: Place,
+  destination: Destination,
   ports: readonly Port[],
   {
     suffix = '',
@@ -36,7 +36,7 @@ export function headlessService(
     peers = true,
   }: { readonly suffix?: string; readonly component?: string; readonly peers?: boolean } = {},
 ): readonly Piece[] {
-  const { name, namespace } = place;
+  const { name, namespace } = destination;
   const own = name + suffix;
   const unready = `  # Members must find each other before they are ready.
   publishNotReadyAddresses: true
@@ -44,20 +44,24 @@ export function headlessService(
   return pieces`# Gives each pod a stable DNS name, such as ${own}-0.${own}.${namespace}.svc.
 apiVersion: v1
 kind: Service
-${metadata(place, suffix)}spec:
+${metadata(destination, suffix)}spec:
   clusterIP: None
 ${peers ? unready : ''}  selector:
 ${podLabels(name, component, 4)}  ports:
 ${servicePorts(ports)}`;
 }
 
-export function clientService(place: Place, ports: readonly Port[], component?: string): readonly Piece[] {
+export function clientService(
+  destination: Destination,
+  ports: readonly Port[],
+  component?: string,
+): readonly Piece[] {
   return pieces`# For clients: forwards connections to any ready pod.
 apiVersion: v1
 kind: Service
-${metadata(place, '-client')}spec:
+${metadata(destination, '-client')}spec:
   selector:
-${podLabels(place.name, component, 4)}  ports:
+${podLabels(destination.name, component, 4)}  ports:
 ${servicePorts(ports)}`;
 }
 
@@ -85,7 +89,7 @@ export interface Credentials {
 
 /** Returns the Secret that the user chose in `secretQuestions`. `entries` maps each key to its YAML lines under `stringData`. */
 export function credentials(
-  { place, answer }: RenderInput,
+  { destination, answer }: RenderInput,
   suffix: string,
   entries: Readonly<Record<string, readonly Piece[]>>,
 ): Credentials {
@@ -102,10 +106,10 @@ export function credentials(
 # or External Secrets.
 apiVersion: v1
 kind: Secret
-${metadata(place, suffix)}type: Opaque
+${metadata(destination, suffix)}type: Opaque
 stringData:
 ${Object.values(entries).flat()}`;
-  return { name: place.name + suffix, objects: [secret], note: '' };
+  return { name: destination.name + suffix, objects: [secret], note: '' };
 }
 
 export function fromSecret(variable: string, secretName: string, key: string): string {
@@ -126,17 +130,17 @@ export function fromField(variable: string, path: string): string {
 }
 
 /** Returns a PodDisruptionBudget that keeps enough members available for a quorum. */
-export function disruptionBudget(place: Place, component?: string): readonly Piece[] {
+export function disruptionBudget(destination: Destination, component?: string): readonly Piece[] {
   return pieces`apiVersion: policy/v1
 kind: PodDisruptionBudget
-${metadata(place, component === undefined ? '' : `-${component}`)}spec:
+${metadata(destination, component === undefined ? '' : `-${component}`)}spec:
   # Node drains evict one member at a time.
   maxUnavailable: 1
   # Evicts a member that isn't ready only if all others are ready.
   unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels:
-${podLabels(place.name, component, 6)}`;
+${podLabels(destination.name, component, 6)}`;
 }
 
 export function spread(name: string, component?: string): string {
@@ -209,20 +213,20 @@ ${first ? '        # Uses the default StorageClass. Set storageClassName for ano
 
 /** Returns the beginning of a StatefulSet, up to the pod's `spec`. The `spec` parameter is inserted between `serviceName` and `selector`. */
 export function statefulSetHead(
-  place: Place,
+  destination: Destination,
   spec: readonly Piece[],
   { component, note = '' }: { readonly component?: string | undefined; readonly note?: string } = {},
 ): readonly Piece[] {
   const suffix = component === undefined ? '' : `-${component}`;
   return pieces`${note}apiVersion: apps/v1
 kind: StatefulSet
-${metadata(place, suffix)}spec:
-  serviceName: ${nameScalar(place.name + suffix)}
+${metadata(destination, suffix)}spec:
+  serviceName: ${nameScalar(destination.name + suffix)}
 ${spec}  selector:
     matchLabels:
-${podLabels(place.name, component, 6)}  template:
+${podLabels(destination.name, component, 6)}  template:
     metadata:
       labels:
-${podLabels(place.name, component, 8)}    spec:
+${podLabels(destination.name, component, 8)}    spec:
 `;
 }

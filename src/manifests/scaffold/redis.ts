@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, secretQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
 import * as parts from './parts.ts';
 import { password } from './secrets.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const ports = [{ name: 'redis', port: 6379 }];
@@ -15,30 +15,34 @@ export function redis(): System {
     title: 'Redis',
     description: l10n.t('Official image, one server with append-only persistence'),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'redis', 'redis'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'redis', 'redis'),
       sizeQuestion('5Gi'),
       ...secretQuestions('password'),
     ],
     render(input) {
-      const { place, answer, random } = input;
+      const { destination, answer, random } = input;
       const credentials = parts.credentials(input, '-credentials', {
         password: pieces`  # Restart the StatefulSet after a change.
   password: "${password(random)}"\n`,
       });
       return [
         ...credentials.objects,
-        parts.headlessService(place, ports, { peers: false }),
-        statefulSet(place, credentials, answer('size')),
+        parts.headlessService(destination, ports, { peers: false }),
+        statefulSet(destination, credentials, answer('size')),
       ];
     },
   };
 }
 
-function statefulSet(place: Place, credentials: parts.Credentials, size: string): readonly Piece[] {
-  const { name } = place;
+function statefulSet(
+  destination: Destination,
+  credentials: parts.Credentials,
+  size: string,
+): readonly Piece[] {
+  const { name } = destination;
   const keys = credentials.name;
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  # More replicas would be independent servers with separate data.
   replicas: 1
 `,

@@ -60,8 +60,8 @@ function objectsOf(system: System, answers: Answers, random: RandomBytes): Objec
     if (text === undefined) throw new Error(`${system.id} has no question ${id}`);
     return text;
   };
-  const place = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
-  return [...namespaceDocument(place.namespace), ...system.render({ place, random, answer })];
+  const destination = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
+  return [...namespaceDocument(destination.namespace), ...system.render({ destination, random, answer })];
 }
 
 function answerTo(question: Question, answers: Answers): string {

@@ -1,7 +1,7 @@
 import type { RandomBytes } from './secrets.ts';
 import type { Piece } from './template.ts';
 
-export interface Place {
+export interface Destination {
   readonly name: string;
   readonly namespace: string;
   /** The cluster's DNS domain. */
@@ -41,7 +41,7 @@ export type Question = TextQuestion | ChoiceQuestion;
 export type Objects = readonly (readonly Piece[])[];
 
 export interface RenderInput {
-  readonly place: Place;
+  readonly destination: Destination;
   readonly random: RandomBytes;
   readonly answer: (id: string) => string;
 }
@@ -52,7 +52,7 @@ export interface System {
   readonly kind: 'StatefulSet' | 'DaemonSet';
   readonly title: string;
   readonly description: string;
-  /** The questions to ask the user. They must include `placeQuestions`. */
+  /** The questions to ask the user. They must include `destinationQuestions`. */
   readonly questions: readonly Question[];
   /** Returns all objects except the Namespace. */
   render(input: RenderInput): Objects;

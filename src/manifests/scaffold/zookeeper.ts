@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { placeQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions, sizeQuestion } from './common.ts';
 import * as parts from './parts.ts';
-import type { System, Place } from './system.ts';
+import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 
 const client = { name: 'client', port: 2181 };
@@ -20,7 +20,7 @@ export function zookeeper(): System {
     title: 'ZooKeeper',
     description: l10n.t('Official image with three or five members'),
     questions: [
-      ...placeQuestions(['StatefulSet', 'Service'], 'zookeeper', 'zookeeper'),
+      ...destinationQuestions(['StatefulSet', 'Service'], 'zookeeper', 'zookeeper'),
       {
         type: 'choice',
         id: 'replicas',
@@ -33,28 +33,28 @@ export function zookeeper(): System {
       },
       sizeQuestion('5Gi'),
     ],
-    render({ place, answer }) {
+    render({ destination, answer }) {
       return [
-        parts.headlessService(place, ports),
-        parts.clientService(place, [client]),
-        parts.disruptionBudget(place),
-        statefulSet(place, Number(answer('replicas')), answer('size')),
+        parts.headlessService(destination, ports),
+        parts.clientService(destination, [client]),
+        parts.disruptionBudget(destination),
+        statefulSet(destination, Number(answer('replicas')), answer('size')),
       ];
     },
   };
 }
 
 /** Returns the lines of `ZOO_SERVERS`, such as `server.1=zookeeper-1.zookeeper…:2888:3888;2181`. */
-function servers({ name, namespace, domain }: Place, members: number): string {
+function servers({ name, namespace, domain }: Destination, members: number): string {
   const host = (id: number): string => `${name}-${id}.${name}.${namespace}.svc.${domain}`;
   const all = Array.from({ length: members }, (_, i) => `server.${i + 1}=${host(i + 1)}:2888:3888;2181`);
   return all.map((server) => `                ${server}\n`).join('');
 }
 
-function statefulSet(place: Place, members: number, size: string): readonly Piece[] {
-  const { name } = place;
+function statefulSet(destination: Destination, members: number, size: string): readonly Piece[] {
+  const { name } = destination;
   return pieces`${parts.statefulSetHead(
-    place,
+    destination,
     pieces`  # If you change this, change ZOO_SERVERS, too.
   replicas: ${members}
   # Member IDs start at 1.
@@ -70,7 +70,7 @@ ${parts.podSecurity(1000, 'zookeeper')}${parts.spread(name)}      containers:
 ${parts.containerPorts(ports)}          env:
 ${parts.fromField('ZOO_MY_ID', "metadata.labels['apps.kubernetes.io/pod-index']")}            - name: ZOO_SERVERS
               value: >-
-${servers(place, members)}            - name: ZOO_STANDALONE_ENABLED
+${servers(destination, members)}            - name: ZOO_STANDALONE_ENABLED
               value: "false"
             # Listens on all addresses, because a pod can't always resolve its own name when it starts.
             - name: ZOO_CFG_EXTRA

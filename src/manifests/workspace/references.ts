@@ -32,7 +32,7 @@ export function* namedObjects(
 ): Generator<NamedObject> {
   for (const { type, field, reference } of rows) {
     for (const { node } of typed(type)) {
-      for (const place of placesOf(node, field)) {
+      for (const place of membersOf(node, field)) {
         const name = stringAt(place.holder, place.field);
         const kind = kindOf(reference, stringAt(place.holder, 'kind'));
         if (name === undefined || name === '' || kind === undefined) continue;
@@ -47,7 +47,7 @@ export function* namedObjects(
 }
 
 /** Returns the location of each name in a field. A field holds the name either directly or in the `name` field of nested objects. */
-function placesOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
+function membersOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
   const value = node.byKey.get(field)?.value;
   if (value?.kind === 'scalar') return [{ holder: node, field }];
   const held = value?.kind === 'map' ? [value] : mapsAt(value).map(({ map }) => map);

@@ -13,7 +13,7 @@ import {
 } from './nodes.ts';
 import type { KubeObject, Manifest, ManifestDocument } from './parse.ts';
 
-export interface Place {
+export interface NodeAtOffset {
   readonly document: ManifestDocument;
   readonly object?: KubeObject;
   /** The innermost node at the offset. If the offset is in a key, this is the key's value. */
@@ -33,7 +33,7 @@ export function documentAt(manifest: Manifest, offset: number): ManifestDocument
 }
 
 /** Returns the innermost node at `offset`, along with its path and the enclosing object. Returns undefined between documents. */
-export function nodeAt(manifest: Manifest, offset: number): Place | undefined {
+export function nodeAt(manifest: Manifest, offset: number): NodeAtOffset | undefined {
   const document = documentAt(manifest, offset);
   if (!document?.root) return undefined;
   let node = document.root;

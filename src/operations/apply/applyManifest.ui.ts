@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus } from '../../host/notify.ts';
 import { listNames } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
@@ -35,7 +35,7 @@ const CLUSTER_WIDE: ReadonlySet<string> = new Set([
 ]);
 
 /** *Apply Manifest* validates the manifest with a dry run and applies it after confirmation. */
-export const applyManifest: MakeVerb = (deps) => ({
+export const applyManifest: MakeCommand = (deps) => ({
   id: 'kubesets.applyManifest',
   async run(...args) {
     const { worker } = deps;
@@ -148,7 +148,7 @@ function isImmutable(outcome: ApplyOutcome | undefined): boolean {
 
 /** Plans to re-create StatefulSets whose immutable fields change. @throws UserError for any other error in the manifests */
 async function planReplacements(
-  deps: VerbDeps,
+  deps: CommandDeps,
   where: Where,
   manifests: readonly OpenManifest[],
   tried: readonly ApplyOutcome[],
@@ -169,14 +169,14 @@ async function planReplacements(
 }
 
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
-async function checkReplacement({ worker }: VerbDeps, { set, manifest }: ReplacePlan): Promise<void> {
+async function checkReplacement({ worker }: CommandDeps, { set, manifest }: ReplacePlan): Promise<void> {
   await worker.request(requests.checkChange, { target: set, needs: replacePermissions(set) });
   await worker.request(requests.replaceSet, { set, manifest, dryRun: true });
 }
 
 /** @throws UserError (`cancelled`) unless the set was re-created */
 async function offerReplacement(
-  deps: VerbDeps,
+  deps: CommandDeps,
   { set, manifest, fields, changes, managers }: ReplacePlan,
 ): Promise<void> {
   const { spec } = JSON.parse(manifest) as { readonly spec: Record<string, unknown> };
@@ -219,7 +219,7 @@ async function offerReplacement(
 
 /** Applies the objects. After a failure, shows what was applied, and lets the user try the rest again. */
 async function applyUntilDone(
-  { worker }: VerbDeps,
+  { worker }: CommandDeps,
   where: Where,
   objects: readonly ManifestObject[],
   force: readonly boolean[],
@@ -292,7 +292,7 @@ async function askAboutConflicts(
 }
 
 async function agree(
-  deps: VerbDeps,
+  deps: CommandDeps,
   where: Where,
   manifests: readonly OpenManifest[],
   { tried, force, claims }: { tried: readonly ApplyOutcome[]; force: readonly boolean[]; claims: ClaimCheck },

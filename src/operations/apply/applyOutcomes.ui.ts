@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { CommandDeps } from '../../host/command.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
 import type { AffectedPods } from '../plan/protocol.ts';
@@ -9,7 +9,7 @@ import type { ApplyOutcome } from './protocol.ts';
 
 /** Shows the server's errors in the manifests. `outcomes` has one entry per object, in the order of the manifests. */
 export function showFindings(
-  deps: VerbDeps,
+  deps: CommandDeps,
   manifests: readonly OpenManifest[],
   outcomes: readonly ApplyOutcome[],
 ): void {

@@ -5,7 +5,7 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import type { Comparison } from './protocol.ts';
 
 /** The number of comparisons that are kept for open editors. */
-const KEEP = 10;
+const MAX_COMPARISONS = 10;
 
 export interface Difference {
   readonly object: ManifestObject;
@@ -36,7 +36,7 @@ export class DiffDocuments implements Disposable {
       return { object, sides };
     });
     this.#runs.push(run);
-    if (this.#runs.length > KEEP) this.#runs.shift();
+    if (this.#runs.length > MAX_COMPARISONS) this.#runs.shift();
     const [first] = pairs;
     if (first && pairs.length === 1) {
       await vscode.commands.executeCommand('vscode.diff', ...first.sides, title);

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify, withStatus } from '../../host/notify.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { requests, type Where } from '../../rpc/protocol.ts';
@@ -8,7 +8,7 @@ import { openManifests } from './manifestDocument.ui.ts';
 import type { ApplyOutcome } from './protocol.ts';
 
 /** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
-export const diffManifest: MakeVerb = (deps) => {
+export const diffManifest: MakeCommand = (deps) => {
   return {
     id: 'kubesets.diffManifest',
     async run(...args) {
@@ -40,7 +40,7 @@ export const diffManifest: MakeVerb = (deps) => {
 };
 
 export async function showDiff(
-  { worker, differences }: VerbDeps,
+  { worker, differences }: CommandDeps,
   where: Where,
   objects: readonly ManifestObject[],
 ): Promise<{ readonly outcomes: readonly ApplyOutcome[]; readonly differs: boolean }> {

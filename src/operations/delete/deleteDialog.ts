@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { compareNames, parseSlotName } from '../../state/objects/names.ts';
+import { compareNames, parsePodName } from '../../state/objects/names.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
 import type { DeletePlan } from './protocol.ts';
 
@@ -93,8 +93,8 @@ function namesText(names: readonly string[]): string {
   const runs: string[][] = [];
   for (const name of [...names].sort(compareNames)) {
     const run = runs.at(-1);
-    const last = parseSlotName(run?.at(-1) ?? '');
-    const next = parseSlotName(name);
+    const last = parsePodName(run?.at(-1) ?? '');
+    const next = parsePodName(name);
     if (run && last && next?.parent === last.parent && next.ordinal === last.ordinal + 1) run.push(name);
     else runs.push([name]);
   }

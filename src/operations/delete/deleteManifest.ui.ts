@@ -1,9 +1,9 @@
 import { deleteObjects } from './deleteObjects.ui.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
-export const deleteManifest: MakeVerb = (deps) => ({
+export const deleteManifest: MakeCommand = (deps) => ({
   id: 'kubesets.deleteManifest',
   async run(...args) {
     const manifests = await openManifests(args, deps.worker);

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { CommandDeps } from '../../host/command.ts';
 import { withProgress } from '../../host/notify.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { requests } from '../../rpc/protocol.ts';
-import type { TargetRef } from '../../state/objects/refs.ts';
+import type { ClusterRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ChangeAction } from '../plan/confirm.ui.ts';
 import { deleteDialog } from './deleteDialog.ts';
@@ -20,9 +20,9 @@ interface Alternative extends ChangeAction {
 
 /** Asks the user to confirm everything that will be deleted, then deletes the objects in order and waits until they are gone. */
 export async function deleteObjects(
-  deps: VerbDeps,
+  deps: CommandDeps,
   objects: readonly ManifestObject[],
-  options: { readonly target?: TargetRef; readonly alternative?: Alternative } = {},
+  options: { readonly target?: ClusterRef; readonly alternative?: Alternative } = {},
 ): Promise<void> {
   const { worker } = deps;
   const { target, alternative } = options;
@@ -64,7 +64,7 @@ export async function deleteObjects(
   });
 }
 
-async function run({ worker }: VerbDeps, plan: DeletePlan, claims: 'keep' | 'delete'): Promise<void> {
+async function run({ worker }: CommandDeps, plan: DeletePlan, claims: 'keep' | 'delete'): Promise<void> {
   const id = `delete-${++count}`;
   await withProgress(vscode.l10n.t('Deleting from {0}', plan.context), async (report, token) => {
     let done = 0;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { MakeVerb } from '../../host/command.ts';
-import { setOf, setPath, setTarget } from '../../host/pickers.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import type { MakeCommand } from '../../host/command.ts';
+import { setOf, setPath, selectedSet } from '../../host/pickers.ts';
+import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { requests } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
@@ -9,7 +9,7 @@ import type { Row } from '../../state/rows/rows.ts';
 import { deleteObjects } from './deleteObjects.ui.ts';
 
 /** *Delete* deletes the selected sets and retained volume claims. The user chooses whether to keep the claims or pods of a set. */
-export const deleteRows: MakeVerb = (deps) => ({
+export const deleteRows: MakeCommand = (deps) => ({
   id: 'kubesets.delete',
   async run(...args) {
     const { worker } = deps;
@@ -19,7 +19,7 @@ export const deleteRows: MakeVerb = (deps) => ({
     const sets =
       selected.length + claims.length > 0
         ? selected
-        : [await setTarget(worker, args[0], vscode.l10n.t('Delete'))];
+        : [await selectedSet(worker, args[0], vscode.l10n.t('Delete'))];
     const objects = [...sets.map(setObject), ...claims];
     const target = sets[0] ?? rows.find((row) => row.kind === 'claim');
     await deleteObjects(deps, objects, {
@@ -34,7 +34,7 @@ export const deleteRows: MakeVerb = (deps) => ({
               ),
               kubectl: sets.map((set) => ['-n', set.namespace, 'delete', setPath(set), '--cascade=orphan']),
               run: (dryRun) =>
-                forEachTarget(
+                forEachSelected(
                   sets,
                   ({ name }) => name,
                   (set) => worker.request(requests.orphanPods, { set, dryRun }),

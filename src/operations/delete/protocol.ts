@@ -38,5 +38,5 @@ export interface DeletePlan {
   readonly deletes: { readonly keep: readonly string[]; readonly delete: readonly string[] };
   readonly context: string;
   readonly server: string;
-  readonly targetId?: string;
+  readonly clusterId?: string;
 }

@@ -1,35 +1,35 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import { forEachTarget, rowsOf } from '../../host/selection.ts';
+import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
-import { targetRef } from '../../state/objects/refs.ts';
+import { clusterRef } from '../../state/objects/refs.ts';
 import type { NodeRow } from '../../state/rows/rows.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { kubectlText } from '../plan/kubectl.ui.ts';
 import type { Eviction } from './protocol.ts';
 
-export const cordonNode: MakeVerb = (deps) => ({
+export const cordonNode: MakeCommand = (deps) => ({
   id: 'kubesets.cordon',
   async run(...args) {
-    const nodes = await nodeTargets(deps, args, vscode.l10n.t('Cordon'), false);
+    const nodes = await selectedNodes(deps, args, vscode.l10n.t('Cordon'), false);
     await change(deps, nodes, true, nodes.length === 1 ? await preview(deps, nodes[0]) : []);
   },
 });
 
-export const uncordonNode: MakeVerb = (deps) => ({
+export const uncordonNode: MakeCommand = (deps) => ({
   id: 'kubesets.uncordon',
   run: async (...args) =>
-    change(deps, await nodeTargets(deps, args, vscode.l10n.t('Uncordon'), true), false, []),
+    change(deps, await selectedNodes(deps, args, vscode.l10n.t('Uncordon'), true), false, []),
 });
 
-export const previewDrain: MakeVerb = (deps) => ({
+export const previewDrain: MakeCommand = (deps) => ({
   id: 'kubesets.previewDrain',
   async run(arg) {
-    const [node] = await nodeTargets(deps, [arg], vscode.l10n.t('Preview Drain'));
+    const [node] = await selectedNodes(deps, [arg], vscode.l10n.t('Preview Drain'));
     const copy = vscode.l10n.t('Copy as kubectl');
     const answer = await showDialog({
       message: vscode.l10n.t('Drain preview for node {0}', node.name),
@@ -46,8 +46,8 @@ export const previewDrain: MakeVerb = (deps) => ({
 type Nodes = readonly [NodeRow, ...NodeRow[]];
 
 /** Returns the selected nodes, or else asks for one. `cordoned` limits the choice to nodes in this state. */
-async function nodeTargets(
-  { worker }: VerbDeps,
+async function selectedNodes(
+  { worker }: CommandDeps,
   [clicked, selected]: readonly unknown[],
   title: string,
   cordoned?: boolean,
@@ -58,7 +58,7 @@ async function nodeTargets(
     const nodes = all.filter(({ unschedulable }) => cordoned === undefined || unschedulable === cordoned);
     if (nodes.length > 0) return nodes.map((node) => ({ label: node.name, node }));
     throw new UserError({
-      code: 'no-such-place',
+      code: 'no-such-member',
       message: cordoned
         ? vscode.l10n.t('No nodes are cordoned.')
         : vscode.l10n.t('No nodes are schedulable.'),
@@ -68,12 +68,12 @@ async function nodeTargets(
 }
 
 function change(
-  deps: VerbDeps,
+  deps: CommandDeps,
   nodes: Nodes,
   unschedulable: boolean,
   drain: Dialog['detail'],
 ): Promise<void> {
-  const target = targetRef(nodes[0]);
+  const target = clusterRef(nodes[0]);
   const names = nodes.map(({ name }) => name);
   const [message, ...detail] = question(names, unschedulable);
   return confirmChange(deps, {
@@ -85,7 +85,7 @@ function change(
     needs: names.map((name) => ({ verb: 'patch', resource: 'nodes', name })),
     kubectl: [[unschedulable ? 'cordon' : 'uncordon', ...names]],
     run: (dryRun) =>
-      forEachTarget(
+      forEachSelected(
         nodes,
         ({ name }) => name,
         ({ name, uid }) =>
@@ -122,10 +122,10 @@ function question(names: readonly string[], unschedulable: boolean): readonly [s
 }
 
 async function preview(
-  { worker }: VerbDeps,
-  { context, targetId, name }: NodeRow,
+  { worker }: CommandDeps,
+  { context, clusterId, name }: NodeRow,
 ): Promise<readonly (string | readonly string[])[]> {
-  const target = { context, ...(targetId === undefined ? {} : { targetId }) };
+  const target = { context, ...(clusterId === undefined ? {} : { clusterId }) };
   const evictions = await withStatus(vscode.l10n.t('Checking the pods on {0}…', name), () =>
     worker.request(requests.drainPreview, { ...target, name }).catch((error: unknown) => {
       if (error instanceof UserError && error.code === 'forbidden') return undefined;
@@ -155,7 +155,7 @@ async function preview(
           shorten(evictions.map(label)),
         ),
     ...(blocked.length > 0
-      ? [[vscode.l10n.t("These pods can't be evicted at the moment:"), ...blocked.slice(0, MOST_LINES)]]
+      ? [[vscode.l10n.t("These pods can't be evicted at the moment:"), ...blocked.slice(0, MAX_LINES)]]
       : []),
     ...(unchecked.length > 0
       ? [
@@ -165,16 +165,16 @@ async function preview(
           ),
         ]
       : []),
-    ...(minorities.size > 0 ? [[...minorities].slice(0, MOST_LINES)] : []),
+    ...(minorities.size > 0 ? [[...minorities].slice(0, MAX_LINES)] : []),
   ];
 }
 
 /** The maximum number of lines to list in the dialog. More would push the buttons off the screen. */
-const MOST_LINES = 10;
+const MAX_LINES = 10;
 
 function shorten(names: readonly string[]): string {
-  const more = names.length - MOST_LINES;
-  const shown = names.slice(0, MOST_LINES).join(', ');
+  const more = names.length - MAX_LINES;
+  const shown = names.slice(0, MAX_LINES).join(', ');
   return more > 0 ? vscode.l10n.t('{0} and {1} more', shown, more) : shown;
 }
 

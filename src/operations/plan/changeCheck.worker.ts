@@ -4,16 +4,16 @@ import { readOnlyError } from '../../kube/api/api.ts';
 import { accessReview } from '../../kube/api/objects.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { requests } from '../../rpc/protocol.ts';
-import type { Answers } from '../../rpc/requestRouter.ts';
+import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 
 /** How long (ms) the result of a permission check is cached. */
-const REMEMBERED = 60_000;
+const CACHE_MS = 60_000;
 
 /** Checks whether an operation can be offered, before a command shows its dialog. */
-export function serveChangeCheck(answers: Answers, sessions: Sessions): void {
+export function serveChangeCheck(router: RequestRouter, sessions: Sessions): void {
   const known = new WeakMap<Session, Map<string, { readonly at: number; readonly allowed: boolean }>>();
   const isAllowed = async (session: Session, need: Permission, signal: AbortSignal): Promise<boolean> => {
     const { clock } = session.client;
@@ -21,12 +21,12 @@ export function serveChangeCheck(answers: Answers, sessions: Sessions): void {
     known.set(session, reviews);
     const key = JSON.stringify(need);
     const review = reviews.get(key);
-    if (review && clock.now() - review.at < REMEMBERED) return review.allowed;
+    if (review && clock.now() - review.at < CACHE_MS) return review.allowed;
     const { allowed } = await accessReview(session.client, need, signal);
     reviews.set(key, { at: clock.now(), allowed });
     return allowed;
   };
-  answers.on(requests.checkChange, async ({ target, needs }, signal) => {
+  router.on(requests.checkChange, async ({ target, needs }, signal) => {
     const session = await sessions.of(target);
     const { context } = session.target;
     if (sessions.isReadOnly(context)) throw readOnlyError(context.name);

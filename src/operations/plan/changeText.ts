@@ -3,7 +3,7 @@ import type { NameRange } from '../../state/objects/names.ts';
 import type { ObjectChange } from './protocol.ts';
 
 /** The maximum number of changes that are listed for an object. */
-const MOST = 4;
+const MAX_CHANGES = 4;
 
 /**
  * Describes changes on one line: `replicas 5 → 2: web-4, web-3, web-2 will be deleted, but volume claims are kept`.
@@ -11,7 +11,7 @@ const MOST = 4;
  */
 export function changeText(changes: readonly ObjectChange[], keepsVolumes = true): string {
   const fields = changes.filter((change) => change.is === 'field');
-  const shown = new Set(fields.slice(0, MOST));
+  const shown = new Set(fields.slice(0, MAX_CHANGES));
   const hidden = fields.length - shown.size;
   return [
     ...changes

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { CommandDeps } from '../../host/command.ts';
 import { listNames } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
-import { targetRef, type TargetRef } from '../../state/objects/refs.ts';
+import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
 import type { AffectedPods, TerminatingClaims } from './protocol.ts';
 
 /** The state of the claims of the pods that a change deletes or re-creates. */
@@ -18,14 +18,14 @@ export interface ClaimCheck {
 
 /** Asks the server whether claims of these pods are being deleted. @throws UserError if it can't be reached */
 export async function checkClaims(
-  { worker }: Pick<VerbDeps, 'worker'>,
-  target: TargetRef,
+  { worker }: Pick<CommandDeps, 'worker'>,
+  target: ClusterRef,
   pods: readonly AffectedPods[],
 ): Promise<ClaimCheck> {
   const read = async (): Promise<TerminatingClaims> =>
     pods.length === 0
       ? { names: [] }
-      : worker.request(requests.terminatingClaims, { target: targetRef(target), pods });
+      : worker.request(requests.terminatingClaims, { target: clusterRef(target), pods });
   const { names, error } = await read();
   const warning = [
     ...(names.length > 0 ? [lossText(names)] : []),

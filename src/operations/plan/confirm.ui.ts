@@ -1,20 +1,20 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import type { VerbDeps } from '../../host/command.ts';
+import type { CommandDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { requests } from '../../rpc/protocol.ts';
-import type { TargetRef } from '../../state/objects/refs.ts';
+import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { ClaimCheck } from './claimCheck.ui.ts';
 import { kubectlText, type KubectlCommand } from './kubectl.ui.ts';
 
-type Deps = Pick<VerbDeps, 'worker' | 'settings'>;
+type Deps = Pick<CommandDeps, 'worker' | 'settings'>;
 
 export interface Confirmation extends Dialog {
   /** The text that the user must type to confirm in a protected context. */
   readonly name: string;
-  readonly target: TargetRef;
+  readonly target: ClusterRef;
   /** The permissions that the change requires. */
   readonly needs?: readonly Permission[];
   /** Actions that change nothing. They don't require typing the name in a protected context. */

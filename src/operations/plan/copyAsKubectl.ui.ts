@@ -1,17 +1,17 @@
 import * as vscode from 'vscode';
-import type { MakeVerb } from '../../host/command.ts';
+import type { MakeCommand } from '../../host/command.ts';
 import { showStatus } from '../../host/notify.ts';
-import { setPath, setTarget } from '../../host/pickers.ts';
+import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { listNames, rowsOf } from '../../host/selection.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
-import type { SetRef, TargetRef } from '../../state/objects/refs.ts';
+import type { SetRef, ClusterRef } from '../../state/objects/refs.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import { kubectlText } from './kubectl.ui.ts';
 
 /** The details of a pod or set that are needed to build kubectl commands. */
 interface KubectlObject {
-  readonly target: TargetRef;
+  readonly target: ClusterRef;
   readonly namespace: string;
   /** The object as a kubectl argument, for example `pod/web-0`. */
   readonly path: string;
@@ -20,12 +20,12 @@ interface KubectlObject {
   readonly ports: readonly PortFacts[];
 }
 
-export const copyAsKubectl: MakeVerb = ({ worker, settings }) => ({
+export const copyAsKubectl: MakeCommand = ({ worker, settings }) => ({
   id: 'kubesets.copyAsKubectl',
   async run(clicked, selected) {
     const title = vscode.l10n.t('Copy as kubectl');
     const rows = rowsOf(clicked, selected).flatMap((row) => objectOf(row) ?? []);
-    const objects = rows.length > 0 ? rows : [setObject(await setTarget(worker, clicked, title), [])];
+    const objects = rows.length > 0 ? rows : [setObject(await selectedSet(worker, clicked, title), [])];
     const choices = kubectlChoices(objects).map(({ label, commands }) => {
       const lines = objects.map(({ target }, i) =>
         kubectlText([commands[i] ?? []], target, settings.cluster),
@@ -75,8 +75,8 @@ function objectOf(row: Row): KubectlObject | undefined {
     case 'statefulset':
     case 'daemonset':
       return setObject(row.set, row.ports);
-    case 'slot':
-    case 'place':
+    case 'ordinal':
+    case 'nodeMember':
     case 'nodePod': {
       if (!row.pod) return undefined;
       const { ref, containers, ports } = row.pod;

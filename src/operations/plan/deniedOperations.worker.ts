@@ -5,7 +5,7 @@ import { OPERATIONS, type Operation } from '../../rpc/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
 
 /** How long (ms) an answer is cached. */
-const REMEMBERED = 60_000;
+const CACHE_MS = 60_000;
 
 const statefulSets = { group: 'apps', resource: 'statefulsets' };
 const daemonSets = { group: 'apps', resource: 'daemonsets' };
@@ -64,7 +64,7 @@ export class DeniedOperations implements Disposable {
     this.#known.set(session, all);
     const now = session.client.clock.now();
     const before = all.get(namespace);
-    if (before && now - before.at < REMEMBERED) return;
+    if (before && now - before.at < CACHE_MS) return;
     const denied = before?.denied ?? [];
     all.set(namespace, { at: now, denied });
     const found = await deniedIn(session.client, namespace, this.#abort.signal);

@@ -12,7 +12,7 @@ const IGNORED = new Set([
 /** Annotations that only duplicate information from other fields. */
 const REPEATED =
   /^metadata\.annotations\.(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/)/;
-const LONGEST = 60;
+const MAX_VALUE_LENGTH = 60;
 
 /** Describes how an object changes. Consequences for pods come first. */
 export function explainChange(before: RawObject, after: RawObject): readonly ObjectChange[] {
@@ -90,5 +90,5 @@ function scalarText(value: unknown): string | undefined {
   if (value === undefined || value === null) return '';
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return undefined;
   const text = String(value);
-  return text.length > LONGEST ? undefined : text;
+  return text.length > MAX_VALUE_LENGTH ? undefined : text;
 }

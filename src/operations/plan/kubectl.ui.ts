@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import type { ClusterSettings } from '../../host/settings.ts';
-import type { TargetRef } from '../../state/objects/refs.ts';
+import type { ClusterRef } from '../../state/objects/refs.ts';
 
 /** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
 export type KubectlCommand = readonly (string | { readonly to: string })[];
@@ -9,7 +9,7 @@ export type KubectlCommand = readonly (string | { readonly to: string })[];
 /** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
 export function kubectlText(
   commands: readonly KubectlCommand[],
-  { context }: TargetRef,
+  { context }: ClusterRef,
   { kubeconfig }: Pick<ClusterSettings, 'kubeconfig'>,
 ): string {
   const name = /(pwsh|powershell|cmd)(\.exe)?$/i.exec(vscode.env.shell)?.[1]?.toLowerCase();

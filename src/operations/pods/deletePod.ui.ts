@@ -3,15 +3,15 @@ import { requests } from '../../rpc/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { deletions, podDeletions } from '../rollout/rollout.ui.ts';
-import { forEachTarget } from '../../host/selection.ts';
-import { podTargets, type PodTarget } from '../../host/pickers.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import { forEachSelected } from '../../host/selection.ts';
+import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
-export const deletePod: MakeVerb = ({ worker, settings }) => ({
+export const deletePod: MakeCommand = ({ worker, settings }) => ({
   id: 'kubesets.deletePod',
   async run(...args) {
-    const targets = await podTargets(worker, args, vscode.l10n.t('Delete Pod'));
+    const targets = await selectedPods(worker, args, vscode.l10n.t('Delete Pod'));
     const pods = targets.map(({ pod }) => pod.ref);
     const [first] = pods;
     if (!first) return;
@@ -35,7 +35,7 @@ export const deletePod: MakeVerb = ({ worker, settings }) => ({
         needs: podDeletions(pods),
         kubectl: deletions(pods),
         run: (dryRun) =>
-          forEachTarget(
+          forEachSelected(
             pods,
             ({ name }) => name,
             (pod) => worker.request(requests.deletePod, { pod, dryRun }),
@@ -45,16 +45,16 @@ export const deletePod: MakeVerb = ({ worker, settings }) => ({
   },
 });
 
-function consequences(targets: readonly PodTarget[], keepsVolumes: boolean): readonly string[] {
+function consequences(targets: readonly SelectedPod[], keepsVolumes: boolean): readonly string[] {
   const lines = new Set(targets.map((target) => consequence(target, targets, keepsVolumes)));
   lines.add(vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'));
   return [...lines].filter(Boolean);
 }
 
-function consequence(target: PodTarget, all: readonly PodTarget[], keepsVolumes: boolean): string {
+function consequence(target: SelectedPod, all: readonly SelectedPod[], keepsVolumes: boolean): string {
   const { set } = target;
   if (!set) return '';
-  const node = target.kind === 'place' ? target.node : (target.pod.node ?? '');
+  const node = target.kind === 'nodeMember' ? target.node : (target.pod.node ?? '');
   if (target.state === 'misscheduled') {
     return vscode.l10n.t(
       "The pod won't be re-created, because DaemonSet {1} excludes node {0}.",

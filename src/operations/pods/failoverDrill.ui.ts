@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { withProgress, type ReportProgress } from '../../host/notify.ts';
-import { setPath, setTarget } from '../../host/pickers.ts';
+import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { requests, type Recovery } from '../../rpc/protocol.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
@@ -14,12 +14,12 @@ import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { deletions } from '../rollout/rollout.ui.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
-export const failoverDrill: MakeVerb = (deps) => ({
+export const failoverDrill: MakeCommand = (deps) => ({
   id: 'kubesets.failoverDrill',
   async run(arg) {
     const { worker } = deps;
     const title = vscode.l10n.t('Run Failover Drill');
-    const set = await setTarget(worker, arg, title);
+    const set = await selectedSet(worker, arg, title);
     if (await worker.request(requests.checkChange, { target: set, needs: [] })) {
       throw new UserError({
         code: 'forbidden',
@@ -85,7 +85,7 @@ export function waitCommand(set: SetRef, pods: number): KubectlCommand {
 
 /** Replaces pods one after the other. Before each replacement, waits until all pods of the set are ready. */
 export async function replaceInTurn(
-  deps: VerbDeps,
+  deps: CommandDeps,
   title: string,
   set: SetRef,
   pods: readonly PodRef[],
@@ -110,7 +110,7 @@ export async function replaceInTurn(
 const POLL_INTERVAL = 500;
 
 async function untilReady(
-  { worker }: VerbDeps,
+  { worker }: CommandDeps,
   set: SetRef,
   report: ReportProgress,
   token: vscode.CancellationToken,
@@ -125,24 +125,24 @@ async function untilReady(
 }
 
 /** Lists the pods, the highest ordinal first. @throws UserError if one isn't ready */
-async function readyPods({ worker }: VerbDeps, set: SetRef): Promise<readonly PodRef[]> {
-  const { places } = await worker.request(requests.places, set);
-  const unready = places.find(({ state }) => state !== 'ready');
-  if (unready || places.length === 0) {
+async function readyPods({ worker }: CommandDeps, set: SetRef): Promise<readonly PodRef[]> {
+  const { members } = await worker.request(requests.members, set);
+  const unready = members.find(({ state }) => state !== 'ready');
+  if (unready || members.length === 0) {
     throw new UserError({
       code: 'invalid',
       message: vscode.l10n.t("{0} isn't ready.", unready ? present(unready).label : set.name),
       remedy: vscode.l10n.t('Wait until all pods of {0} are ready.', set.name),
     });
   }
-  return places.flatMap(({ pod }) => pod?.ref ?? []).reverse();
+  return members.flatMap(({ pod }) => pod?.ref ?? []).reverse();
 }
 
-export async function tryDeletion({ worker }: VerbDeps, pods: readonly PodRef[]): Promise<void> {
+export async function tryDeletion({ worker }: CommandDeps, pods: readonly PodRef[]): Promise<void> {
   for (const pod of pods) await worker.request(requests.deletePod, { pod, dryRun: true });
 }
 
-async function run(deps: VerbDeps, set: SetRef, pods: readonly PodRef[]): Promise<void> {
+async function run(deps: CommandDeps, set: SetRef, pods: readonly PodRef[]): Promise<void> {
   const date = new Date();
   const recoveries: Recovery[] = [];
   const title = vscode.l10n.t('Failover drill of {0}', set.name);

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showDialog } from '../../host/notify.ts';
-import { podTargets, type PodTarget } from '../../host/pickers.ts';
-import { forEachTarget } from '../../host/selection.ts';
+import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { PodNode } from '../nodes/protocol.ts';
@@ -12,11 +12,11 @@ import { confirmChange } from '../plan/confirm.ui.ts';
 import { podDeletions } from '../rollout/rollout.ui.ts';
 
 /** *Force Delete Pod*: removes pods from the API server without waiting for their nodes. Suggests a normal deletion if a node is ready. */
-export const forceDeletePod: MakeVerb = (deps) => ({
+export const forceDeletePod: MakeCommand = (deps) => ({
   id: 'kubesets.forceDeletePod',
   async run(...args) {
     const { worker } = deps;
-    const targets = await podTargets(worker, args, vscode.l10n.t('Force Delete Pod'));
+    const targets = await selectedPods(worker, args, vscode.l10n.t('Force Delete Pod'));
     const all = await Promise.all(
       targets.map(async (target) => {
         const { ref: pod } = target.pod;
@@ -54,7 +54,7 @@ export const forceDeletePod: MakeVerb = (deps) => ({
         ...['--force', '--grace-period=0'],
       ]),
       run: (dryRun) =>
-        forEachTarget(
+        forEachSelected(
           refs,
           ({ name }) => name,
           (ref) => worker.request(requests.deletePod, { pod: ref, force: true, dryRun }),
@@ -64,13 +64,13 @@ export const forceDeletePod: MakeVerb = (deps) => ({
 });
 
 interface PodOnNode {
-  readonly target: PodTarget;
+  readonly target: SelectedPod;
   readonly pod: PodRef;
   readonly node: PodNode;
 }
 
 /** If some pods are on ready nodes, asks whether to delete these pods normally. @throws `cancelled` */
-async function isNormalChosen(deps: VerbDeps, pods: readonly PodOnNode[]): Promise<boolean> {
+async function isNormalChosen(deps: CommandDeps, pods: readonly PodOnNode[]): Promise<boolean> {
   const normal = pods.filter(({ node }) => node.is === 'ready');
   const [first] = normal;
   if (!first) return false;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import { placeLabel } from '../../features/forward/member.worker.ts';
+import { memberLabel } from '../../features/forward/member.worker.ts';
 import type { Forwards } from '../../features/forward/registry.worker.ts';
 import { successor } from '../../features/logs/followMember.worker.ts';
 import type { RawObject } from '../../kube/api/list.ts';
@@ -203,11 +203,13 @@ class Waits {
 
   constructor(forwards: Forwards, { client }: Session, { meta, nodeName: node = '' }: Pod) {
     const { owner, name, namespace } = meta;
-    const place = owner?.kind === 'DaemonSet' ? placeLabel({ kind: 'node', set: owner.name, node }) : name;
+    const member = owner?.kind === 'DaemonSet' ? memberLabel({ kind: 'node', set: owner.name, node }) : name;
     this.#rows = () =>
       forwards
         .list()
-        .filter((row) => row.place === place && row.namespace === namespace && row.server === client.server);
+        .filter(
+          (row) => row.member === member && row.namespace === namespace && row.server === client.server,
+        );
     const rows = this.#rows();
     this.#connections = rows.length === 0 ? undefined : rows.reduce((sum, row) => sum + row.connections, 0);
     this.#subscription = forwards.onDidChange(() => {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
-import { setPermission, setTarget } from '../../host/pickers.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
+import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { requests } from '../../rpc/protocol.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
@@ -11,7 +11,7 @@ import { confirmChange, type Change } from '../plan/confirm.ui.ts';
 import type { SetSpec } from '../plan/protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
-export const holdRollout: MakeVerb = (deps) => ({
+export const holdRollout: MakeCommand = (deps) => ({
   id: 'kubesets.holdRollout',
   async run(arg) {
     const { set, spec, outdated } = await read(deps, arg, vscode.l10n.t('Hold Rollout'));
@@ -50,7 +50,7 @@ export const holdRollout: MakeVerb = (deps) => ({
 });
 
 /** *Continue Rollout*: updates only the next pod, or all remaining pods. */
-export const continueRollout: MakeVerb = (deps) => ({
+export const continueRollout: MakeCommand = (deps) => ({
   id: 'kubesets.continueRollout',
   async run(arg) {
     const title = vscode.l10n.t('Continue Rollout');
@@ -117,8 +117,8 @@ interface Rollout {
   readonly outdated: number | undefined;
 }
 
-async function read({ worker }: VerbDeps, arg: unknown, title: string): Promise<Rollout> {
-  const set = await setTarget(worker, arg, title, 'StatefulSet');
+async function read({ worker }: CommandDeps, arg: unknown, title: string): Promise<Rollout> {
+  const set = await selectedSet(worker, arg, title, 'StatefulSet');
   const [spec, [, ...older]] = await Promise.all([
     worker.request(requests.setSpec, { set }),
     worker.request(requests.revisions, { set }),
@@ -139,7 +139,7 @@ function podName({ name }: SetRef, { firstOrdinal }: SetSpec, offset: number): s
 }
 
 function change(
-  deps: VerbDeps,
+  deps: CommandDeps,
   set: SetRef,
   { partition: from, generation }: SetSpec,
   to: number,

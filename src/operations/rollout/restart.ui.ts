@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
-import { setPath, setTargets } from '../../host/pickers.ts';
-import { forEachTarget } from '../../host/selection.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
+import { setPath, selectedSets } from '../../host/pickers.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
 import { isAvailable } from '../../state/members/podState.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
@@ -11,11 +11,11 @@ import { confirmChange } from '../plan/confirm.ui.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from '../pods/failoverDrill.ui.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
 
-export const restartSet: MakeVerb = (deps) => ({
+export const restartSet: MakeCommand = (deps) => ({
   id: 'kubesets.restartSet',
   async run(...args) {
     const { worker } = deps;
-    const sets = await setTargets(worker, args, vscode.l10n.t('Restart'));
+    const sets = await selectedSets(worker, args, vscode.l10n.t('Restart'));
     const [first] = sets;
     const found = await Promise.all(
       sets.map(async (set) => ({ set, spec: await worker.request(requests.setSpec, { set }) })),
@@ -57,7 +57,7 @@ export const restartSet: MakeVerb = (deps) => ({
         ...deletions(spec.unready),
       ]),
       run: (dryRun) =>
-        forEachTarget(
+        forEachSelected(
           found,
           ({ set }) => set.name,
           ({ set, spec: { generation, unready } }) =>
@@ -68,24 +68,24 @@ export const restartSet: MakeVerb = (deps) => ({
 });
 
 /** With the update strategy OnDelete, the controller replaces only pods that are deleted. */
-async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
+async function restartOnDelete(deps: CommandDeps, set: SetRef): Promise<void> {
   const { worker } = deps;
-  const { places } = await worker.request(requests.places, set);
-  const found = places.flatMap((place) => {
-    const isReady = isAvailable(place) || place.reasons.some(({ code }) => code === 'settling');
-    return place.pod ? [{ pod: place.pod.ref, isReady }] : [];
+  const { members } = await worker.request(requests.members, set);
+  const found = members.flatMap((member) => {
+    const isReady = isAvailable(member) || member.reasons.some(({ code }) => code === 'settling');
+    return member.pod ? [{ pod: member.pod.ref, isReady }] : [];
   });
   const pods = found.map(({ pod }) => pod);
   if (pods.length === 0) {
     throw new UserError({
-      code: 'no-such-place',
+      code: 'no-such-member',
       message: vscode.l10n.t('{0} currently has no pod.', set.name),
     });
   }
   const unready = found.flatMap(({ pod, isReady }) => (isReady ? [] : [pod]));
   const ready = found.flatMap(({ pod, isReady }) => (isReady ? [pod] : [])).reverse();
   const failedNodes = new Set(
-    places.flatMap(({ pod, reasons }) =>
+    members.flatMap(({ pod, reasons }) =>
       reasons.some(({ code }) => code === 'nodeNotReady') ? (pod?.node ?? []) : [],
     ),
   );
@@ -124,8 +124,8 @@ async function restartOnDelete(deps: VerbDeps, set: SetRef): Promise<void> {
     needs: [{ verb: 'delete', resource: 'pods', namespace: set.namespace }],
     kubectl: [
       ...deletions(unready),
-      ...(unready.length > 0 && ready.length > 0 ? [waitCommand(set, places.length)] : []),
-      ...replacementCommands(set, ready, places.length),
+      ...(unready.length > 0 && ready.length > 0 ? [waitCommand(set, members.length)] : []),
+      ...replacementCommands(set, ready, members.length),
     ],
     run: async (dryRun) => {
       if (dryRun) return tryDeletion(deps, pods);

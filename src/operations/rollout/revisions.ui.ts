@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
 import { UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
-import { setPath, setTarget } from '../../host/pickers.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
+import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
 import { requests } from '../../rpc/protocol.ts';
@@ -14,7 +14,7 @@ import type { Revision } from './protocol.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
-export const showRevisions: MakeVerb = (deps) => ({
+export const showRevisions: MakeCommand = (deps) => ({
   id: 'kubesets.showRevisions',
   async run(arg) {
     const title = vscode.l10n.t('Show Revisions');
@@ -29,7 +29,7 @@ export const showRevisions: MakeVerb = (deps) => ({
   },
 });
 
-export const rollBack: MakeVerb = (deps) => ({
+export const rollBack: MakeCommand = (deps) => ({
   id: 'kubesets.rollBack',
   async run(arg) {
     const title = vscode.l10n.t('Roll Back');
@@ -77,11 +77,11 @@ export const rollBack: MakeVerb = (deps) => ({
 
 /** Returns the revisions of a set, the current one first. @throws UserError if there are none */
 async function read(
-  { worker }: VerbDeps,
+  { worker }: CommandDeps,
   arg: unknown,
   title: string,
 ): Promise<{ readonly set: SetRef; readonly revisions: readonly [Revision, ...Revision[]] }> {
-  const set = await setTarget(worker, arg, title);
+  const set = await selectedSet(worker, arg, title);
   const [current, ...earlier] = await worker.request(requests.revisions, { set });
   if (current) return { set, revisions: [current, ...earlier] };
   throw noRevisions(set);
@@ -112,7 +112,7 @@ async function pickRevision(
 }
 
 async function compare(
-  { differences }: VerbDeps,
+  { differences }: CommandDeps,
   { kind, namespace, name }: SetRef,
   before: Revision,
   after: Revision,

@@ -7,19 +7,19 @@ import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { rollBack } from './revisions.ui.ts';
 import { deletions } from './rollout.ui.ts';
-import { forEachTarget } from '../../host/selection.ts';
-import { setTarget } from '../../host/pickers.ts';
-import type { MakeVerb } from '../../host/command.ts';
+import { forEachSelected } from '../../host/selection.ts';
+import { selectedSet } from '../../host/pickers.ts';
+import type { MakeCommand } from '../../host/command.ts';
 
 /**
  * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them and never replace
  * them. If the new pod template itself doesn't work, offers to roll back instead.
  */
-export const unblockRollout: MakeVerb = (deps) => ({
+export const unblockRollout: MakeCommand = (deps) => ({
   id: 'kubesets.unblockRollout',
   async run(arg) {
     const { worker } = deps;
-    const set = await setTarget(worker, arg, vscode.l10n.t('Unblock Rollout'), 'StatefulSet');
+    const set = await selectedSet(worker, arg, vscode.l10n.t('Unblock Rollout'), 'StatefulSet');
     const blocked = await worker.request(requests.blockedRollout, { set });
     if (!blocked) {
       throw new UserError({
@@ -66,7 +66,7 @@ export const unblockRollout: MakeVerb = (deps) => ({
       needs: [{ verb: 'delete', resource: 'pods', namespace: set.namespace }],
       kubectl: deletions(pods),
       run: (dryRun) =>
-        forEachTarget(
+        forEachSelected(
           pods,
           ({ name }) => name,
           async (pod) => {

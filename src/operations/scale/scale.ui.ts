@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { MakeVerb } from '../../host/command.ts';
-import { setPermission, setTarget } from '../../host/pickers.ts';
+import type { MakeCommand } from '../../host/command.ts';
+import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
 import { requests } from '../../rpc/protocol.ts';
 import { claimBase } from '../../state/objects/names.ts';
@@ -10,10 +10,10 @@ import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import type { SetSpec } from '../plan/protocol.ts';
 
-export const scaleSet: MakeVerb = ({ worker, settings }) => ({
+export const scaleSet: MakeCommand = ({ worker, settings }) => ({
   id: 'kubesets.scaleSet',
   async run(arg) {
-    const set = await setTarget(worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
+    const set = await selectedSet(worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
     const spec = await worker.request(requests.setSpec, { set });
     const from = spec.pods;
     const text = await askText({

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
-import type { MakeVerb, VerbDeps } from '../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
 import { notify, withProgress, withStatus } from '../../host/notify.ts';
-import { setPermission, setTarget } from '../../host/pickers.ts';
+import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
 import type { Permission } from '../../kube/api/types.ts';
@@ -18,11 +18,11 @@ import type { Replacement } from './replacements.ui.ts';
  * *Grow Volumes*: grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its pods keep running.
  * After an interruption, the user can run the command again to continue.
  */
-export const growVolumes: MakeVerb = (deps) => ({
+export const growVolumes: MakeCommand = (deps) => ({
   id: 'kubesets.growVolumes',
   async run(arg) {
     const { worker } = deps;
-    const set = await setTarget(worker, arg, vscode.l10n.t('Grow Volumes'), 'StatefulSet');
+    const set = await selectedSet(worker, arg, vscode.l10n.t('Grow Volumes'), 'StatefulSet');
     const template = await pickTemplate(deps, set);
     const text = await askText({
       title: vscode.l10n.t('Grow Volumes of {0}', set.name),
@@ -69,12 +69,12 @@ interface Wanted {
 }
 
 /** Validates the new sizes on the server without changing anything. Planning already does this for the claims. */
-async function tryGrowth({ worker }: VerbDeps, wanted: Wanted): Promise<void> {
+async function tryGrowth({ worker }: CommandDeps, wanted: Wanted): Promise<void> {
   const { replaces, manifest } = await worker.request(requests.planGrow, wanted);
   if (replaces) await worker.request(requests.replaceSet, { set: wanted.set, manifest, dryRun: true });
 }
 
-async function grow(deps: VerbDeps, wanted: Wanted, { claims, replaces }: GrowPlan): Promise<void> {
+async function grow(deps: CommandDeps, wanted: Wanted, { claims, replaces }: GrowPlan): Promise<void> {
   const { worker } = deps;
   const { set, size } = wanted;
   await withProgress(vscode.l10n.t('Growing volumes of {0}', set.name), async (report, token) => {
@@ -103,7 +103,7 @@ async function grow(deps: VerbDeps, wanted: Wanted, { claims, replaces }: GrowPl
 }
 
 /** Re-creates a StatefulSet, but not its pods. Stores the definition until the set exists again. */
-export async function replaceSet(deps: VerbDeps, replacement: Replacement): Promise<void> {
+export async function replaceSet(deps: CommandDeps, replacement: Replacement): Promise<void> {
   const { worker, replacements } = deps;
   const isResumed = replacements.unfinished.some(({ set }) => set.uid === replacement.set.uid);
   await replacements.add(replacement);
@@ -127,13 +127,13 @@ function mayBeMissing(error: unknown, isResumed: boolean): boolean {
 }
 
 /** Offers to complete replacements that were interrupted, for example because the window was closed. */
-export function resumeReplacements(deps: VerbDeps): void {
+export function resumeReplacements(deps: CommandDeps): void {
   for (const replacement of deps.replacements.unfinished) {
     resume(deps, replacement).catch((error: unknown) => void showError(error, deps.log));
   }
 }
 
-async function resume(deps: VerbDeps, replacement: Replacement): Promise<void> {
+async function resume(deps: CommandDeps, replacement: Replacement): Promise<void> {
   const { name, namespace, context } = replacement.set;
   const again = vscode.l10n.t('Resume');
   const discard = vscode.l10n.t('Discard');
@@ -160,7 +160,7 @@ async function resume(deps: VerbDeps, replacement: Replacement): Promise<void> {
   await replaceSet(deps, replacement);
 }
 
-async function pickTemplate({ worker }: VerbDeps, set: SetRef): Promise<VolumeTemplate> {
+async function pickTemplate({ worker }: CommandDeps, set: SetRef): Promise<VolumeTemplate> {
   const templates = await worker.request(requests.volumeTemplates, { set });
   const [only, ...more] = templates;
   if (!only) {

@@ -14,7 +14,7 @@ import { orphanPods, readSet, setPath } from '../plan/sets.worker.ts';
 import { claimResources } from './planReplace.worker.ts';
 
 /** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
-const PATIENCE = 120_000;
+const RETRY_TIMEOUT_MS = 120_000;
 
 /**
  * Re-creates a StatefulSet from the manifest, to change fields that are immutable. Its pods and claims are kept, and the new set
@@ -93,7 +93,7 @@ async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): 
     } catch (error) {
       if (!isTransient(error)) throw isMissing ? missingError(set, error) : error;
     }
-    if (client.clock.now() - began > PATIENCE) {
+    if (client.clock.now() - began > RETRY_TIMEOUT_MS) {
       const code = 'timeout';
       const error = new UserError({ code, message: l10n.t('The API server took too long.') });
       throw isMissing ? missingError(set, error) : error;

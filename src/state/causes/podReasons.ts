@@ -1,7 +1,7 @@
 import type { Claim, Node, Pod } from '../objects/objects.ts';
 import { isOutage } from '../members/placement.ts';
 import { effectiveState, isAvailable, isNodeReady, type StateFacts } from '../members/podState.ts';
-import type { PlaceState, Reason } from '../rows/rows.ts';
+import type { MemberState, Reason } from '../rows/rows.ts';
 import { latestReason, type WarningsOf } from './warnings.ts';
 
 /** The objects that explain the state of a pod. */
@@ -84,7 +84,7 @@ function causes(pod: Pod, { state, reasons }: StateFacts, sources: PodSources): 
 }
 
 /** Returns whether events are needed to find the root cause. */
-export function needsEvents(state: PlaceState, reasons: readonly Reason[]): boolean {
+export function needsEvents(state: MemberState, reasons: readonly Reason[]): boolean {
   if (state === 'starting' || state === 'notReady') return !isAvailable({ state, reasons });
   return reasons.some(
     (reason) => reason.code === 'container' && (isPullWithoutCause(reason) || wasKilled(reason)),

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/errors.ts';
-import type { PlaceState, Reason } from '../rows/rows.ts';
+import type { MemberState, Reason } from '../rows/rows.ts';
 
-export function stateText(state: PlaceState): string {
+export function stateText(state: MemberState): string {
   switch (state) {
     case 'ready':
       return l10n.t('Ready');

@@ -1,25 +1,25 @@
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
-import { isOutage, place } from './placement.ts';
+import { isOutage, placementOn } from './placement.ts';
 import { explainPod, type PodSources } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';
-import type { PlaceState, Reason } from '../rows/rows.ts';
+import type { MemberState, Reason } from '../rows/rows.ts';
 import { creationFailure } from '../causes/warnings.ts';
 
 /** A node of a DaemonSet, with or without a pod. */
-export interface Place extends StateFacts {
+export interface NodeMember extends StateFacts {
   readonly node: string;
   readonly pod?: Pod;
 }
 
-export interface Coverage {
-  /** Sorted by state ({@link PLACE_ORDER}), then in the order of the given nodes. */
-  readonly places: readonly Place[];
+export interface NodeMembers {
+  /** Sorted by state ({@link MEMBER_ORDER}), then in the order of the given nodes. */
+  readonly members: readonly NodeMember[];
   /** Number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
   readonly eligible: number | undefined;
-  readonly counts: Readonly<Record<PlaceState, number>>;
+  readonly counts: Readonly<Record<MemberState, number>>;
 }
 
-export const PLACE_ORDER: readonly PlaceState[] = [
+export const MEMBER_ORDER: readonly MemberState[] = [
   'ready',
   'notReady',
   'failing',
@@ -34,7 +34,7 @@ export const PLACE_ORDER: readonly PlaceState[] = [
   'unknown',
 ];
 
-export interface CoverageSources extends PodSources {
+export interface NodeMemberSources extends PodSources {
   /** All nodes, sorted. If undefined, the result contains only nodes with pods. */
   readonly nodes: readonly Node[] | undefined;
   readonly pods: readonly Pod[];
@@ -42,12 +42,12 @@ export interface CoverageSources extends PodSources {
   readonly unlisted?: 'loading' | 'unknown' | undefined;
 }
 
-export function coverage(set: DaemonSet, sources: CoverageSources, now: number): Coverage {
+export function nodeMembers(set: DaemonSet, sources: NodeMemberSources, now: number): NodeMembers {
   const byNode = podsByNode(sources.pods);
-  const groups = Object.fromEntries(PLACE_ORDER.map((state) => [state, []])) as unknown as Groups;
+  const groups = Object.fromEntries(MEMBER_ORDER.map((state) => [state, []])) as unknown as Groups;
   let eligible = 0;
   for (const node of sources.nodes ?? []) {
-    const decision = place(set.placement, node);
+    const decision = placementOn(set.placement, node);
     const pod = byNode.get(node.meta.name);
     if (decision.shouldRun || (pod && isOutage(decision.reasons))) eligible += 1;
     byNode.delete(node.meta.name);
@@ -65,14 +65,14 @@ export function coverage(set: DaemonSet, sources: CoverageSources, now: number):
   }
   return {
     // `flatMap` is much slower for thousands of nodes.
-    places: ([] as Place[]).concat(...PLACE_ORDER.map((state) => groups[state])),
+    members: ([] as NodeMember[]).concat(...MEMBER_ORDER.map((state) => groups[state])),
     eligible: sources.nodes ? eligible : undefined,
-    counts: Object.fromEntries(PLACE_ORDER.map((state) => [state, groups[state].length])) as Counts,
+    counts: Object.fromEntries(MEMBER_ORDER.map((state) => [state, groups[state].length])) as Counts,
   };
 }
 
-type Groups = Record<PlaceState, Place[]>;
-type Counts = Record<PlaceState, number>;
+type Groups = Record<MemberState, NodeMember[]>;
+type Counts = Record<MemberState, number>;
 
 const NODE_GONE: Reason = { code: 'nodeGone' };
 
@@ -99,9 +99,9 @@ function onNode(
   set: DaemonSet,
   pod: Pod,
   exclusions: readonly Reason[],
-  sources: CoverageSources,
+  sources: NodeMemberSources,
   now: number,
-): Place {
+): NodeMember {
   const facts = explainPod(pod, set.minReadySeconds, sources, now, exclusions);
   return { node: pod.targetNode as string, pod, ...facts };
 }
@@ -110,7 +110,7 @@ function vacant(
   set: DaemonSet,
   node: Node,
   exclusions: readonly Reason[],
-  { warningsOf, pods, unlisted }: CoverageSources,
+  { warningsOf, pods, unlisted }: NodeMemberSources,
 ): StateFacts {
   if (exclusions.length > 0) return { state: 'excluded', reasons: exclusions };
   if (unlisted) return { state: unlisted, reasons: [] };

@@ -9,22 +9,22 @@ import { creationFailure } from '../causes/warnings.ts';
 const MAX_ORDINALS = 10_000;
 
 /** An ordinal of a StatefulSet, with or without a pod. */
-export interface Slot extends StateFacts {
+export interface OrdinalMember extends StateFacts {
   readonly ordinal: number;
   readonly name: string;
   readonly pod?: Pod;
 }
 
-export interface Slots {
+export interface OrdinalMembers {
   /** The ordinals of the set, ascending. See {@link MAX_ORDINALS}. */
-  readonly slots: readonly Slot[];
+  readonly ordinals: readonly OrdinalMember[];
   /** The pods whose ordinals are outside the set's range, in ascending order. */
-  readonly leftovers: readonly Slot[];
+  readonly leftovers: readonly OrdinalMember[];
   /** The claims whose ordinals are out of range, and that no pod of this set uses. Other pods may use them. */
   readonly retained: readonly Claim[];
 }
 
-export interface SlotSources extends PodSources {
+export interface OrdinalSources extends PodSources {
   readonly pods: readonly Pod[];
   /** Claims created from the set's templates, including those whose ordinals are out of range. */
   readonly claims: readonly Claim[];
@@ -36,19 +36,19 @@ export interface SlotSources extends PodSources {
  * Returns the state of each ordinal. Like the controller (pkg/controller/statefulset/stateful_set_control.go), it expects pods to
  * be created in ascending order. With OrderedReady, a pod is created only after all lower ones are available.
  */
-export function slots(set: StatefulSet, sources: SlotSources, now: number): Slots {
+export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: number): OrdinalMembers {
   const byOrdinal = podsByOrdinal(set, sources.pods);
-  const inRange: Slot[] = [];
-  let blocker: Slot | undefined;
+  const inRange: OrdinalMember[] = [];
+  let blocker: OrdinalMember | undefined;
   for (const ordinal of listedOrdinals(set, byOrdinal.keys())) {
     const name = podName(set.meta.name, ordinal);
     const pod = byOrdinal.get(ordinal);
     const facts = pod
       ? explainPod(pod, set.minReadySeconds, sources, now)
       : vacant(set, ordinal, blocker, sources);
-    const slot: Slot = { ordinal, name, ...facts, ...(pod ? { pod } : {}) };
-    if (!isAvailable(slot)) blocker ??= slot;
-    inRange.push(slot);
+    const member: OrdinalMember = { ordinal, name, ...facts, ...(pod ? { pod } : {}) };
+    if (!isAvailable(member)) blocker ??= member;
+    inRange.push(member);
   }
   const leftovers = [...byOrdinal]
     .filter(([ordinal]) => !isInRange(set, ordinal))
@@ -59,7 +59,7 @@ export function slots(set: StatefulSet, sources: SlotSources, now: number): Slot
       pod,
       ...explainPod(pod, set.minReadySeconds, sources, now),
     }));
-  return { slots: inRange, leftovers, retained: retained(set, sources) };
+  return { ordinals: inRange, leftovers, retained: retained(set, sources) };
 }
 
 function listedOrdinals(set: StatefulSet, existing: Iterable<number>): readonly number[] {
@@ -89,8 +89,8 @@ function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): ReadonlyMap<numb
 function vacant(
   set: StatefulSet,
   ordinal: number,
-  blocker: Slot | undefined,
-  sources: SlotSources,
+  blocker: OrdinalMember | undefined,
+  sources: OrdinalSources,
 ): StateFacts {
   if (sources.unlisted) return { state: sources.unlisted, reasons: [] };
   if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ code: 'setDeleting' }] };
@@ -116,7 +116,7 @@ function vacant(
   return { state: 'missing', reasons };
 }
 
-function retained(set: StatefulSet, sources: SlotSources): readonly Claim[] {
+function retained(set: StatefulSet, sources: OrdinalSources): readonly Claim[] {
   const used = new Set(sources.pods.flatMap((pod) => pod.claims));
   const found: { readonly claim: Claim; readonly ordinal: number }[] = [];
   const bases = set.claimTemplates.map((template) => claimBase(template.name, set.meta.name));

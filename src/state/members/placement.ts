@@ -53,7 +53,7 @@ export function allTolerations(spec: PlacementSpec): readonly Toleration[] {
  * Decides whether a DaemonSet runs on a node. Follows `NodeShouldRunDaemonPod` in pkg/controller/daemon/daemon_controller.go, which ignores
  * `spec.unschedulable`, conditions, resources and `PreferNoSchedule` taints.
  */
-export function place(spec: PlacementSpec, node: Node): Placement {
+export function placementOn(spec: PlacementSpec, node: Node): Placement {
   const reasons: Reason[] = [];
   if (spec.nodeName && spec.nodeName !== node.meta.name) {
     reasons.push({ code: 'nodeName', want: spec.nodeName });

@@ -1,6 +1,6 @@
-import type { ExcludedNodes, Landing, Listing } from '../objects/lookups.ts';
+import type { ExcludedNodes, PlacementPreview, Listing } from '../objects/lookups.ts';
 import type { Node, PlacementSpec } from '../objects/objects.ts';
-import { isOutage, place } from './placement.ts';
+import { isOutage, placementOn } from './placement.ts';
 import type { Reason } from '../rows/rows.ts';
 import { placementSpec } from '../objects/trim.ts';
 
@@ -8,12 +8,12 @@ const MAX_NAMES = 500;
 const MAX_GROUPS = 100;
 
 /** Returns the nodes on which a DaemonSet would run, and the reasons why other nodes are excluded. */
-export function landing(spec: PlacementSpec, nodes: readonly Node[]): Landing {
+export function placementPreview(spec: PlacementSpec, nodes: readonly Node[]): PlacementPreview {
   const reached: string[] = [];
   const groups = new Map<string, { readonly reasons: readonly Reason[]; readonly names: string[] }>();
   let notReady = 0;
   for (const node of nodes) {
-    const { shouldRun, reasons } = place(spec, node);
+    const { shouldRun, reasons } = placementOn(spec, node);
     const { name } = node.meta;
     if (shouldRun) {
       reached.push(name);

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { Landing } from '../objects/lookups.ts';
+import type { PlacementPreview } from '../objects/lookups.ts';
 import { reasonText } from '../causes/reasonText.ts';
 
 const MAX_REASONS = 2;
 
 /** For example `5 of 7 nodes · 2 excluded: Taint dedicated=db:NoSchedule not tolerated`. */
-export function landingText({ nodes, reaches, excluded }: Landing): string {
+export function placementText({ nodes, reaches, excluded }: PlacementPreview): string {
   const counted = l10n.t('{0} of {1} nodes', reaches, nodes);
   if (nodes === reaches) return counted;
   const first = excluded.items.flatMap(({ reasons }) => reasons.slice(0, 1).map(reasonText));

@@ -1,7 +1,7 @@
 import type { Phase } from '../../features/map/map.ts';
 import type { Node, Pod } from '../objects/objects.ts';
 import { nodeChangedAt, readySince, strandedSince } from './podState.ts';
-import type { PlaceState } from '../rows/rows.ts';
+import type { MemberState } from '../rows/rows.ts';
 
 interface PodVersion {
   readonly uid: string;
@@ -28,16 +28,16 @@ const MAX_PHASES = 60;
  * Pods are assumed to start within this time (ms). If a pod took longer to reach its current state, its previous state is recorded as
  * unknown.
  */
-const LONGEST_START = 10 * 60_000;
+const MAX_START_MS = 10 * 60_000;
 
 /**
  * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp, the time of observation is
  * more accurate.
  */
-const ROUNDING = 2_000;
+const ROUNDING_MS = 2_000;
 
 /** A change that is noticed more than this many ms late happened while the watch was interrupted. */
-const LATE = 10_000;
+const LATE_AFTER_MS = 10_000;
 
 /** Identifies pods by name, so that the history continues when a pod or its StatefulSet is re-created. */
 export function podKey(namespace: string, name: string): string {
@@ -64,7 +64,7 @@ export class PodHistory {
   }
 
   /** Records that an ordinal has no pod. */
-  vacant(key: string, state: PlaceState, now: number, before?: PodPhase): readonly Phase[] {
+  vacant(key: string, state: MemberState, now: number, before?: PodPhase): readonly Phase[] {
     const track = this.#tracks.get(key) ?? this.#start(key, before);
     if (track.isPaused) appendGap(track, now);
     track.pod = undefined;
@@ -107,7 +107,7 @@ export class PodHistory {
 
 export interface PodPhase {
   readonly pod: Pod;
-  readonly state: PlaceState;
+  readonly state: MemberState;
   readonly node?: Node | undefined;
 }
 
@@ -127,13 +127,13 @@ function appendChange(track: Track, current: PodPhase, now: number): void {
   const previous = track.phases.at(-1)?.state;
   const { transition = now } = versionOf(current);
   const hasFlipped = transition !== (track.pod?.transition ?? transition);
-  const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE;
+  const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE_AFTER_MS;
   const since = sinceNodeChange(track, current, now) ?? sinceOf(pod, state, isLate ? transition : now);
   const isMissed = track.isPaused
     ? hasFlipped || state !== previous
     : hasFlipped && previous === 'ready' && state === 'ready';
   if (isMissed) appendGap(track, since);
-  append(track, { state, since, ...placeOf(pod) });
+  append(track, { state, since, ...locationOf(pod) });
 }
 
 /** Returns when a pod's state began, if the failure or recovery of its node caused it. */
@@ -148,7 +148,7 @@ function appendPod(track: Track, current: PodPhase): void {
   const { created } = current.pod.meta;
   const last = track.phases.at(-1);
   // The end of the previous pod was noticed late or not at all.
-  if (last && (track.pod || last.since - created > LATE)) appendGap(track, created);
+  if (last && (track.pod || last.since - created > LATE_AFTER_MS)) appendGap(track, created);
   for (const phase of pastOf(current)) append(track, phase);
 }
 
@@ -157,7 +157,7 @@ function appendGap(track: Track, until: number): void {
   const earlier = track.phases.filter(({ since }) => since < until);
   const start = earlier.at(-1)?.since ?? until;
   // If the pod was seen after `until`, the watch was already behind.
-  const from = track.seen - until > LATE ? start : Math.max(start, track.seen);
+  const from = track.seen - until > LATE_AFTER_MS ? start : Math.max(start, track.seen);
   track.phases = earlier.filter(({ since }) => since < from);
   if (from < until) append(track, { state: 'unknown', since: from });
 }
@@ -165,28 +165,28 @@ function appendGap(track: Track, until: number): void {
 /** Derives the phases of a pod from its timestamps. */
 function pastOf({ pod, state, node }: PodPhase): readonly Phase[] {
   const { created } = pod.meta;
-  const place = placeOf(pod);
-  if (state === 'pending' || state === 'starting') return [{ state, since: created, ...place }];
+  const location = locationOf(pod);
+  if (state === 'pending' || state === 'starting') return [{ state, since: created, ...location }];
   const stranded = state === 'notReady' ? strandedSince(pod, node) : undefined;
   if (stranded !== undefined)
-    return [...pastOf({ pod, state: 'ready' }), { state, since: Math.max(created, stranded), ...place }];
+    return [...pastOf({ pod, state: 'ready' }), { state, since: Math.max(created, stranded), ...location }];
   const ready = pod.conditions.find(({ type }) => type === 'Ready');
   const since = Math.max(created, sinceOf(pod, state, ready?.since ?? created));
-  const first = since - created > LONGEST_START ? 'unknown' : 'starting';
+  const first = since - created > MAX_START_MS ? 'unknown' : 'starting';
   return [
     // The pod may have waited for a node during this phase.
     { state: first, since: created, revision: pod.revision },
-    { state, since, ...place },
+    { state, since, ...location },
   ];
 }
 
 /** Returns when a pod's state began. `seen` is the time when the change was noticed. */
-function sinceOf(pod: Pod, state: PlaceState, seen: number): number {
+function sinceOf(pod: Pod, state: MemberState, seen: number): number {
   const since = state === 'ready' ? readySince(pod) : state === 'terminating' ? pod.meta.deleting : undefined;
-  return since === undefined || seen - since < ROUNDING ? seen : since;
+  return since === undefined || seen - since < ROUNDING_MS ? seen : since;
 }
 
-function placeOf({ revision, nodeName }: Pod): Pick<Phase, 'revision' | 'node'> {
+function locationOf({ revision, nodeName }: Pod): Pick<Phase, 'revision' | 'node'> {
   return { revision, ...(nodeName === undefined ? {} : { node: nodeName }) };
 }
 

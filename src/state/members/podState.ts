@@ -1,11 +1,11 @@
 import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
 import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
-import { podRef, type TargetRef } from '../objects/refs.ts';
-import type { PlaceState, PodFacts, Reason } from '../rows/rows.ts';
+import { podRef, type ClusterRef } from '../objects/refs.ts';
+import type { MemberState, PodFacts, Reason } from '../rows/rows.ts';
 
 /** A state and the reasons for it. The root cause comes first. */
 export interface StateFacts {
-  readonly state: PlaceState;
+  readonly state: MemberState;
   readonly reasons: readonly Reason[];
 }
 
@@ -207,7 +207,7 @@ export function strandedSince(pod: Pod, node: Node | undefined): number | undefi
 }
 
 /** `updated` means that the pod was created from the latest template of its set. */
-export function podFacts(pod: Pod, target: TargetRef, updated: boolean): PodFacts {
+export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFacts {
   const { status, ready, total, restarts } = podStatus(pod);
   const since = readySince(pod);
   const { created, deleting } = pod.meta;

@@ -1,4 +1,4 @@
-import type { PlaceState } from '../rows/rows.ts';
+import type { MemberState } from '../rows/rows.ts';
 
 interface Deletion {
   readonly podUid: string;
@@ -21,7 +21,7 @@ export class Recreations {
     return this.#deletions.size > 0;
   }
 
-  changed(key: string, podUid: string, state: PlaceState, now: number): void {
+  changed(key: string, podUid: string, state: MemberState, now: number): void {
     const deletion = this.#deletions.get(key);
     if (state === 'terminating') {
       if (deletion?.podUid !== podUid) this.#begin(key, podUid, now);

@@ -1,7 +1,7 @@
 import type { StatefulSet } from '../objects/objects.ts';
 import { isAvailable } from './podState.ts';
 import type { RolloutBlocker } from '../rows/rows.ts';
-import type { Slot } from './ordinalMembers.ts';
+import type { OrdinalMember } from './ordinalMembers.ts';
 
 /**
  * A rolling update that can't continue (kubernetes/kubernetes#67250). With OrderedReady, the controller first waits for the
@@ -12,7 +12,7 @@ export interface BlockedRollout {
   /** Whether the first pod may still become ready. Probes fail while a program is starting. */
   readonly starting: boolean;
   /** The pods that the controller will wait for, in order. */
-  readonly pods: readonly Slot[];
+  readonly pods: readonly OrdinalMember[];
 }
 
 /**
@@ -21,18 +21,23 @@ export interface BlockedRollout {
  */
 export function blockedRollout(
   set: StatefulSet,
-  slots: readonly Slot[],
+  ordinals: readonly OrdinalMember[],
   now: number,
 ): BlockedRollout | undefined {
   const { status, meta, generation, updateStrategy } = set;
   if (updateStrategy !== 'RollingUpdate') return undefined;
   if (meta.deleting !== undefined || status.observedGeneration < generation) return undefined;
-  const first = firstAwaited(set, slots);
+  const first = firstAwaited(set, ordinals);
   if (!first || !isAwaited(first)) return undefined;
-  const isOutdated = ({ pod, ordinal }: Slot): boolean => pod?.revision !== targetRevision(set, ordinal);
+  const isOutdated = ({ pod, ordinal }: OrdinalMember): boolean =>
+    pod?.revision !== targetRevision(set, ordinal);
   const starting = isStarting(first, now);
   if (isOutdated(first))
-    return { by: 'outdated', starting, pods: slots.filter((slot) => isAwaited(slot) && isOutdated(slot)) };
+    return {
+      by: 'outdated',
+      starting,
+      pods: ordinals.filter((member) => isAwaited(member) && isOutdated(member)),
+    };
   const isNew =
     status.updateRevision !== status.currentRevision && first.pod?.revision === status.updateRevision;
   if (!isNew || (starting && now < firstFailedProbe(first))) return undefined;
@@ -43,8 +48,8 @@ export function blockedRollout(
  * Returns the pod that the controller is waiting for. With the Parallel policy, this is normally an updated pod. If maxUnavailable is set,
  * unready outdated pods can exhaust that budget and then never get replaced (kubernetes/kubernetes#137409).
  */
-function firstAwaited(set: StatefulSet, slots: readonly Slot[]): Slot | undefined {
-  const unready = slots.filter((slot) => !isAvailable(slot));
+function firstAwaited(set: StatefulSet, ordinals: readonly OrdinalMember[]): OrdinalMember | undefined {
+  const unready = ordinals.filter((member) => !isAvailable(member));
   if (set.podManagementPolicy !== 'Parallel') return unready[0];
   const { maxUnavailable: most = 1, replicas, status } = set;
   const budget = typeof most === 'number' ? most : Math.floor((parseInt(most) * replicas) / 100);
@@ -59,7 +64,7 @@ export function targetRevision({ start, partition, status }: StatefulSet, ordina
 }
 
 /** Returns whether the controller waits for the pod to become ready. Pods in phase Failed or Succeeded are re-created instead. */
-function isAwaited({ state, reasons, pod }: Slot): boolean {
+function isAwaited({ state, reasons, pod }: OrdinalMember): boolean {
   if (!pod || isAvailable({ state, reasons }) || state === 'terminating') return false;
   // The pod will be ready after minReadySeconds.
   if (reasons.some(({ code }) => code === 'settling')) return false;
@@ -67,7 +72,7 @@ function isAwaited({ state, reasons, pod }: Slot): boolean {
 }
 
 /** Returns whether a pod is still within the time allowed for scheduling and startup. */
-function isStarting({ state, reasons: [first] }: Slot, now: number): boolean {
+function isStarting({ state, reasons: [first] }: OrdinalMember, now: number): boolean {
   if (state !== 'starting' && state !== 'pending') return false;
   return first?.code === 'startingUp' ? now < first.probedAt : first === undefined;
 }
@@ -76,7 +81,7 @@ function isStarting({ state, reasons: [first] }: Slot, now: number): boolean {
 const FIRST_PROBE = 1000;
 
 /** Returns the deadline for the pod's first probe (ms since 1970). If the pod isn't ready by then, the probe has failed. */
-export function firstFailedProbe({ pod }: Slot): number {
+export function firstFailedProbe({ pod }: OrdinalMember): number {
   const times = pod?.containers.flatMap(({ probedFrom }) => probedFrom ?? []) ?? [];
   return times.length > 0 ? Math.min(...times) + FIRST_PROBE : Infinity;
 }

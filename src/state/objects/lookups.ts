@@ -16,10 +16,10 @@ export interface KindRef {
 export type KeyedKind = 'Secret' | 'ConfigMap';
 
 /** The keys of a Secret or ConfigMap, without values. */
-export type KnownKeys =
+export type ObjectKeys =
   { readonly exists: false } | { readonly exists: true; readonly keys: readonly string[] };
 
-export interface KnownLabel {
+export interface NodeLabel {
   readonly key: string;
   /** Number of nodes with this label. */
   readonly nodes: number;
@@ -28,7 +28,7 @@ export interface KnownLabel {
 }
 
 /** The nodes on which a DaemonSet would run. */
-export interface Landing {
+export interface PlacementPreview {
   /** Total number of nodes. */
   readonly nodes: number;
   /** Number of nodes that get a pod. */

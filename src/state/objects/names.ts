@@ -1,5 +1,5 @@
 /** The parts of `web-12` (parent `web`) or `data-web-12` (parent `data-web`). */
-export interface SlotName {
+export interface PodNameParts {
   readonly parent: string;
   readonly ordinal: number;
 }
@@ -14,7 +14,7 @@ export interface NameRange {
 // The controller parses ordinals as int32 (pkg/controller/statefulset/stateful_set_utils.go).
 const ORDINAL = /^(.+)-(\d{1,10})$/;
 
-export function parseSlotName(name: string): SlotName | undefined {
+export function parsePodName(name: string): PodNameParts | undefined {
   const match = ORDINAL.exec(name);
   if (!match) return undefined;
   const ordinal = Number(match[2]);
@@ -23,8 +23,8 @@ export function parseSlotName(name: string): SlotName | undefined {
 
 /** Returns the ordinal of pod `name`, or undefined if its name doesn't belong to the StatefulSet. */
 export function parseOrdinal(set: string, name: string): number | undefined {
-  const slot = parseSlotName(name);
-  return slot?.parent === set ? slot.ordinal : undefined;
+  const member = parsePodName(name);
+  return member?.parent === set ? member.ordinal : undefined;
 }
 
 export function podName(set: string, ordinal: number): string {

@@ -1,31 +1,31 @@
 import type { Pod, SetObject } from './objects.ts';
 
-export function targetRef({ context, targetId }: TargetRef): TargetRef {
-  return targetId === undefined ? { context } : { context, targetId };
+export function clusterRef({ context, clusterId }: ClusterRef): ClusterRef {
+  return clusterId === undefined ? { context } : { context, clusterId };
 }
 
-export function setRef(set: SetObject, target: TargetRef): SetRef {
+export function setRef(set: SetObject, target: ClusterRef): SetRef {
   const { uid, name, namespace } = set.meta;
-  return { kind: set.kind, ...targetRef(target), namespace, name, uid };
+  return { kind: set.kind, ...clusterRef(target), namespace, name, uid };
 }
 
-export function podRef(pod: Pod, target: TargetRef): PodRef {
+export function podRef(pod: Pod, target: ClusterRef): PodRef {
   const { uid, name, namespace } = pod.meta;
-  return { ...targetRef(target), namespace, name, uid };
+  return { ...clusterRef(target), namespace, name, uid };
 }
 
 /** Identifies a server and user. The context name isn't enough, because the kubeconfig may later use that name for another server. */
-export interface TargetRef {
+export interface ClusterRef {
   readonly context: string;
   /**
    * A fingerprint of the server and user, from `cluster/targetId.ts`. If undefined, each command looks up the context's current server and
    * user.
    */
-  readonly targetId?: string;
+  readonly clusterId?: string;
 }
 
 /** A StatefulSet or DaemonSet, identified by its UID. The names are for display and for API paths. */
-export interface SetRef extends TargetRef {
+export interface SetRef extends ClusterRef {
   readonly kind: 'StatefulSet' | 'DaemonSet';
   readonly namespace: string;
   readonly name: string;
@@ -33,12 +33,12 @@ export interface SetRef extends TargetRef {
 }
 
 /** The pod of a row. Commands send the UID as a precondition. */
-export interface PodRef extends TargetRef {
+export interface PodRef extends ClusterRef {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
 }
 
-export interface NodeRef extends TargetRef {
+export interface NodeRef extends ClusterRef {
   readonly name: string;
 }

@@ -13,7 +13,7 @@ export interface NearLimit {
   readonly used: number;
   readonly limit: number;
   /** The name of the pod. For a DaemonSet, the name of the pod's node. */
-  readonly place: string;
+  readonly member: string;
 }
 
 /** The resources that pods use, according to the cluster's metrics. */

@@ -2,40 +2,40 @@ import { isResolved, newestWarnings } from '../causes/warnings.ts';
 import { containerFailure, containerStatus, isUnhealthy } from '../members/podState.ts';
 import { claimName, compareNames } from '../objects/names.ts';
 import type { Claim, ClaimTemplate, Pod, StatefulSet, Warning } from '../objects/objects.ts';
-import { podRef, type TargetRef } from '../objects/refs.ts';
+import { podRef, type ClusterRef } from '../objects/refs.ts';
 import { formatKey } from './keys.ts';
 import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row, WarningRow } from './rows.ts';
-import { retainedClaims, slotsOf, unused } from './setRows.ts';
+import { retainedClaims, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
 
 const MAX_WARNINGS = 5;
 
-export interface SlotOfSet {
+export interface OrdinalOfSet {
   readonly set: StatefulSet;
   readonly ordinal: number;
 }
 
 /** Returns the rows below a pod: claims, unhealthy containers and the newest warnings. */
-export function detailRows(
+export function childRowsOfPod(
   parent: string,
-  slot: SlotOfSet | undefined,
+  member: OrdinalOfSet | undefined,
   pod: Pod | undefined,
   sources: RowSources,
 ): readonly Row[] {
-  const namespace = slot?.set.meta.namespace ?? pod?.meta.namespace ?? '';
-  const claims = claimRows(parent, namespace, claimsOf(slot, pod), sources);
+  const namespace = member?.set.meta.namespace ?? pod?.meta.namespace ?? '';
+  const claims = claimRows(parent, namespace, claimsOf(member, pod), sources);
   const containers = pod ? containerRows(parent, pod, sources.view) : [];
-  return [...claims, ...containers, ...warningRows(parent, slot?.set, pod, claims, sources)];
+  return [...claims, ...containers, ...warningRows(parent, member?.set, pod, claims, sources)];
 }
 
 /** Returns the claims that the pod mounts, and those defined by the set's claim templates. Some may not exist yet. */
 function claimsOf(
-  slot: SlotOfSet | undefined,
+  member: OrdinalOfSet | undefined,
   pod: Pod | undefined,
 ): ReadonlyMap<string, ClaimTemplate | undefined> {
   const claims = new Map<string, ClaimTemplate | undefined>();
-  if (slot) {
-    const { set, ordinal } = slot;
+  if (member) {
+    const { set, ordinal } = member;
     for (const template of set.claimTemplates) {
       claims.set(claimName(template.name, set.meta.name, ordinal), template);
     }
@@ -97,7 +97,9 @@ function missingClaim(
 }
 
 export function retainedRows(parent: string, set: StatefulSet, sources: RowSources): readonly ClaimRow[] {
-  return unused(slotsOf(set, sources).retained, sources).map((claim) => retainedRow(parent, claim, sources));
+  return unused(ordinalMembersOf(set, sources).retained, sources).map((claim) =>
+    retainedRow(parent, claim, sources),
+  );
 }
 
 /** Returns the row *Retained volumes* for the claims of deleted sets. */
@@ -122,7 +124,7 @@ function retainedRow(parent: string, claim: Claim, { view }: RowSources): ClaimR
   return { ...claimRow(parent, claim, view.context), retained: claim.meta.uid };
 }
 
-function containerRows(parent: string, pod: Pod, target: TargetRef): readonly ContainerRow[] {
+function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly ContainerRow[] {
   return pod.containers.filter(isUnhealthy).map((container) => ({
     kind: 'container',
     key: formatKey({ kind: 'container', parent, id: container.name }),

@@ -11,7 +11,7 @@ interface Facts {
 }
 
 export function forwardText(row: ForwardRow): RowText {
-  const label = `${row.place}:${row.remotePort} → ${addressText(row, String(row.localPort))}`;
+  const label = `${row.member}:${row.remotePort} → ${addressText(row, String(row.localPort))}`;
   const description = descriptionOf(row, statusText(row.state, row.connections));
   return {
     noun: l10n.t('Port forward'),
@@ -34,10 +34,10 @@ export function forwardText(row: ForwardRow): RowText {
 
 /** Summarizes a set's forwards and shows the worst of their states. */
 export function forwardSetText(row: ForwardSetRow): RowText {
-  const { forwards, place, remotePort, localPort } = row;
+  const { forwards, member, remotePort, localPort } = row;
   const [first] = forwards;
   const ports = first ? portsText(forwards.map((forward) => forward.localPort)) : String(localPort);
-  const label = `${place}:${remotePort} → ${first ? addressText(first, ports) : `localhost:${ports}`}`;
+  const label = `${member}:${remotePort} → ${first ? addressText(first, ports) : `localhost:${ports}`}`;
   const worst = (['closed', 'waiting', 'starting'] as const)
     .map((is) => forwards.filter(({ state }) => state.is === is))
     .find((some) => some.length > 0);

@@ -1,12 +1,12 @@
-import type { PlaceState } from './rows.ts';
+import type { MemberState } from './rows.ts';
 
 /** Sets and pods are identified by UID, because their names can be reused. */
 export type RowKey =
   | { readonly kind: 'namespace' | 'retained'; readonly context: string; readonly name: string }
   | { readonly kind: 'set'; readonly context: string; readonly uid: string }
-  | { readonly kind: 'slot'; readonly context: string; readonly uid: string; readonly ordinal: number }
-  | { readonly kind: 'place'; readonly context: string; readonly uid: string; readonly node: string }
-  | { readonly kind: 'fold'; readonly context: string; readonly uid: string; readonly of: PlaceState }
+  | { readonly kind: 'ordinal'; readonly context: string; readonly uid: string; readonly ordinal: number }
+  | { readonly kind: 'nodeMember'; readonly context: string; readonly uid: string; readonly node: string }
+  | { readonly kind: 'fold'; readonly context: string; readonly uid: string; readonly of: MemberState }
   | { readonly kind: 'group'; readonly context: string; readonly uid: string; readonly group: GroupName }
   | { readonly kind: 'node'; readonly context: string; readonly name: string }
   | { readonly kind: 'nodePod'; readonly context: string; readonly uid: string }
@@ -32,9 +32,9 @@ function partsOf(key: RowKey): readonly string[] {
     case 'set':
     case 'nodePod':
       return [key.kind, key.context, key.uid];
-    case 'slot':
+    case 'ordinal':
       return [key.kind, key.context, key.uid, String(key.ordinal)];
-    case 'place':
+    case 'nodeMember':
       return [key.kind, key.context, key.uid, key.node];
     case 'fold':
       return [key.kind, key.context, key.uid, key.of];
@@ -84,12 +84,12 @@ function pairKey(kind: string, a: string, b: string): RowKey | undefined {
 
 function tripleKey(kind: string, context: string, uid: string, last: string): RowKey | undefined {
   switch (kind) {
-    case 'slot':
+    case 'ordinal':
       return /^\d+$/.test(last) ? { kind, context, uid, ordinal: Number(last) } : undefined;
-    case 'place':
+    case 'nodeMember':
       return { kind, context, uid, node: last };
     case 'fold':
-      return { kind, context, uid, of: last as PlaceState };
+      return { kind, context, uid, of: last as MemberState };
     case 'group':
       return last === 'retainedVolumes' || last === 'leftoverPods'
         ? { kind, context, uid, group: last }

@@ -1,7 +1,7 @@
 import { terminatingClaim } from '../causes/podReasons.ts';
 import { isResolved } from '../causes/warnings.ts';
-import type { Coverage, Place } from '../members/nodeMembers.ts';
-import type { Slot, Slots } from '../members/ordinalMembers.ts';
+import type { NodeMembers, NodeMember } from '../members/nodeMembers.ts';
+import type { OrdinalMember, OrdinalMembers } from '../members/ordinalMembers.ts';
 import { podFacts } from '../members/podState.ts';
 import type { DaemonSet, Pod, SetObject, StatefulSet } from '../objects/objects.ts';
 import { setRef, type SetRef } from '../objects/refs.ts';
@@ -11,16 +11,16 @@ import {
   WORST_FIRST,
   type FoldRow,
   type GroupRow,
-  type PlaceRow,
-  type PlaceState,
+  type NodeMemberRow,
+  type MemberState,
   type Row,
-  type SlotRow,
+  type OrdinalRow,
 } from './rows.ts';
-import { coverageOf, setKey, slotsOf, unused } from './setRows.ts';
+import { nodeMembersOf, setKey, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
 
 /** If a set has more pods than this, its pods are grouped into one row per state. */
-const MAX_PLACES = 200;
+const MAX_UNFOLDED_MEMBERS = 200;
 
 export function isUpdated(set: SetObject, pod: Pod): boolean {
   if (set.kind === 'StatefulSet') return pod.revision === set.status.updateRevision;
@@ -28,18 +28,18 @@ export function isUpdated(set: SetObject, pod: Pod): boolean {
   return pod.meta.labels['pod-template-generation'] === set.templateGeneration;
 }
 
-export function placeRows(set: SetObject, sources: RowSources): readonly Row[] {
-  return set.kind === 'StatefulSet' ? slotChildren(set, sources) : nodeChildren(set, sources);
+export function memberRows(set: SetObject, sources: RowSources): readonly Row[] {
+  return set.kind === 'StatefulSet' ? ordinalChildren(set, sources) : nodeChildren(set, sources);
 }
 
-function slotChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
+function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
-  const found = slotsOf(set, sources);
-  const places = isFolded(found.slots.length)
-    ? foldRows(ref, countStates(found.slots))
-    : found.slots.map((slot) => slotRow(set, ref, slot, sources));
+  const found = ordinalMembersOf(set, sources);
+  const members = isFolded(found.ordinals.length)
+    ? foldRows(ref, countStates(found.ordinals))
+    : found.ordinals.map((atOrdinal) => ordinalRow(set, ref, atOrdinal, sources));
   return [
-    ...places,
+    ...members,
     ...groupRow(ref, 'retainedVolumes', unused(found.retained, sources).length),
     ...groupRow(ref, 'leftoverPods', found.leftovers.length),
   ];
@@ -47,130 +47,141 @@ function slotChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
 
 function nodeChildren(set: DaemonSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
-  const { places, counts } = coverageOf(set, sources);
+  const { members, counts } = nodeMembersOf(set, sources);
   const problem = problemRow(sources, setKey(ref), 'nodes');
-  if (isFolded(places.length - counts.excluded)) return [...foldRows(ref, counts), ...problem];
-  const shown = places.filter((place) => place.state !== 'excluded');
+  if (isFolded(members.length - counts.excluded)) return [...foldRows(ref, counts), ...problem];
+  const shown = members.filter((member) => member.state !== 'excluded');
   return [
-    ...shown.map((place) => placeRow(set, ref, place, sources)),
+    ...shown.map((member) => nodeMemberRow(set, ref, member, sources)),
     ...foldRows(ref, { excluded: counts.excluded }),
     ...problem,
   ];
 }
 
-function isFolded(places: number): boolean {
-  return places > MAX_PLACES;
+function isFolded(members: number): boolean {
+  return members > MAX_UNFOLDED_MEMBERS;
 }
 
 export function foldedRows(
   set: SetObject,
-  of: PlaceState,
+  of: MemberState,
   sources: RowSources,
-): readonly (SlotRow | PlaceRow)[] {
-  return allPlaceRows(set, sources, (facts) => facts.state === of);
+): readonly (OrdinalRow | NodeMemberRow)[] {
+  return allMemberRows(set, sources, (facts) => facts.state === of);
 }
 
 /** Returns a row for each of a set's ordinals or nodes, for use in quick picks. Omits excluded nodes. */
-export function everyPlaceRow(set: SetObject, sources: RowSources): readonly (SlotRow | PlaceRow)[] {
-  return allPlaceRows(set, sources, (facts) => facts.state !== 'excluded');
+export function everyMemberRow(set: SetObject, sources: RowSources): readonly (OrdinalRow | NodeMemberRow)[] {
+  return allMemberRows(set, sources, (facts) => facts.state !== 'excluded');
 }
 
-function allPlaceRows(
+function allMemberRows(
   set: SetObject,
   sources: RowSources,
-  wanted: (facts: Slot | Place) => boolean,
-): readonly (SlotRow | PlaceRow)[] {
+  wanted: (facts: OrdinalMember | NodeMember) => boolean,
+): readonly (OrdinalRow | NodeMemberRow)[] {
   const ref = setRef(set, sources.view);
   return set.kind === 'StatefulSet'
-    ? slotsOf(set, sources)
-        .slots.filter(wanted)
-        .map((slot) => slotRow(set, ref, slot, sources))
-    : coverageOf(set, sources)
-        .places.filter(wanted)
-        .map((place) => placeRow(set, ref, place, sources));
+    ? ordinalMembersOf(set, sources)
+        .ordinals.filter(wanted)
+        .map((atOrdinal) => ordinalRow(set, ref, atOrdinal, sources))
+    : nodeMembersOf(set, sources)
+        .members.filter(wanted)
+        .map((member) => nodeMemberRow(set, ref, member, sources));
 }
 
-export function leftoverRows(set: StatefulSet, sources: RowSources): readonly SlotRow[] {
+export function leftoverRows(set: StatefulSet, sources: RowSources): readonly OrdinalRow[] {
   const ref = setRef(set, sources.view);
-  return slotsOf(set, sources).leftovers.map((slot) => slotRow(set, ref, slot, sources));
+  return ordinalMembersOf(set, sources).leftovers.map((atOrdinal) =>
+    ordinalRow(set, ref, atOrdinal, sources),
+  );
 }
 
 /** Returns the key of the row that contains an ordinal or a node. */
-export function placeParent(set: SetObject, place: number | string, sources: RowSources): string | undefined {
+export function memberParent(
+  set: SetObject,
+  member: number | string,
+  sources: RowSources,
+): string | undefined {
   const ref = setRef(set, sources.view);
   const { context, uid } = ref;
-  const fold = (of: PlaceState): string => formatKey({ kind: 'fold', context, uid, of });
+  const fold = (of: MemberState): string => formatKey({ kind: 'fold', context, uid, of });
   if (set.kind === 'StatefulSet') {
-    const found: Slots = slotsOf(set, sources);
-    const slot = found.slots.find((s) => s.ordinal === place);
-    if (slot) return isFolded(found.slots.length) ? fold(slot.state) : setKey(ref);
-    const left = found.leftovers.some((s) => s.ordinal === place);
+    const found: OrdinalMembers = ordinalMembersOf(set, sources);
+    const atOrdinal = found.ordinals.find((s) => s.ordinal === member);
+    if (atOrdinal) return isFolded(found.ordinals.length) ? fold(atOrdinal.state) : setKey(ref);
+    const left = found.leftovers.some((s) => s.ordinal === member);
     return left ? formatKey({ kind: 'group', context, uid, group: 'leftoverPods' }) : undefined;
   }
-  const { places, counts }: Coverage = coverageOf(set, sources);
-  const found = places.find((p) => p.node === place);
+  const { members, counts }: NodeMembers = nodeMembersOf(set, sources);
+  const found = members.find((p) => p.node === member);
   if (!found) return undefined;
-  const folded = found.state === 'excluded' || isFolded(places.length - counts.excluded);
+  const folded = found.state === 'excluded' || isFolded(members.length - counts.excluded);
   return folded ? fold(found.state) : setKey(ref);
 }
 
-function slotRow(set: StatefulSet, ref: SetRef, slot: Slot, sources: RowSources): SlotRow {
-  const key = formatKey({ kind: 'slot', context: ref.context, uid: ref.uid, ordinal: slot.ordinal });
+function ordinalRow(
+  set: StatefulSet,
+  ref: SetRef,
+  atOrdinal: OrdinalMember,
+  sources: RowSources,
+): OrdinalRow {
+  const key = formatKey({ kind: 'ordinal', context: ref.context, uid: ref.uid, ordinal: atOrdinal.ordinal });
   return {
-    kind: 'slot',
+    kind: 'ordinal',
     key,
-    expandable: set.claimTemplates.length > 0 || hasDetails(slot, sources),
+    expandable: set.claimTemplates.length > 0 || hasDetails(atOrdinal, sources),
     set: ref,
-    ordinal: slot.ordinal,
-    name: slot.name,
-    state: slot.state,
-    reasons: slot.reasons,
-    ...podAndPorts(set, slot.pod, ref),
-    ...terminatingClaim([slot], sources.view),
+    ordinal: atOrdinal.ordinal,
+    name: atOrdinal.name,
+    state: atOrdinal.state,
+    reasons: atOrdinal.reasons,
+    ...podAndPorts(set, atOrdinal.pod, ref),
+    ...terminatingClaim([atOrdinal], sources.view),
     ...recreation(key, sources),
   };
 }
 
-function placeRow(set: DaemonSet, ref: SetRef, place: Place, sources: RowSources): PlaceRow {
-  const key = formatKey({ kind: 'place', context: ref.context, uid: ref.uid, node: place.node });
+function nodeMemberRow(set: DaemonSet, ref: SetRef, member: NodeMember, sources: RowSources): NodeMemberRow {
+  const key = formatKey({ kind: 'nodeMember', context: ref.context, uid: ref.uid, node: member.node });
   return {
-    kind: 'place',
+    kind: 'nodeMember',
     key,
-    expandable: hasDetails(place, sources),
+    expandable: hasDetails(member, sources),
     set: ref,
-    node: place.node,
-    state: place.state,
-    reasons: place.reasons,
-    ...podAndPorts(set, place.pod, ref),
-    ...terminatingClaim([place], sources.view),
+    node: member.node,
+    state: member.state,
+    reasons: member.reasons,
+    ...podAndPorts(set, member.pod, ref),
+    ...terminatingClaim([member], sources.view),
     ...recreation(key, sources),
   };
 }
 
-function podAndPorts(set: SetObject, pod: Pod | undefined, ref: SetRef): Pick<SlotRow, 'pod' | 'ports'> {
+function podAndPorts(set: SetObject, pod: Pod | undefined, ref: SetRef): Pick<OrdinalRow, 'pod' | 'ports'> {
   if (!pod) return { ports: set.ports };
   return { pod: podFacts(pod, ref, isUpdated(set, pod)), ports: pod.ports };
 }
 
-function recreation(key: string, sources: RowSources): Pick<SlotRow, 'recreatedIn'> {
+function recreation(key: string, sources: RowSources): Pick<OrdinalRow, 'recreatedIn'> {
   const ms = sources.recreatedIn?.(key);
   return ms === undefined ? {} : { recreatedIn: ms };
 }
 
 /** Returns whether a pod's row can be expanded. Always true for an unready pod, because events are loaded only on expansion. */
-function hasDetails({ pod, state }: Slot | Place, { view }: RowSources): boolean {
+function hasDetails({ pod, state }: OrdinalMember | NodeMember, { view }: RowSources): boolean {
   if (!pod) return false;
   if (state !== 'ready' || pod.claims.length > 0) return true;
   return view.warningsOf(pod.meta.uid).some((warning) => !isResolved(warning, pod));
 }
 
-function countStates(found: readonly Slot[]): Partial<Record<PlaceState, number>> {
-  const counts: Partial<Record<PlaceState, number>> = {};
+function countStates(found: readonly OrdinalMember[]): Partial<Record<MemberState, number>> {
+  const counts: Partial<Record<MemberState, number>> = {};
   for (const { state } of found) counts[state] = (counts[state] ?? 0) + 1;
   return counts;
 }
 
-function foldRows(set: SetRef, counts: Partial<Record<PlaceState, number>>): readonly FoldRow[] {
+function foldRows(set: SetRef, counts: Partial<Record<MemberState, number>>): readonly FoldRow[] {
   return WORST_FIRST.flatMap((of) => {
     const count = counts[of] ?? 0;
     if (count === 0) return [];

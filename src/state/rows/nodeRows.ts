@@ -2,12 +2,12 @@ import { problemRow } from './childRows.ts';
 import { formatKey } from './keys.ts';
 import { compareNames, parseOrdinal } from '../objects/names.ts';
 import type { Node, Pod, SetObject } from '../objects/objects.ts';
-import { place } from '../members/placement.ts';
+import { placementOn } from '../members/placement.ts';
 import { isUpdated } from './memberRows.ts';
 import { explainPod, terminatingClaim } from '../causes/podReasons.ts';
 import { isNodeReady, podFacts, type StateFacts } from '../members/podState.ts';
 import type { NodePodRow, NodeRow, ProblemRow } from './rows.ts';
-import { setRef, targetRef } from '../objects/refs.ts';
+import { setRef, clusterRef } from '../objects/refs.ts';
 import { expectStateChange, podSources } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
 
@@ -31,7 +31,7 @@ function newNodeRow(node: Node, { view, unlisted }: RowSources): NodeRow {
     kind: 'node',
     key: formatKey({ kind: 'node', context: view.context, name }),
     expandable: pods > 0,
-    ...targetRef(view),
+    ...clusterRef(view),
     name,
     uid: node.meta.uid,
     ready: isNodeReady(node),
@@ -75,6 +75,6 @@ function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): 
 /** Returns the state of a pod. Works even if its set hasn't been listed. */
 export function podStateOnNode(pod: Pod, set: SetObject | undefined, { view, now }: RowSources): StateFacts {
   const node = view.node(pod.targetNode ?? '');
-  const exclusions = set?.kind === 'DaemonSet' && node ? place(set.placement, node).reasons : [];
+  const exclusions = set?.kind === 'DaemonSet' && node ? placementOn(set.placement, node).reasons : [];
   return explainPod(pod, set?.minReadySeconds ?? 0, podSources(view), now, exclusions);
 }

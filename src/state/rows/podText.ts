@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
 import { isProblem } from '../causes/podReasons.ts';
 import type { StateFacts } from '../members/podState.ts';
-import type { NodePodRow, PlaceRow, PlaceState, Reason, SlotRow } from './rows.ts';
+import type { NodePodRow, NodeMemberRow, MemberState, Reason, OrdinalRow } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 
-type PodRow = SlotRow | PlaceRow | NodePodRow;
+type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
 
 /** For example `Insufficient cpu on 4 of 6 nodes · Pending`. */
 export function podText(row: PodRow): RowText {
@@ -29,9 +29,9 @@ export function podText(row: PodRow): RowText {
   const status = pod?.status ?? stateOf(row);
   const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
   const text = {
-    noun: row.kind === 'place' ? l10n.t('Node') : l10n.t('Pod'),
+    noun: row.kind === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
     label: labelOf(row),
-    description: join(placeText(row), containers, nearLimitText(row.usage), restarts, revision, recreated),
+    description: join(memberText(row), containers, nearLimitText(row.usage), restarts, revision, recreated),
     ...iconOf(row),
     contextValue: contextValue(row.kind, ['pod', pod !== undefined], ['forwardable', state !== 'excluded']),
     tooltip: [
@@ -46,13 +46,13 @@ export function podText(row: PodRow): RowText {
 }
 
 function labelOf(row: PodRow): string {
-  if (row.kind === 'slot') return row.name;
-  return row.kind === 'place' ? row.node : row.pod.ref.name;
+  if (row.kind === 'ordinal') return row.name;
+  return row.kind === 'nodeMember' ? row.node : row.pod.ref.name;
 }
 
 function titleOf(row: PodRow): string {
   if (row.pod) return l10n.t('Pod {0}', `${row.pod.ref.namespace}/${row.pod.ref.name}`);
-  if (row.kind === 'slot') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
+  if (row.kind === 'ordinal') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
   return l10n.t('Node {0}', labelOf(row));
 }
 
@@ -64,13 +64,13 @@ function iconOf(row: PodRow): Pick<RowText, 'icon' | 'color'> {
 }
 
 /** Returns the cause and the state. Omits the state if the cause implies it. */
-export function placeText(facts: StateFacts): string {
+export function memberText(facts: StateFacts): string {
   const [first] = facts.reasons;
   if (!first || first.code === 'startingUp') return stateOf(facts);
   return join(causeText(first), impliesState(facts.state, first) ? '' : stateOf(facts));
 }
 
-function impliesState(state: PlaceState, reason: Reason): boolean {
+function impliesState(state: MemberState, reason: Reason): boolean {
   if (state === 'excluded' || reason.code === 'waitsForOrdinal' || reason.code === 'settling') return true;
   return reason.code === 'container' && reason.reason === 'NotReady' && !reason.ended;
 }

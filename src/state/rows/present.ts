@@ -42,8 +42,8 @@ function textOf(row: Row): RowText {
     case 'statefulset':
     case 'daemonset':
       return setText(row);
-    case 'slot':
-    case 'place':
+    case 'ordinal':
+    case 'nodeMember':
     case 'nodePod':
       return podText(row);
     case 'fold':

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { PlaceState } from './rows.ts';
+import type { MemberState } from './rows.ts';
 
 /** How VS Code displays a row. `icon` and `color` are IDs of product icons and theme colors. */
 export interface Presentation {
@@ -22,7 +22,7 @@ export interface RowText extends Omit<Presentation, 'accessibilityLabel'> {
 const WARNING = 'list.warningForeground';
 const ERROR = 'list.errorForeground';
 
-const STATE_ICONS: Readonly<Record<PlaceState, readonly [icon: string, color?: string]>> = {
+const STATE_ICONS: Readonly<Record<MemberState, readonly [icon: string, color?: string]>> = {
   ready: ['pass', 'testing.iconPassed'],
   notReady: ['warning', WARNING],
   starting: ['loading~spin'],
@@ -39,7 +39,7 @@ const STATE_ICONS: Readonly<Record<PlaceState, readonly [icon: string, color?: s
 
 type Icon = Pick<Presentation, 'icon' | 'color'>;
 
-export function stateIcon(state: PlaceState): Icon {
+export function stateIcon(state: MemberState): Icon {
   const [icon, color] = STATE_ICONS[state];
   return color ? { icon, color } : { icon };
 }

@@ -1,10 +1,10 @@
-import { detailRows, problemRow, retainedGroup, retainedInNamespace, retainedRows } from './childRows.ts';
+import { childRowsOfPod, problemRow, retainedGroup, retainedInNamespace, retainedRows } from './childRows.ts';
 import { formatKey, parseKey, type RowKey } from './keys.ts';
 import type { SetObject } from '../objects/objects.ts';
 import { nodePodRows, nodeRows } from './nodeRows.ts';
-import { foldedRows, leftoverRows, placeParent, placeRows } from './memberRows.ts';
+import { foldedRows, leftoverRows, memberParent, memberRows } from './memberRows.ts';
 import type { Row } from './rows.ts';
-import { namespaceRows, setRows, slotsOf, coverageOf } from './setRows.ts';
+import { namespaceRows, setRows, ordinalMembersOf, nodeMembersOf } from './setRows.ts';
 import type { RowSources, StoreView } from './storeView.ts';
 
 export type TreeName = 'sets' | 'nodes';
@@ -35,8 +35,8 @@ export function childRows(key: string, sources: RowSources): readonly Row[] {
     case 'set':
     case 'fold':
     case 'group':
-    case 'slot':
-    case 'place':
+    case 'ordinal':
+    case 'nodeMember':
       return rowsOfSet(key, parsed, sources);
     case 'node':
       return nodePodRows(parsed.name, sources);
@@ -49,29 +49,29 @@ export function childRows(key: string, sources: RowSources): readonly Row[] {
   }
 }
 
-type SetKey = Extract<RowKey, { kind: 'set' | 'fold' | 'group' | 'slot' | 'place' }>;
+type SetKey = Extract<RowKey, { kind: 'set' | 'fold' | 'group' | 'ordinal' | 'nodeMember' }>;
 
 function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly Row[] {
   const set = sources.view.set(parsed.uid);
   if (!set) return [];
   switch (parsed.kind) {
     case 'set':
-      return placeRows(set, sources);
+      return memberRows(set, sources);
     case 'fold':
       return foldedRows(set, parsed.of, sources);
     case 'group':
       if (set.kind !== 'StatefulSet') return [];
       return parsed.group === 'leftoverPods' ? leftoverRows(set, sources) : retainedRows(key, set, sources);
-    case 'slot': {
+    case 'ordinal': {
       if (set.kind !== 'StatefulSet') return [];
-      const { slots, leftovers } = slotsOf(set, sources);
-      const slot = [...slots, ...leftovers].find((s) => s.ordinal === parsed.ordinal);
-      return slot ? detailRows(key, { set, ordinal: slot.ordinal }, slot.pod, sources) : [];
+      const { ordinals, leftovers } = ordinalMembersOf(set, sources);
+      const member = [...ordinals, ...leftovers].find((s) => s.ordinal === parsed.ordinal);
+      return member ? childRowsOfPod(key, { set, ordinal: member.ordinal }, member.pod, sources) : [];
     }
-    case 'place': {
+    case 'nodeMember': {
       if (set.kind !== 'DaemonSet') return [];
-      const place = coverageOf(set, sources).places.find((p) => p.node === parsed.node);
-      return place ? detailRows(key, undefined, place.pod, sources) : [];
+      const member = nodeMembersOf(set, sources).members.find((p) => p.node === parsed.node);
+      return member ? childRowsOfPod(key, undefined, member.pod, sources) : [];
     }
   }
 }
@@ -88,10 +88,10 @@ export function parentKey(key: string, sources: RowSources): string | undefined 
     case 'retained':
       return formatKey({ kind: 'namespace', context: parsed.context, name: parsed.name });
     case 'set':
-    case 'slot':
-    case 'place': {
+    case 'ordinal':
+    case 'nodeMember': {
       const set = view.set(parsed.uid);
-      return set && setOrPlaceParent(parsed, set, sources);
+      return set && setOrMemberParent(parsed, set, sources);
     }
     case 'fold':
     case 'group':
@@ -111,18 +111,18 @@ function nodeKeyOf(view: StoreView, podUid: string): string | undefined {
   return node === undefined ? undefined : formatKey({ kind: 'node', context: view.context, name: node });
 }
 
-function setOrPlaceParent(
-  key: Extract<RowKey, { kind: 'set' | 'slot' | 'place' }>,
+function setOrMemberParent(
+  key: Extract<RowKey, { kind: 'set' | 'ordinal' | 'nodeMember' }>,
   set: SetObject,
   sources: RowSources,
 ): string | undefined {
   switch (key.kind) {
     case 'set':
       return formatKey({ kind: 'namespace', context: key.context, name: set.meta.namespace });
-    case 'slot':
-      return placeParent(set, key.ordinal, sources);
-    case 'place':
-      return placeParent(set, key.node, sources);
+    case 'ordinal':
+      return memberParent(set, key.ordinal, sources);
+    case 'nodeMember':
+      return memberParent(set, key.node, sources);
   }
 }
 

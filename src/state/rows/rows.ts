@@ -11,7 +11,7 @@ import type { Usage } from '../objects/usage.ts';
 export type RolloutBlocker = 'outdated' | 'template';
 
 /** The state of a pod, or of the ordinal or node where a pod is expected. */
-export type PlaceState =
+export type MemberState =
   | 'ready'
   | 'notReady' // running, but not yet Ready for minReadySeconds
   | 'starting' // scheduled, but not all containers have started
@@ -26,7 +26,7 @@ export type PlaceState =
   | 'unknown'; // no permission to list pods
 
 /** The order of rows that group pods by state. Also determines which pod is mentioned in a set's row. */
-export const WORST_FIRST: readonly PlaceState[] = [
+export const WORST_FIRST: readonly MemberState[] = [
   'failing',
   'missing',
   'pending',
@@ -43,7 +43,7 @@ export const WORST_FIRST: readonly PlaceState[] = [
 
 /** Why a pod has its state. `wording/` turns this into text. */
 export type Reason =
-  | { readonly code: 'waitsForOrdinal'; readonly pod: string; readonly state: PlaceState }
+  | { readonly code: 'waitsForOrdinal'; readonly pod: string; readonly state: MemberState }
   | { readonly code: 'nodeName'; readonly want: string }
   | { readonly code: 'nodeSelector'; readonly key: string; readonly want: string; readonly have?: string }
   | { readonly code: 'nodeAffinity'; readonly expression: string; readonly invalid: boolean }
@@ -132,12 +132,12 @@ export interface NamespaceRow extends RowBase {
 }
 
 /** The unready pod that is mentioned in the row of its set. */
-export interface UnreadyPlace {
+export interface UnreadyMember {
   /** The name of the pod. For a DaemonSet, the name of the pod's node. */
-  readonly place: string;
+  readonly member: string;
   /** False while the pod is being created, started or replaced. */
   readonly isProblem: boolean;
-  readonly state: PlaceState;
+  readonly state: MemberState;
   readonly reason?: Reason;
   readonly podUid?: string;
 }
@@ -155,7 +155,7 @@ export interface StatefulSetRow extends WorkloadRow {
   readonly held: boolean;
   readonly hasClaims?: true;
   readonly deleting: boolean;
-  readonly unready?: UnreadyPlace;
+  readonly unready?: UnreadyMember;
   readonly ports: readonly PortFacts[];
 }
 
@@ -171,17 +171,17 @@ export interface DaemonSetRow extends WorkloadRow {
   readonly updated: number;
   readonly rolling: boolean;
   readonly deleting: boolean;
-  readonly unready?: UnreadyPlace;
+  readonly unready?: UnreadyMember;
   readonly ports: readonly PortFacts[];
 }
 
 /** An ordinal of a StatefulSet, with or without a pod. */
-export interface SlotRow extends WorkloadRow {
-  readonly kind: 'slot';
+export interface OrdinalRow extends WorkloadRow {
+  readonly kind: 'ordinal';
   readonly set: SetRef;
   readonly ordinal: number;
   readonly name: string;
-  readonly state: PlaceState;
+  readonly state: MemberState;
   readonly reasons: readonly Reason[];
   readonly pod?: PodFacts;
   readonly ports: readonly PortFacts[];
@@ -190,11 +190,11 @@ export interface SlotRow extends WorkloadRow {
 }
 
 /** A node of a DaemonSet, with or without a pod. */
-export interface PlaceRow extends WorkloadRow {
-  readonly kind: 'place';
+export interface NodeMemberRow extends WorkloadRow {
+  readonly kind: 'nodeMember';
   readonly set: SetRef;
   readonly node: string;
-  readonly state: PlaceState;
+  readonly state: MemberState;
   readonly reasons: readonly Reason[];
   readonly pod?: PodFacts;
   readonly ports: readonly PortFacts[];
@@ -205,7 +205,7 @@ export interface PlaceRow extends WorkloadRow {
 export interface FoldRow extends RowBase {
   readonly kind: 'fold';
   readonly set: SetRef;
-  readonly of: PlaceState;
+  readonly of: MemberState;
   readonly count: number;
 }
 
@@ -270,7 +270,7 @@ export interface NodePodRow extends WorkloadRow {
   readonly kind: 'nodePod';
   readonly set?: SetRef;
   readonly ordinal?: number;
-  readonly state: PlaceState;
+  readonly state: MemberState;
   readonly reasons: readonly Reason[];
   readonly pod: PodFacts;
 }
@@ -299,7 +299,7 @@ export interface ForwardRow extends RowBase {
   readonly server: string;
   readonly namespace: string;
   /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
-  readonly place: string;
+  readonly member: string;
   /** Number or name of the container port. */
   readonly remotePort: number | string;
   readonly localPort: number;
@@ -320,7 +320,7 @@ export interface ForwardSetRow extends RowBase {
   readonly context: string;
   readonly namespace: string;
   /** The name of the set. */
-  readonly place: string;
+  readonly member: string;
   readonly remotePort: number | string;
   /** The requested port for the first pod. */
   readonly localPort: number;
@@ -351,8 +351,8 @@ export type Row =
   | NamespaceRow
   | StatefulSetRow
   | DaemonSetRow
-  | SlotRow
-  | PlaceRow
+  | OrdinalRow
+  | NodeMemberRow
   | FoldRow
   | GroupRow
   | ClaimRow

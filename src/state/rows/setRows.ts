@@ -1,6 +1,17 @@
 import { isProblem, terminatingClaim, type PodSources } from '../causes/podReasons.ts';
-import { coverage, type Coverage, type CoverageSources, type Place } from '../members/nodeMembers.ts';
-import { isInRange, slots, type Slot, type Slots, type SlotSources } from '../members/ordinalMembers.ts';
+import {
+  nodeMembers,
+  type NodeMembers,
+  type NodeMemberSources,
+  type NodeMember,
+} from '../members/nodeMembers.ts';
+import {
+  isInRange,
+  ordinalMembers,
+  type OrdinalMember,
+  type OrdinalMembers,
+  type OrdinalSources,
+} from '../members/ordinalMembers.ts';
 import { isNodeReady, type StateFacts } from '../members/podState.ts';
 import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
 import { compareNames, parseOrdinal } from '../objects/names.ts';
@@ -11,9 +22,9 @@ import {
   WORST_FIRST,
   type DaemonSetRow,
   type NamespaceRow,
-  type PlaceState,
+  type MemberState,
   type StatefulSetRow,
-  type UnreadyPlace,
+  type UnreadyMember,
 } from './rows.ts';
 import type { RowSources, StoreView, TimedRow } from './storeView.ts';
 
@@ -29,30 +40,31 @@ export function podSources(view: StoreView): PodSources {
   };
 }
 
-export function slotsOf(set: StatefulSet, sources: RowSources): Slots {
-  const { view, now, places } = sources;
-  const read = (): Slots => slots(set, { ...setSources(set, sources), claims: view.claimsOf(set) }, now);
-  const found = (places?.get(set) as Slots | undefined) ?? read();
-  places?.set(set, found);
-  for (const slot of found.slots) {
-    expectStateChange(slot, sources);
-    const probed = firstFailedProbe(slot);
+export function ordinalMembersOf(set: StatefulSet, sources: RowSources): OrdinalMembers {
+  const { view, now, members } = sources;
+  const read = (): OrdinalMembers =>
+    ordinalMembers(set, { ...setSources(set, sources), claims: view.claimsOf(set) }, now);
+  const found = (members?.get(set) as OrdinalMembers | undefined) ?? read();
+  members?.set(set, found);
+  for (const member of found.ordinals) {
+    expectStateChange(member, sources);
+    const probed = firstFailedProbe(member);
     if (sources.now < probed) sources.expectChange?.(probed);
   }
-  for (const slot of found.leftovers) expectStateChange(slot, sources);
+  for (const member of found.leftovers) expectStateChange(member, sources);
   return found;
 }
 
-export function coverageOf(set: DaemonSet, sources: RowSources): Coverage {
-  const { view, now, places } = sources;
-  const read = (): Coverage => coverage(set, { ...setSources(set, sources), nodes: view.nodes }, now);
-  const found = (places?.get(set) as Coverage | undefined) ?? read();
-  places?.set(set, found);
-  for (const place of found.places) expectStateChange(place, sources);
+export function nodeMembersOf(set: DaemonSet, sources: RowSources): NodeMembers {
+  const { view, now, members } = sources;
+  const read = (): NodeMembers => nodeMembers(set, { ...setSources(set, sources), nodes: view.nodes }, now);
+  const found = (members?.get(set) as NodeMembers | undefined) ?? read();
+  members?.set(set, found);
+  for (const member of found.members) expectStateChange(member, sources);
   return found;
 }
 
-type SetSources = Omit<SlotSources & CoverageSources, 'claims' | 'nodes'>;
+type SetSources = Omit<OrdinalSources & NodeMemberSources, 'claims' | 'nodes'>;
 
 function setSources({ meta }: SetObject, { view, unlisted }: RowSources): SetSources {
   return {
@@ -166,8 +178,8 @@ function isStatusEnough(set: SetObject, { unlisted }: RowSources): boolean {
 
 function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
   const ref = setRef(set, sources.view);
-  const found = isStatusEnough(set, sources) ? undefined : slotsOf(set, sources);
-  const ordinals = found?.slots ?? [];
+  const found = isStatusEnough(set, sources) ? undefined : ordinalMembersOf(set, sources);
+  const ordinals = found?.ordinals ?? [];
   const blocked = blockedRollout(set, ordinals, sources.now);
   return {
     kind: 'statefulset',
@@ -177,7 +189,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
     // Use the status until pods have been listed.
     ready: sources.unlisted?.('pods', set.meta.namespace)
       ? set.status.ready
-      : ordinals.filter((slot) => slot.state === 'ready').length,
+      : ordinals.filter((member) => member.state === 'ready').length,
     replicas: set.replicas,
     updated: set.status.updated,
     rolling: isRolling(set),
@@ -201,12 +213,12 @@ function isRolling({ status, ...set }: StatefulSet): boolean {
 
 function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
   const ref = setRef(set, sources.view);
-  const found = isStatusEnough(set, sources) ? undefined : coverageOf(set, sources);
+  const found = isStatusEnough(set, sources) ? undefined : nodeMembersOf(set, sources);
   const { desired, current, updated } = set.status;
   return {
     kind: 'daemonset',
     key: setKey(ref),
-    expandable: !found || found.places.length > 0,
+    expandable: !found || found.members.length > 0,
     set: ref,
     ready: !found || sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : found.counts.ready,
     ...(found?.eligible === undefined ? {} : { eligible: found.eligible }),
@@ -215,35 +227,35 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
     updated,
     rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
     deleting: set.meta.deleting !== undefined,
-    ...unready(found?.places ?? [], ({ node }) => node, false),
-    ...terminatingClaim(found?.places ?? [], sources.view),
+    ...unready(found?.members ?? [], ({ node }) => node, false),
+    ...terminatingClaim(found?.members ?? [], sources.view),
     ports: set.ports,
   };
 }
 
-const SETTLED: ReadonlySet<PlaceState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
+const SETTLED: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
 
 /**
  * Finds the unready pod to mention in a set's row. Pods with problems take precedence over those that are starting or terminating. In a
  * tie, the first pod wins if `isOrdered` is true. Otherwise, the pod in the worst state wins.
  */
-function unready<P extends Slot | Place>(
+function unready<P extends OrdinalMember | NodeMember>(
   all: readonly P[],
-  nameOf: (place: P) => string,
+  nameOf: (member: P) => string,
   isOrdered: boolean,
-): { readonly unready?: UnreadyPlace } {
-  const rank = (place: P): number =>
-    (isProblem(place) ? 0 : WORST_FIRST.length) + (isOrdered ? 0 : WORST_FIRST.indexOf(place.state));
+): { readonly unready?: UnreadyMember } {
+  const rank = (member: P): number =>
+    (isProblem(member) ? 0 : WORST_FIRST.length) + (isOrdered ? 0 : WORST_FIRST.indexOf(member.state));
   let first: P | undefined;
-  for (const place of all) {
-    if (!SETTLED.has(place.state) && (!first || rank(place) < rank(first))) first = place;
+  for (const member of all) {
+    if (!SETTLED.has(member.state) && (!first || rank(member) < rank(first))) first = member;
   }
   if (!first) return {};
   const { state, reasons, pod } = first;
   const reason = reasons.find(({ code }) => code !== 'startingUp') ?? reasons[0];
   return {
     unready: {
-      place: nameOf(first),
+      member: nameOf(first),
       isProblem: isProblem(first),
       state,
       ...(reason ? { reason } : {}),

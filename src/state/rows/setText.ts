@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { DaemonSetRow, StatefulSetRow, UnreadyPlace } from './rows.ts';
+import type { DaemonSetRow, StatefulSetRow, UnreadyMember } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
 import { contextValue, errorIcon, join, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
@@ -24,7 +24,7 @@ export function setText(row: SetRow): RowText {
       blockedText(row, problem),
       problem && causeOf(problem),
       readyText(row),
-      problem?.place,
+      problem?.member,
       progress,
       nearText(row),
     ),
@@ -33,7 +33,7 @@ export function setText(row: SetRow): RowText {
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
       join(blockedText(row, problem), readyText(row), progress),
-      ...(problem ? [`${problem.place}: ${detailsOf(problem)}`] : []),
+      ...(problem ? [`${problem.member}: ${detailsOf(problem)}`] : []),
       nearText(row),
       ...usageLines(row.usage),
     ].filter(Boolean),
@@ -42,7 +42,7 @@ export function setText(row: SetRow): RowText {
 }
 
 function nearText({ usage }: SetRow): string {
-  return usage?.near ? `${usage.near.place}: ${nearLimitText(usage)}` : '';
+  return usage?.near ? `${usage.near.member}: ${nearLimitText(usage)}` : '';
 }
 
 function progressText(row: SetRow): string {
@@ -56,11 +56,11 @@ function progressText(row: SetRow): string {
 }
 
 /** Describes a rolling update that can't continue. If `problem` is set, its text already names the pod. */
-function blockedText(row: SetRow, problem: UnreadyPlace | undefined): string {
+function blockedText(row: SetRow, problem: UnreadyMember | undefined): string {
   if (row.kind === 'daemonset' || !row.blocked) return '';
   if (row.blocked.starting && !problem) {
     const { pod } = row.blocked;
-    const reason = row.unready?.place === pod ? row.unready.reason : undefined;
+    const reason = row.unready?.member === pod ? row.unready.reason : undefined;
     return reason?.code === 'event'
       ? l10n.t('Rollout waiting for {0}: {1}', pod, causeText(reason))
       : l10n.t('Rollout waiting for {0}', pod);
@@ -73,10 +73,10 @@ function isWaiting(row: SetRow): boolean {
   return row.kind === 'statefulset' && row.blocked?.starting === true;
 }
 
-function startText(unready: UnreadyPlace | undefined): string {
+function startText(unready: UnreadyMember | undefined): string {
   if (!unready || unready.isProblem) return '';
-  const { place, state } = unready;
-  return state === 'terminating' ? l10n.t('terminating {0}', place) : l10n.t('starting {0}', place);
+  const { member, state } = unready;
+  return state === 'terminating' ? l10n.t('terminating {0}', member) : l10n.t('starting {0}', member);
 }
 
 function rolloutFlags(row: SetRow): readonly (readonly [flag: string, isSet: boolean])[] {
@@ -92,16 +92,16 @@ function podsOf(row: SetRow): number {
   return row.kind === 'statefulset' ? row.replicas : (row.eligible ?? row.desired);
 }
 
-function setIcon(row: SetRow, problem: UnreadyPlace | undefined): Pick<RowText, 'icon' | 'color'> {
+function setIcon(row: SetRow, problem: UnreadyMember | undefined): Pick<RowText, 'icon' | 'color'> {
   if (row.kind === 'statefulset' && row.blocked && !isWaiting(row) && !problem) return warningIcon;
   if (!problem) return { icon: row.kind === 'statefulset' ? 'database' : 'server-environment' };
   return problem.state === 'failing' || problem.state === 'missing' ? errorIcon : warningIcon;
 }
 
-function causeOf({ state, reason }: UnreadyPlace): string {
+function causeOf({ state, reason }: UnreadyMember): string {
   return reason ? causeText(reason) : stateText(state);
 }
 
-function detailsOf({ state, reason }: UnreadyPlace): string {
+function detailsOf({ state, reason }: UnreadyMember): string {
   return reason ? reasonText(reason) : stateText(state);
 }

@@ -1,12 +1,12 @@
 import type { ErrorData } from '../../base/errors.ts';
-import type { Coverage } from '../members/nodeMembers.ts';
-import type { Slots } from '../members/ordinalMembers.ts';
+import type { NodeMembers } from '../members/nodeMembers.ts';
+import type { OrdinalMembers } from '../members/ordinalMembers.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
-import type { TargetRef } from '../objects/refs.ts';
+import type { ClusterRef } from '../objects/refs.ts';
 import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from './rows.ts';
 
 /** The objects of one cluster, indexed for rows. The cost of each method depends only on the size of its result. */
-export interface StoreView extends TargetRef {
+export interface StoreView extends ClusterRef {
   /** All nodes, sorted by `compareNames`. Undefined if nodes haven't been listed yet or can't be listed. */
   readonly nodes: readonly Node[] | undefined;
   /** Returns the sets in `namespaces`, unsorted. If `namespaces` is omitted, returns all sets. */
@@ -45,7 +45,7 @@ export interface RowSources {
   /** A cache of node rows, keyed by name. */
   readonly nodeRows?: Map<string, NodeRow>;
   /** A temporary cache of each set's pods, used while a batch of rows is computed. */
-  readonly places?: Map<SetObject, Slots | Coverage>;
+  readonly members?: Map<SetObject, OrdinalMembers | NodeMembers>;
   /** Schedules an update at `at` (ms since 1970), for a row that changes with time rather than through an event. */
   readonly expectChange?: (at: number) => void;
   /** Returns why `view` has an incomplete list of a resource such as `pods`. Returns undefined if the list is complete. */

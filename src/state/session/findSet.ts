@@ -34,7 +34,7 @@ export function findSet(session: Session, wanted: NamedSet, defaultNamespace: st
   const shown = session.namespaces;
   if (shown && !shown.includes(namespace)) {
     throw new UserError({
-      code: 'no-such-place',
+      code: 'no-such-member',
       message: l10n.t("Namespace {0} isn't selected.", namespace),
       remedy: l10n.t('To add it, run Select Namespaces.'),
     });
@@ -42,7 +42,7 @@ export function findSet(session: Session, wanted: NamedSet, defaultNamespace: st
   const failure = session.failure(resourceOf[wanted.kind], namespace);
   if (failure) throw new UserError(failure);
   throw new UserError({
-    code: 'no-such-place',
+    code: 'no-such-member',
     message: l10n.t(
       '{0} {1} not found in namespace {2} of context {3}.',
       wanted.kind,

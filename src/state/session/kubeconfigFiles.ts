@@ -3,8 +3,8 @@ import { homedir } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { UserError } from '../../base/errors.ts';
 import { kubeconfigPaths, loadKubeconfig, modifiedAt } from '../../kube/auth/kubeconfig.ts';
-import { targetId } from '../../kube/auth/clusterIdentity.ts';
-import type { Env, Kubeconfig, Target } from '../../kube/auth/types.ts';
+import { clusterId } from '../../kube/auth/clusterIdentity.ts';
+import type { Env, Kubeconfig, ClusterIdentity } from '../../kube/auth/types.ts';
 
 /** The kubeconfig in use, and the state of its files. */
 export class KubeconfigFiles {
@@ -73,29 +73,33 @@ export class KubeconfigFiles {
  * Returns whether a kubeconfig resolves to the same context, namespace, server, user and login as `known`.
  * If `context` is undefined, uses the kubeconfig's current context.
  */
-export function leadsTo(known: Target, kubeconfig: Kubeconfig, context: string | undefined): boolean {
-  const target = targetIn(kubeconfig, context);
+export function leadsTo(
+  known: ClusterIdentity,
+  kubeconfig: Kubeconfig,
+  context: string | undefined,
+): boolean {
+  const target = identityIn(kubeconfig, context);
   return target !== undefined && isDeepStrictEqual(identity(known), identity(target));
 }
 
-function identity(target: Target): unknown {
+function identity(target: ClusterIdentity): unknown {
   const { name, namespace } = target.context;
   return [
     name,
     namespace,
-    targetId(target),
+    clusterId(target),
     target.user.password,
     target.user.authProvider?.config['id-token'],
   ];
 }
 
 /** Returns whether both targets have the same server and user. If not, the context needs a new session. */
-export function isSameDefinition({ cluster, user }: Target, other: Target): boolean {
+export function isSameDefinition({ cluster, user }: ClusterIdentity, other: ClusterIdentity): boolean {
   return isDeepStrictEqual([cluster, user], [other.cluster, other.user]);
 }
 
 /** Returns undefined if the context is missing or invalid. */
-export function targetIn(kubeconfig: Kubeconfig, context: string | undefined): Target | undefined {
+export function identityIn(kubeconfig: Kubeconfig, context: string | undefined): ClusterIdentity | undefined {
   try {
     return kubeconfig.target(context);
   } catch (error) {

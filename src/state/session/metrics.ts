@@ -117,14 +117,14 @@ export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[
 
 interface Measured extends Readonly<Record<Resource, Amount>> {
   readonly name: string;
-  readonly place: string;
+  readonly member: string;
 }
 
 function containersOf(metrics: Metrics, { meta, containers, targetNode }: Pod): readonly Measured[] {
   const found = metrics.get(`${meta.namespace}/${meta.name}`);
   // These metrics belong to an earlier pod with the same name.
   if (!found || found.at < meta.created) return [];
-  const place = (meta.owner?.kind === 'DaemonSet' && targetNode) || meta.name;
+  const member = (meta.owner?.kind === 'DaemonSet' && targetNode) || meta.name;
   return found.containers.map(({ name, ...used }) => {
     const facts = containers.find((container) => container.name === name);
     const measure = (resource: Resource): Amount => {
@@ -135,7 +135,7 @@ function containersOf(metrics: Metrics, { meta, containers, targetNode }: Pod): 
         ...(limit === undefined ? {} : { limit }),
       };
     };
-    return { name, place, cpu: measure('cpu'), memory: measure('memory') };
+    return { name, member, cpu: measure('cpu'), memory: measure('memory') };
   });
 }
 
@@ -175,12 +175,12 @@ function sum(amounts: readonly Amount[]): Amount {
 function nearest(measured: readonly Measured[]): NearLimit | undefined {
   let near: NearLimit | undefined;
   let highest = NEAR;
-  for (const { place, ...container } of measured) {
+  for (const { member, ...container } of measured) {
     for (const resource of RESOURCES) {
       const { used, limit } = container[resource];
       if (limit === undefined || used / limit < highest) continue;
       highest = used / limit;
-      near = { resource, used: Math.round(used), limit: Math.round(limit), place };
+      near = { resource, used: Math.round(used), limit: Math.round(limit), member };
     }
   }
   return near;

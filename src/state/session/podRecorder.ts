@@ -6,7 +6,7 @@ import { PodHistory, podKey, type PodPhase } from '../members/podHistory.ts';
 import { effectiveState, isNodeReady } from '../members/podState.ts';
 import { isInRange } from '../members/ordinalMembers.ts';
 import type { Store } from '../store/store.ts';
-import type { Touched } from '../store/storeChange.ts';
+import type { StoreChange } from '../store/storeChange.ts';
 
 /** Records the phase changes of a store's StatefulSet pods, so that a newly opened map can show their history. */
 export class PodRecorder implements Disposable {
@@ -23,26 +23,26 @@ export class PodRecorder implements Disposable {
     this.#subscription = store.onDidChange((touched) => this.#record(touched));
   }
 
-  #record({ nodes, pods, before, gone, unwatched }: Touched): void {
+  #record({ nodes, pods, before, gone, unwatched }: StoreChange): void {
     const now = this.#clock.date();
     for (const { meta } of unwatched) this.history.pause(podKey(meta.namespace, meta.name), now);
     for (const name of nodes) this.#recordNode(name, now);
     for (const pod of gone) {
       const key = podKey(pod.meta.namespace, pod.meta.name);
-      const slot = this.#slotOf(pod);
-      if (slot && !isInRange(slot.set, slot.ordinal)) this.history.forget(key);
-      else if (slot) this.history.vacant(key, 'missing', now, this.#phaseOf(pod, slot.set, now));
+      const member = this.#ordinalOf(pod);
+      if (member && !isInRange(member.set, member.ordinal)) this.history.forget(key);
+      else if (member) this.history.vacant(key, 'missing', now, this.#phaseOf(pod, member.set, now));
       // The set was deleted before this pod, and may be re-created.
       else if (this.history.has(key)) this.history.vacant(key, 'missing', now);
     }
     for (const pod of pods) {
       const key = podKey(pod.meta.namespace, pod.meta.name);
       const old = before.get(pod.meta.uid);
-      const slot = this.#slotOf(pod);
+      const member = this.#ordinalOf(pod);
       // Until a pod changes, its history can be derived from its timestamps.
-      if (!slot || !(old || this.history.has(key))) continue;
-      const known = old && this.#phaseOf(old, slot.set, now);
-      this.history.changed(key, this.#phaseOf(pod, slot.set, now), now, known);
+      if (!member || !(old || this.history.has(key))) continue;
+      const known = old && this.#phaseOf(old, member.set, now);
+      this.history.changed(key, this.#phaseOf(pod, member.set, now), now, known);
     }
   }
 
@@ -56,12 +56,12 @@ export class PodRecorder implements Disposable {
     else this.#failed.delete(name);
     if (!node) return;
     for (const pod of this.#store.podsOn(name)) {
-      const slot = this.#slotOf(pod);
+      const member = this.#ordinalOf(pod);
       const key = podKey(pod.meta.namespace, pod.meta.name);
       // Until the node recovers, the outage can be derived from its timestamp.
-      if (!slot || (isFailed && !this.history.has(key))) continue;
-      const known = failed && this.#phaseOf(pod, slot.set, now, failed);
-      this.history.changed(key, this.#phaseOf(pod, slot.set, now), now, known);
+      if (!member || (isFailed && !this.history.has(key))) continue;
+      const known = failed && this.#phaseOf(pod, member.set, now, failed);
+      this.history.changed(key, this.#phaseOf(pod, member.set, now), now, known);
     }
   }
 
@@ -69,7 +69,7 @@ export class PodRecorder implements Disposable {
     return { pod, node, state: effectiveState(pod, node, now, set.minReadySeconds).state };
   }
 
-  #slotOf(pod: Pod): { readonly set: StatefulSet; readonly ordinal: number } | undefined {
+  #ordinalOf(pod: Pod): { readonly set: StatefulSet; readonly ordinal: number } | undefined {
     const { owner, name } = pod.meta;
     const set = owner?.kind === 'StatefulSet' ? this.#store.set(owner.uid) : undefined;
     const ordinal = set && parseOrdinal(set.meta.name, name);

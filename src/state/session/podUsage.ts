@@ -10,9 +10,9 @@ import type { Session } from './session.ts';
 /** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */
 const INTERVAL = 20_000;
 /** How long to wait (ms) before trying again if the cluster serves no metrics. */
-const RETRY = 60_000;
+const RETRY_DELAY_MS = 60_000;
 /** The minimum pause between requests, as a multiple of the last request's duration. Matters only in large clusters. */
-const PAUSES = 20;
+const MIN_PAUSE_FACTOR = 20;
 
 /**
  * Polls pod resource usage while any rows display it.
@@ -74,8 +74,8 @@ export class PodUsage implements Disposable {
       case 'statefulset':
       case 'daemonset':
         return usageOf(this.#metrics, store.podsOf(row.set.uid));
-      case 'slot':
-      case 'place':
+      case 'ordinal':
+      case 'nodeMember':
       case 'nodePod': {
         const pod = row.pod && store.pod(row.pod.ref.uid);
         return pod && usageOf(this.#metrics, [pod]);
@@ -104,7 +104,7 @@ export class PodUsage implements Disposable {
     const had = this.#metrics.size;
     try {
       this.#metrics = await readMetrics(this.#session.client, this.#session.namespaces);
-      this.#due = this.#clock.now() + Math.max(INTERVAL, PAUSES * (this.#clock.now() - began));
+      this.#due = this.#clock.now() + Math.max(INTERVAL, MIN_PAUSE_FACTOR * (this.#clock.now() - began));
     } catch (error) {
       const { code, message } = toErrorData(error);
       const stack = error instanceof Error ? error.stack : undefined;
@@ -113,7 +113,7 @@ export class PodUsage implements Disposable {
         `Metrics: ${code === 'bug' ? (stack ?? message) : message}`,
       );
       this.#metrics = new Map();
-      this.#due = this.#clock.now() + RETRY;
+      this.#due = this.#clock.now() + RETRY_DELAY_MS;
     }
     this.#rows = new WeakMap();
     if (!this.#isDisposed && (this.#metrics.size > 0 || had > 0)) this.#changed();

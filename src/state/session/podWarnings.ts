@@ -9,13 +9,13 @@ import { parseKey } from '../rows/keys.ts';
 import type { Session } from './session.ts';
 
 /** How long to wait (ms) before reading the events of a pod that is starting. */
-const PATIENCE = 3_000;
+const STARTING_DELAY_MS = 3_000;
 /** How often (ms) to reread a pod's events. */
 const INTERVAL = 20_000;
 /** How often (ms) to reread the events of an urgent pod. */
 const SHORT_INTERVAL = 2_000;
 /** The maximum number of pods to read events for. This is about as many as fit on a screen. */
-const MOST = 50;
+const MAX_PODS = 50;
 
 /**
  * Reads the Warning events of visible pods when nothing else explains why they aren't ready.
@@ -42,8 +42,8 @@ export class PodWarnings implements Disposable {
   want(pods: ReadonlySet<string>, urgent: ReadonlySet<string>): void {
     const now = this.#clock.now();
     const due = (uid: string): number =>
-      urgent.has(uid) && !this.#urgent.has(uid) ? now : (this.#due.get(uid) ?? now + PATIENCE);
-    this.#due = new Map([...urgent, ...pods].slice(0, MOST).map((uid) => [uid, due(uid)]));
+      urgent.has(uid) && !this.#urgent.has(uid) ? now : (this.#due.get(uid) ?? now + STARTING_DELAY_MS);
+    this.#due = new Map([...urgent, ...pods].slice(0, MAX_PODS).map((uid) => [uid, due(uid)]));
     this.#urgent = urgent;
     this.#schedule();
   }
@@ -102,11 +102,11 @@ async function readWarnings(session: Session, { meta }: Pod, log: Log): Promise<
 
 function podAt(session: Session, key: string): Pod | undefined {
   const parsed = parseKey(key);
-  if (parsed?.kind !== 'slot' && parsed?.kind !== 'place') return undefined;
+  if (parsed?.kind !== 'ordinal' && parsed?.kind !== 'nodeMember') return undefined;
   const set = session.store.set(parsed.uid);
   if (!set) return undefined;
   const pods = session.store.podsOf(parsed.uid);
-  return parsed.kind === 'slot'
+  return parsed.kind === 'ordinal'
     ? pods.find((pod) => pod.meta.name === podName(set.meta.name, parsed.ordinal))
     : pods.find((pod) => pod.targetNode === parsed.node);
 }

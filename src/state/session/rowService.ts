@@ -1,4 +1,4 @@
-import { Alarm } from '../../base/deadlineTimer.ts';
+import { DeadlineTimer } from '../../base/deadlineTimer.ts';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import type { Log } from '../../base/log.ts';
@@ -14,7 +14,7 @@ import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from '../rows/rows.ts
 import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../rows/rowTree.ts';
 import type { RowSources, StoreView, TimedRow } from '../rows/storeView.ts';
 import type { ResourceName } from '../store/resources.ts';
-import type { Touched } from '../store/storeChange.ts';
+import type { StoreChange } from '../store/storeChange.ts';
 import { PodRecorder } from './podRecorder.ts';
 import { PodUsage } from './podUsage.ts';
 import { PodWarnings } from './podWarnings.ts';
@@ -62,7 +62,7 @@ export class RowService implements Disposable {
   readonly #store = new DisposableStore();
   readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
   readonly #push: Coalescer;
-  readonly #alarm: Alarm;
+  readonly #deadline: DeadlineTimer;
   readonly #warnings: PodWarnings;
   readonly #unused: UnusedClaims;
   readonly usage: PodUsage;
@@ -70,7 +70,7 @@ export class RowService implements Disposable {
   /** Views whose rows must all be computed again. */
   readonly #stale = new Set<TreeName>();
   /** A cache of each set's places. It exists only while rows are being computed. */
-  #places: RowSources['places'] | undefined;
+  #members: RowSources['members'] | undefined;
   #sets = new Set<string>();
   #namespaces = new Set<string>();
   #nodes = new Set<string>();
@@ -96,7 +96,7 @@ export class RowService implements Disposable {
         this.#push.request();
       }),
     );
-    this.#alarm = this.#store.add(new Alarm(clock, () => this.#push.request()));
+    this.#deadline = this.#store.add(new DeadlineTimer(clock, () => this.#push.request()));
     this.#store.add(session.store.onDidChange((touched) => this.#touch(touched)));
     let known = '';
     this.#store.add(
@@ -168,7 +168,7 @@ export class RowService implements Disposable {
       isUnused: (claim) => this.#unused.has(claim),
       setRows: this.#setRows,
       nodeRows: this.#nodeRows,
-      ...(this.#places ? { places: this.#places } : {}),
+      ...(this.#members ? { members: this.#members } : {}),
     };
   }
 
@@ -202,11 +202,11 @@ export class RowService implements Disposable {
       claims,
     };
     this.#shown[view].set(key, shown);
-    this.#alarm.request(until);
+    this.#deadline.request(until);
     return { rows, shown };
   }
 
-  #touch({ sets, namespaces, nodes, pods, gone }: Touched): void {
+  #touch({ sets, namespaces, nodes, pods, gone }: StoreChange): void {
     const now = this.#clock.now();
     for (const pod of gone) this.#note(pod, (key) => this.#recreations.removed(key, pod.meta.uid, now));
     for (const pod of pods) {
@@ -227,16 +227,16 @@ export class RowService implements Disposable {
     this.#push.request();
   }
 
-  #note(pod: Pod, run: (placeKey: string) => void): void {
+  #note(pod: Pod, run: (memberKey: string) => void): void {
     const uid = pod.meta.owner?.uid;
     const set = uid === undefined ? undefined : this.#session.store.set(uid);
     if (!set || uid === undefined) return;
     const { context } = this.#session.store;
     if (set.kind === 'StatefulSet') {
       const ordinal = parseOrdinal(set.meta.name, pod.meta.name);
-      if (ordinal !== undefined) run(formatKey({ kind: 'slot', context, uid, ordinal }));
+      if (ordinal !== undefined) run(formatKey({ kind: 'ordinal', context, uid, ordinal }));
     } else if (pod.targetNode !== undefined) {
-      run(formatKey({ kind: 'place', context, uid, node: pod.targetNode }));
+      run(formatKey({ kind: 'nodeMember', context, uid, node: pod.targetNode }));
     }
   }
 
@@ -250,7 +250,7 @@ export class RowService implements Disposable {
     this.#namespaces = new Set();
     this.#nodes = new Set();
     const now = this.#clock.date();
-    this.#places = new Map();
+    this.#members = new Map();
     for (const view of TREES) {
       const due = [...this.#shown[view]].filter(
         ([key, { until }]) => this.#stale.has(view) || until <= now || affects(view, key),
@@ -262,9 +262,9 @@ export class RowService implements Disposable {
       else this.#stale.add(view);
       const changes = due.filter(isNeeded).flatMap(([key, before]) => this.#update(view, key, before));
       if (changes.length > 0) this.#changed.fire({ view, changes });
-      for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#alarm.request(until);
+      for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#deadline.request(until);
     }
-    this.#places = undefined;
+    this.#members = undefined;
     this.#requestDetails();
   }
 
@@ -304,7 +304,7 @@ const TREES: readonly TreeName[] = ['sets', 'nodes'];
 
 function unready(row: Row): readonly Unready[] {
   const { key } = row;
-  if (row.kind === 'slot' || row.kind === 'place' || row.kind === 'nodePod') {
+  if (row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod') {
     if (!row.pod || row.state === 'ready') return [];
     return [{ key, uid: row.pod.ref.uid, unexplained: needsEvents(row.state, row.reasons) }];
   }
@@ -312,7 +312,7 @@ function unready(row: Row): readonly Unready[] {
   if (!row.unready?.podUid) return [];
   const { state, reason, podUid } = row.unready;
   if (!needsEvents(state, reason ? [reason] : [])) return [];
-  const isAwaited = row.kind === 'statefulset' && row.blocked?.pod === row.unready.place;
+  const isAwaited = row.kind === 'statefulset' && row.blocked?.pod === row.unready.member;
   return [{ key, uid: podUid, unexplained: true, urgent: isAwaited && reason?.code === 'startingUp' }];
 }
 
@@ -328,7 +328,7 @@ const RESOURCES: readonly ResourceName[] = [
 /** Returns a function that checks whether a change can affect the rows below a key. */
 function affectedBy(
   store: StoreView,
-  { sets, namespaces, nodes }: Pick<Touched, 'sets' | 'namespaces' | 'nodes'>,
+  { sets, namespaces, nodes }: Pick<StoreChange, 'sets' | 'namespaces' | 'nodes'>,
 ): (view: TreeName, key: string) => boolean {
   return (view, key) => {
     const parsed = parseKey(key);
@@ -339,8 +339,8 @@ function affectedBy(
       case 'retained':
         return namespaces.has(parsed.name);
       case 'set':
-      case 'slot':
-      case 'place':
+      case 'ordinal':
+      case 'nodeMember':
       case 'fold':
       case 'group':
         return sets.has(parsed.uid);

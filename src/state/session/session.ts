@@ -6,8 +6,8 @@ import { Backoff, delay, type Clock } from '../../base/timers.ts';
 import { accessReview } from '../../kube/api/objects.ts';
 import type { Watched, WatchState } from '../../kube/api/types.ts';
 import { watchResource } from '../../kube/api/watch.ts';
-import { targetId } from '../../kube/auth/clusterIdentity.ts';
-import type { Target } from '../../kube/auth/types.ts';
+import { clusterId } from '../../kube/auth/clusterIdentity.ts';
+import type { ClusterIdentity } from '../../kube/auth/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { ConnectionState } from '../../rpc/protocol.ts';
 import {
@@ -20,7 +20,7 @@ import {
 import { Store } from '../store/store.ts';
 
 interface Deps {
-  readonly target: Target;
+  readonly target: ClusterIdentity;
   readonly client: Client;
   readonly clock: Clock;
   readonly log: Log;
@@ -43,7 +43,7 @@ export class Session implements Disposable {
   readonly store: Store;
   readonly client: Client;
   /** The session's target. Its namespace can change, but its server and user can't. */
-  target: Target;
+  target: ClusterIdentity;
   readonly #deps: Deps;
   readonly #sources = new Map<string, Source>();
   readonly #changed = new Emitter<void>();
@@ -66,7 +66,7 @@ export class Session implements Disposable {
     this.target = deps.target;
     this.client = deps.client;
     this.client.onDidChangePlugin(() => this.#changed.fire());
-    this.store = new Store(deps.target.context.name, targetId(deps.target));
+    this.store = new Store(deps.target.context.name, clusterId(deps.target));
   }
 
   /** The visible namespaces, or undefined if all are visible. */

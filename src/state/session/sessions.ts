@@ -7,10 +7,10 @@ import type { ContextInfo, Env, Kubeconfig } from '../../kube/auth/types.ts';
 import { Client } from '../../kube/client.ts';
 import type { ConnectionState, WorkerSettings } from '../../rpc/protocol.ts';
 import { matchesContext } from '../objects/contexts.ts';
-import type { TargetRef } from '../objects/refs.ts';
+import type { ClusterRef } from '../objects/refs.ts';
 import type { ResourceName } from '../store/resources.ts';
-import { isSameDefinition, KubeconfigFiles, leadsTo, targetIn } from './kubeconfigFiles.ts';
-import { sameTarget, type Wanted } from './sameCluster.ts';
+import { isSameDefinition, KubeconfigFiles, leadsTo, identityIn } from './kubeconfigFiles.ts';
+import { sameCluster, type Wanted } from './sameCluster.ts';
 import { Session } from './session.ts';
 
 interface Deps {
@@ -22,7 +22,7 @@ interface Deps {
 /** How long (ms) watches continue after a view is hidden, because the user may show it again soon. */
 const LINGER = 60_000;
 /** The interval (ms) between checks for a changed kubeconfig. */
-const RECHECK = 2_000;
+const KUBECONFIG_POLL_MS = 2_000;
 /** Pin this instead of a namespace to keep watching nodes. */
 export const CLUSTER_SCOPE = '';
 
@@ -159,15 +159,15 @@ export class Sessions implements Disposable {
    * @throws UserError (`conflict`) if `wanted` refers to a different server or user
    */
   async of(wanted: Wanted): Promise<Session> {
-    const session = sameTarget(this.#session(await this.#files.load(), wanted.context), wanted);
+    const session = sameCluster(this.#session(await this.#files.load(), wanted.context), wanted);
     session.allowSignIn();
     return session;
   }
 
   /** Returns the session of exactly this target, or undefined. */
-  get({ context, targetId }: TargetRef): Session | undefined {
+  get({ context, clusterId }: ClusterRef): Session | undefined {
     const session = this.#sessions.get(context);
-    return session?.store.targetId === targetId ? session : undefined;
+    return session?.store.clusterId === clusterId ? session : undefined;
   }
 
   /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
@@ -231,7 +231,7 @@ export class Sessions implements Disposable {
     const haveChanged = await this.#files.haveChanged();
     this.#recheck?.dispose();
     if (!this.#visible && this.state.watch.is === 'idle') return;
-    this.#recheck = this.#deps.clock.after(RECHECK, () => void this.#followFiles());
+    this.#recheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#followFiles());
     if (!haveChanged) return;
     if (this.#current?.hasAnswered) return this.#compareFiles();
     this.#readAgain();
@@ -242,7 +242,7 @@ export class Sessions implements Disposable {
     const read = await this.#files.readNewer();
     if (!read || !this.#current) return;
     const isSame = this.all.every(({ target }) => {
-      const now = targetIn(read, target.context.name);
+      const now = identityIn(read, target.context.name);
       return now !== undefined && isSameDefinition(target, now);
     });
     if (isSame && leadsTo(this.#current.target, read, this.settings.context)) this.#files.use(read);
@@ -315,7 +315,7 @@ export class Sessions implements Disposable {
     const session = new Session({ target, client, clock, log });
     session.onDidChange(() => session === this.#current && this.#changed.fire());
     this.#sessions.set(context, session);
-    if (known?.store.targetId !== session.store.targetId) this.#pins.delete(context);
+    if (known?.store.clusterId !== session.store.clusterId) this.#pins.delete(context);
     log('info', `Context ${context}: ${target.cluster.server}`);
     this.#pinned(context);
     if (!known) return session;

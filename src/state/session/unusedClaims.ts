@@ -8,11 +8,11 @@ import { SET_POD_LABEL } from '../store/resources.ts';
 import type { Session } from './session.ts';
 
 /** How long to wait (ms) before asking about a new claim. Its pod is often created right after it. */
-const PATIENCE = 500;
+const NEW_CLAIM_DELAY_MS = 500;
 /** The interval (ms) between rounds of requests. */
 const INTERVAL = 10_000;
 /** The minimum pause between rounds, as a multiple of the last round's duration. Matters only in large clusters. */
-const PAUSES = 10;
+const MIN_PAUSE_FACTOR = 10;
 
 /**
  * Asks the server whether pods use the claims that visible rows would show as retained. The store can't tell, because it has only the
@@ -61,7 +61,7 @@ export class UnusedClaims implements Disposable {
     if (this.#reading || !this.#isVisible || this.#wanted.size === 0) return;
     const now = this.#clock.now();
     const hasNew = this.#answers.size < this.#wanted.size;
-    this.#newDue = hasNew ? Math.min(this.#newDue, now + PATIENCE) : Infinity;
+    this.#newDue = hasNew ? Math.min(this.#newDue, now + NEW_CLAIM_DELAY_MS) : Infinity;
     const at = this.#answers.size === 0 ? this.#newDue : Math.min(this.#due, this.#newDue);
     this.#timer = this.#clock.after(Math.max(0, at - now), () => void this.#round());
   }
@@ -75,7 +75,7 @@ export class UnusedClaims implements Disposable {
       if (this.#isVisible) await this.#ask(namespace, own);
     }
     const now = this.#clock.now();
-    if (isFull && this.#isVisible) this.#due = now + Math.max(INTERVAL, PAUSES * (now - began));
+    if (isFull && this.#isVisible) this.#due = now + Math.max(INTERVAL, MIN_PAUSE_FACTOR * (now - began));
     this.#newDue = Infinity;
     this.#reading = false;
     this.#schedule();

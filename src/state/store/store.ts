@@ -7,7 +7,7 @@ import { claimBase, compareNames } from '../objects/names.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
 import type { StoreView } from '../rows/storeView.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
-import { isPlacementChanged, sameFacts, Touching, type Touched } from './storeChange.ts';
+import { isPlacementChanged, sameFacts, MutableStoreChange, type StoreChange } from './storeChange.ts';
 import { baseKey, claimKey, nameKey, ownClaims } from './storeKeys.ts';
 
 /** `page` contains the first objects of a long list. */
@@ -17,7 +17,7 @@ type StoreDelta =
 /** Stores a context's objects, with the indexes needed to compute rows. Reports which sets and nodes each change affects. */
 export class Store implements StoreView, Disposable {
   readonly context: string;
-  readonly targetId: string | undefined;
+  readonly clusterId: string | undefined;
   readonly #objects = new Map<string, WatchedObject>();
   readonly #bySource = new Map<string, Set<string>>();
   readonly #sets = new Map<string, SetObject>();
@@ -34,15 +34,15 @@ export class Store implements StoreView, Disposable {
   readonly #setsByClaimBase = new MultiMap<string>();
   readonly #kept = new Set<string>();
   readonly #warnings = new MultiMap<Warning>();
-  readonly #changed = new Emitter<Touched>();
+  readonly #changed = new Emitter<StoreChange>();
   #sortedNodes: readonly Node[] | undefined;
   #nodesKnown = false;
 
   readonly onDidChange = this.#changed.event;
 
-  constructor(context: string, targetId?: string) {
+  constructor(context: string, clusterId?: string) {
     this.context = context;
-    this.targetId = targetId;
+    this.clusterId = clusterId;
   }
 
   /** `source` identifies the watch. A `replace` only replaces the objects of the same watch. */
@@ -51,7 +51,7 @@ export class Store implements StoreView, Disposable {
   }
 
   #apply(source: string, resource: ResourceName, delta: StoreDelta, forgotten: boolean): void {
-    const touched = new Touching();
+    const touched = new MutableStoreChange();
     const owned = this.#bySource.get(source) ?? new Set<string>();
     this.#bySource.set(source, owned);
     switch (delta.type) {
@@ -95,7 +95,7 @@ export class Store implements StoreView, Disposable {
     this.#replaceWarnings(involved, warnings);
     const pod = this.pod(involved);
     if (!pod) return;
-    const touched = new Touching();
+    const touched = new MutableStoreChange();
     this.#touch(pod, touched);
     this.#changed.fire(touched);
   }
@@ -202,7 +202,7 @@ export class Store implements StoreView, Disposable {
     this.#changed.dispose();
   }
 
-  #put(object: WatchedObject, owned: Set<string>, touched: Touching): void {
+  #put(object: WatchedObject, owned: Set<string>, touched: MutableStoreChange): void {
     const { uid } = object.meta;
     const old = this.#objects.get(uid);
     if (old === object) return;
@@ -221,13 +221,13 @@ export class Store implements StoreView, Disposable {
     if (old?.kind === 'Pod') touched.before.set(uid, old);
   }
 
-  #removeOthers(objects: readonly WatchedObject[], owned: Set<string>, touched: Touching): void {
+  #removeOthers(objects: readonly WatchedObject[], owned: Set<string>, touched: MutableStoreChange): void {
     if (owned.size === objects.length) return;
     const kept = new Set(objects.map(({ meta }) => meta.uid));
     for (const uid of owned) if (!kept.has(uid)) this.#remove(uid, owned, touched);
   }
 
-  #remove(uid: string, owned: Set<string>, touched: Touching): void {
+  #remove(uid: string, owned: Set<string>, touched: MutableStoreChange): void {
     owned.delete(uid);
     const old = this.#objects.get(uid);
     if (!old) return;
@@ -325,7 +325,7 @@ export class Store implements StoreView, Disposable {
     }
   }
 
-  #touch(object: WatchedObject, touched: Touching): void {
+  #touch(object: WatchedObject, touched: MutableStoreChange): void {
     if (object.meta.namespace !== '') touched.namespaces.add(object.meta.namespace);
     switch (object.kind) {
       case 'StatefulSet':
@@ -353,7 +353,11 @@ export class Store implements StoreView, Disposable {
   }
 
   /** Adds the nodes that a change affects. If a node has changed, also adds the sets that depend on it. */
-  #touchNodes(before: WatchedObject | undefined, after: WatchedObject | undefined, touched: Touching): void {
+  #touchNodes(
+    before: WatchedObject | undefined,
+    after: WatchedObject | undefined,
+    touched: MutableStoreChange,
+  ): void {
     const { kind } = (after ?? before) as WatchedObject;
     if (kind === 'Node') this.#touchNode(before as Node | undefined, after as Node | undefined, touched);
     if (kind !== 'Pod') return;
@@ -364,7 +368,7 @@ export class Store implements StoreView, Disposable {
     if (entered !== undefined) touched.nodes.add(entered);
   }
 
-  #touchNode(before: Node | undefined, after: Node | undefined, touched: Touching): void {
+  #touchNode(before: Node | undefined, after: Node | undefined, touched: MutableStoreChange): void {
     const { name } = ((after ?? before) as Node).meta;
     touched.nodes.add(name);
     if (!this.#nodesKnown) return;

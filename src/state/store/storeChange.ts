@@ -1,9 +1,9 @@
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
-import { place } from '../members/placement.ts';
+import { placementOn } from '../members/placement.ts';
 import type { WatchedObject } from './resources.ts';
 
 /** The rows that a change may have affected. */
-export interface Touched {
+export interface StoreChange {
   /** UIDs of sets whose rows may have changed, including the rows below them. */
   readonly sets: ReadonlySet<string>;
   /** Namespaces whose rows may have changed because they contain an affected set or retained claim. */
@@ -20,7 +20,7 @@ export interface Touched {
 }
 
 /** Collects what a change affects. */
-export class Touching implements Touched {
+export class MutableStoreChange implements StoreChange {
   readonly sets = new Set<string>();
   readonly namespaces = new Set<string>();
   readonly nodes = new Set<string>();
@@ -32,7 +32,7 @@ export class Touching implements Touched {
 
 /** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */
 export function isPlacementChanged(set: DaemonSet, before: Node, after: Node): boolean {
-  const [old, now] = [place(set.placement, before), place(set.placement, after)];
+  const [old, now] = [placementOn(set.placement, before), placementOn(set.placement, after)];
   return old !== now && JSON.stringify(old) !== JSON.stringify(now);
 }
 

@@ -1,4 +1,4 @@
-import { parseSlotName } from '../objects/names.ts';
+import { parsePodName } from '../objects/names.ts';
 import type { Claim, Pod, SetObject } from '../objects/objects.ts';
 
 export function nameKey(set: SetObject): string {
@@ -12,7 +12,7 @@ export function baseKey(namespace: string, base: string): string {
 
 /** Returns the key of a claim that has a name like `data-web-0`, and undefined for other claims. */
 export function claimKey(claim: Claim): string | undefined {
-  const parsed = parseSlotName(claim.meta.name);
+  const parsed = parsePodName(claim.meta.name);
   return parsed && baseKey(claim.meta.namespace, parsed.parent);
 }
 

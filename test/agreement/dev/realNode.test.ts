@@ -168,7 +168,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
         identity: {
           context: set.context,
           namespace,
-          place: { kind: 'slot', set: name, ordinal: 0 },
+          member: { kind: 'ordinal', set: name, ordinal: 0 },
           remotePort,
         },
         localPort: 0,

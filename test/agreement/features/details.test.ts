@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { formatKey } from '../../../src/state/rows/keys.ts';
-import { targetRef } from '../../../src/state/objects/refs.ts';
+import { clusterRef } from '../../../src/state/objects/refs.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { detailsText } from '../../../src/features/details/detailsText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
@@ -17,13 +17,13 @@ test('shows details and YAML of a set and its pod, even after the pod is re-crea
   try {
     await cluster.apply(statefulSet('db', { namespace: namespace.name }));
     await worker.client.request(requests.show, { view: 'sets', visible: true });
-    const slot = await eventually('a ready pod', async () =>
-      (await worker.all('sets')).find((row) => row.kind === 'slot' && row.state === 'ready'),
+    const member = await eventually('a ready pod', async () =>
+      (await worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
     );
-    assert.ok(slot.kind === 'slot');
-    const { set } = slot;
-    const ref = { target: targetRef(set), namespace: set.namespace, isRefresh: false };
-    const pod = { ...ref, key: slot.key };
+    assert.ok(member.kind === 'ordinal');
+    const { set } = member;
+    const ref = { target: clusterRef(set), namespace: set.namespace, isRefresh: false };
+    const pod = { ...ref, key: member.key };
     const text = async (): Promise<string> =>
       detailsText(await worker.client.request(requests.details, { ...pod, isRefresh: true }));
 
@@ -46,7 +46,7 @@ test('shows details and YAML of a set and its pod, even after the pod is re-crea
     const yaml = await worker.client.request(requests.yaml, pod);
     assert.match(yaml, /^ {2}name: db-0$/m);
     assert.doesNotMatch(yaml, /managedFields/);
-    const uid = slot.pod?.ref.uid ?? assert.fail();
+    const uid = member.pod?.ref.uid ?? assert.fail();
     assert.ok(yaml.includes(uid));
     await cluster.must(['-n', namespace.name, 'delete', 'pod', 'db-0']);
     await eventually('the YAML of the successor', async () => {

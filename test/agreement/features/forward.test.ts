@@ -6,9 +6,9 @@ import type { UserError } from '../../../src/base/errors.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
-import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
+import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../../src/features/forward/forward.worker.ts';
-import type { Reach } from '../../../src/features/forward/types.ts';
+import type { PodConnector } from '../../../src/features/forward/types.ts';
 import {
   sharedCluster,
   testNamespace,
@@ -97,32 +97,32 @@ describe('port forwards through a real API server', { concurrency: false }, () =
   function forwardTo(
     ordinal: number,
     remotePort: number | string,
-    reach: Reach = reachThrough(client),
-  ): { forward: Forward; place: WatchedPod } {
-    const place = new WatchedPod(client, space.name, `mongodb-${ordinal}`);
+    connector: PodConnector = podConnector(client),
+  ): { forward: Forward; member: WatchedPod } {
+    const member = new WatchedPod(client, space.name, `mongodb-${ordinal}`);
     const forward = new Forward({
       identity: {
         context: 'test',
         namespace: space.name,
-        place: { kind: 'slot', set: 'mongodb', ordinal },
+        member: { kind: 'ordinal', set: 'mongodb', ordinal },
         remotePort,
       },
       localPort: 0,
-      place,
-      reach,
+      member,
+      connector,
       clock: systemClock,
     });
-    return { forward, place };
+    return { forward, member };
   }
 
   for (const [way, rounds, through] of [
-    ['tunnels', RECREATIONS, reachThrough],
+    ['tunnels', RECREATIONS, podConnector],
     ['channels', Math.ceil(RECREATIONS / 10), channelsThrough],
   ] as const)
     test(`with ${way}: reconnects within 1 s after a re-created pod is ready, and releases all resources (${rounds} rounds)`, async (t) => {
       const used = { tunnels: 0, channels: 0 };
       const real = through(client);
-      const reach: Reach = {
+      const connector: PodConnector = {
         server: real.server,
         hasTunnels: real.hasTunnels,
         openTunnel: (...args) => (used.tunnels++, real.openTunnel(...args)),
@@ -132,11 +132,11 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       await client.json({ path: '/version' });
       await until('idle connections to close', 20_000, () => client.counts().sockets === 0);
       const atStart = resources();
-      const { forward, place } = forwardTo(0, 'mongo', reach);
+      const { forward, member } = forwardTo(0, 'mongo', connector);
       await forward.start();
       const port = forward.localPort;
       const times: number[] = [];
-      await until('mongodb-0 to be ready', 10_000, () => place.occupant.is === 'ready');
+      await until('mongodb-0 to be ready', 10_000, () => member.occupant.is === 'ready');
 
       for (let round = 0; round < rounds; round++) {
         const open = [1, 2, 3].map(() => new Caller(port));
@@ -144,8 +144,8 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         await until('the open connections', 10_000, () =>
           open.every((one) => one.text === `hello round ${round}`),
         );
-        assert.ok(place.occupant.is === 'ready');
-        const old = place.occupant;
+        assert.ok(member.occupant.is === 'ready');
+        const old = member.occupant;
 
         // End one connection. The others must continue.
         open[0]?.socket.resetAndDestroy();
@@ -156,14 +156,14 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         await until(
           'the old pod to end',
           10_000,
-          () => place.occupant.is !== 'ready' || place.occupant.uid !== old.uid,
+          () => member.occupant.is !== 'ready' || member.occupant.uid !== old.uid,
         );
         const caller = new Caller(port); // the new pod doesn't exist yet
         caller.socket.write('again');
         await until('an answer', 30_000, () => caller.text === 'hello again' || caller.over);
         assert.equal(caller.text, 'hello again', forward.lastError);
-        assert.ok(place.occupant.is === 'ready' && place.occupant.uid !== old.uid);
-        times.push(caller.receivedAt - (place.readyAt.get(place.occupant.uid) as number));
+        assert.ok(member.occupant.is === 'ready' && member.occupant.uid !== old.uid);
+        times.push(caller.receivedAt - (member.readyAt.get(member.occupant.uid) as number));
         await until('the old connections to end', 5_000, () => open.every((one) => one.over));
         caller.socket.destroy();
         assert.equal(forward.localPort, port);
@@ -195,19 +195,19 @@ describe('port forwards through a real API server', { concurrency: false }, () =
     });
 
   test('reuses tunnels for new connections to the pod', async () => {
-    const real = reachThrough(client);
+    const real = podConnector(client);
     let tunnels = 0;
     let accepted = 0;
     const count = (): void => void accepted++;
     server.on('connection', count);
-    const { forward, place } = forwardTo(1, PORT, {
+    const { forward, member } = forwardTo(1, PORT, {
       server: real.server,
       hasTunnels: true,
       openTunnel: (...args) => (tunnels++, real.openTunnel(...args)),
       openChannel: () => assert.fail('opened a channel'),
     });
     try {
-      await until('mongodb-1 to be ready', 10_000, () => place.occupant.is === 'ready');
+      await until('mongodb-1 to be ready', 10_000, () => member.occupant.is === 'ready');
       await forward.start();
       for (let round = 0; round < 50; round++) {
         const caller = new Caller(forward.localPort);
@@ -225,10 +225,10 @@ describe('port forwards through a real API server', { concurrency: false }, () =
   });
 
   test("shows the kubelet's error if nothing listens on the port, and keeps accepting connections", async () => {
-    const { forward, place } = forwardTo(1, 9);
+    const { forward, member } = forwardTo(1, 9);
     await forward.start();
     try {
-      await until('mongodb-1 to be ready', 10_000, () => place.occupant.is === 'ready');
+      await until('mongodb-1 to be ready', 10_000, () => member.occupant.is === 'ready');
       const caller = new Caller(forward.localPort);
       await until('the connection to end', 10_000, () => caller.over);
       assert.match(forward.lastError ?? '', /mongodb-1.*port.*9|port 9.*mongodb-1/);
@@ -244,7 +244,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       identity: {
         context: 'kube-sets',
         namespace: space.name,
-        place: { kind: 'slot', set: 'mongodb', ordinal: 1 },
+        member: { kind: 'ordinal', set: 'mongodb', ordinal: 1 },
         remotePort: PORT,
       },
       localPort: 0,

@@ -49,11 +49,11 @@ describe('Port Forward All', { concurrency: false }, () => {
     remotePort = 8080,
   ): Promise<ForwardSetRow> {
     const named = { kind, namespace: space.name, name };
-    const { set } = await worker.client.request(requests.places, named);
-    const { context, targetId = '', namespace } = set;
-    const place = { kind: 'set', setKind: kind, set: name } as const;
+    const { set } = await worker.client.request(requests.members, named);
+    const { context, clusterId = '', namespace } = set;
+    const member = { kind: 'set', setKind: kind, set: name } as const;
     const forward: StartForward = {
-      identity: { context, targetId, namespace, place, remotePort },
+      identity: { context, clusterId, namespace, member, remotePort },
       localPort,
     };
     const row = await worker.client.startForward(forward);
@@ -73,7 +73,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     const { port } = occupied.address() as AddressInfo;
     const { id, forwards } = await start('StatefulSet', 'web', port);
     assert.deepEqual(
-      forwards.map(({ place }) => place),
+      forwards.map(({ member }) => member),
       ['web-0', 'web-1'],
     );
     assert.equal(forwards[0]?.wantedPort, port);
@@ -86,7 +86,7 @@ describe('Port Forward All', { concurrency: false }, () => {
 
     await cluster.must(['-n', space.name, 'scale', 'sts/web', '--replicas=3']);
     const added = await eventually('web-2', async () => (await current())?.forwards[2]);
-    assert.equal(added.place, 'web-2');
+    assert.equal(added.member, 'web-2');
     await eventually('web-2 answers', async () => (await ask(added.localPort, 'ping')) === 'ping');
     await cluster.must(['-n', space.name, 'scale', 'sts/web', '--replicas=1']);
     await eventually('only web-0', async () => (await current())?.forwards.length === 1);
@@ -158,10 +158,10 @@ describe('Port Forward All', { concurrency: false }, () => {
   test('forwards ports to the pod on each node of a DaemonSet', async () => {
     const { id, forwards } = await start('DaemonSet', 'agent');
     const named = { kind: 'DaemonSet', namespace: space.name, name: 'agent' } as const;
-    const { places } = await worker.client.request(requests.places, named);
-    const nodes = places.map((place) => `agent on ${place.kind === 'place' && place.node}`);
+    const { members } = await worker.client.request(requests.members, named);
+    const nodes = members.map((member) => `agent on ${member.kind === 'nodeMember' && member.node}`);
     assert.ok(nodes.length > 1);
-    assert.deepEqual(forwards.map(({ place }) => place).sort(), nodes.sort());
+    assert.deepEqual(forwards.map(({ member }) => member).sort(), nodes.sort());
     await eventually('all nodes', async () =>
       (await answering(await current())).every((answer) => answer === 'ping'),
     );

@@ -7,9 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../src/base/timers.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
-import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
+import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../../src/features/forward/forward.worker.ts';
-import type { Reach } from '../../../src/features/forward/types.ts';
+import type { PodConnector } from '../../../src/features/forward/types.ts';
 import { FaultyNetwork } from '../../chaos/network.ts';
 import {
   sharedCluster,
@@ -73,7 +73,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     await cluster?.stop();
   });
 
-  async function connected(through: (client: Client) => Reach): Promise<{
+  async function connected(through: (client: Client) => PodConnector): Promise<{
     readonly caller: Caller;
     readonly network: FaultyNetwork;
     [Symbol.asyncDispose](): Promise<void>;
@@ -84,18 +84,18 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     const target = config.target();
     const proxied = { ...target.cluster, server: `https://127.0.0.1:${network.port}` };
     const client = new Client({ ...target, cluster: proxied }, { env: {}, log: () => undefined });
-    const place = new WatchedPod(client, space.name, 'db-0');
-    await until('db-0 to be ready', 60_000, () => place.occupant.is === 'ready');
+    const member = new WatchedPod(client, space.name, 'db-0');
+    await until('db-0 to be ready', 60_000, () => member.occupant.is === 'ready');
     const forward = new Forward({
       identity: {
         context: 'test',
         namespace: space.name,
-        place: { kind: 'slot', set: 'db', ordinal: 0 },
+        member: { kind: 'ordinal', set: 'db', ordinal: 0 },
         remotePort: PORT,
       },
       localPort: 0,
-      place,
-      reach: through(client),
+      member,
+      connector: through(client),
       clock: systemClock,
     });
     await forward.start();
@@ -113,7 +113,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
   }
 
   for (const [way, through] of [
-    ['tunnels', reachThrough],
+    ['tunnels', podConnector],
     ['channels', channelsThrough],
   ] as const) {
     test(`with ${way}: resets a connection within 20 s after it is silently lost`, async () => {

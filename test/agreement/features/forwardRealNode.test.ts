@@ -4,9 +4,9 @@ import { after, before, describe, test } from 'node:test';
 import { systemClock } from '../../../src/base/timers.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
-import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
+import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../../src/features/forward/forward.worker.ts';
-import type { Reach } from '../../../src/features/forward/types.ts';
+import type { PodConnector } from '../../../src/features/forward/types.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { until } from '../../../dev/cluster/processes.ts';
 import { standIns } from '../../../dev/cluster/realNode/images.ts';
@@ -83,17 +83,17 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
 
   async function forwardTo(
     remotePort: number,
-    reach: Reach,
+    connector: PodConnector,
   ): Promise<{ forward: Forward; [Symbol.asyncDispose](): Promise<void> }> {
-    const place = new WatchedPod(client, 'default', 'peer-0');
+    const member = new WatchedPod(client, 'default', 'peer-0');
     const identity = {
       context: 'test',
       namespace: 'default',
-      place: { kind: 'slot', set: 'peer', ordinal: 0 },
+      member: { kind: 'ordinal', set: 'peer', ordinal: 0 },
       remotePort,
     } as const;
-    const forward = new Forward({ identity, localPort: 0, place, reach, clock: systemClock });
-    await until('peer-0 to be ready', 10_000, () => place.occupant.is === 'ready');
+    const forward = new Forward({ identity, localPort: 0, member, connector, clock: systemClock });
+    await until('peer-0 to be ready', 10_000, () => member.occupant.is === 'ready');
     await forward.start();
     return {
       forward,
@@ -107,7 +107,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
   }
 
   for (const [way, through] of [
-    ['tunnels', reachThrough],
+    ['tunnels', podConnector],
     ['channels', channelsThrough],
   ] as const) {
     test(`with ${way}: transfers data unchanged over consecutive and parallel connections`, async () => {
@@ -160,7 +160,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
   }
 
   for (const [way, through] of [
-    ['tunnels', reachThrough],
+    ['tunnels', podConnector],
     ['channels', channelsThrough],
   ] as const) {
     test(`with ${way}: completes a download while the pod is being deleted, like kubectl`, async (t) => {
@@ -178,7 +178,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
   }
 
   test("with tunnels: closes the connection soon after the client's FIN", async () => {
-    await using made = await forwardTo(ECHO, reachThrough(client));
+    await using made = await forwardTo(ECHO, podConnector(client));
     const caller = new Caller(made.forward.localPort);
     caller.socket.write('last words');
     await until('the echo', 10_000, () => caller.text === 'last words');

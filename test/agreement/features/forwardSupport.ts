@@ -4,8 +4,8 @@ import { Emitter } from '../../../src/base/emitter.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import type { Client } from '../../../src/kube/client.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
-import { reachThrough } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
-import type { Occupant, PlaceWatch, Reach } from '../../../src/features/forward/types.ts';
+import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
+import type { Occupant, MemberWatch, PodConnector } from '../../../src/features/forward/types.ts';
 import type { Pod } from '../../../src/state/objects/objects.ts';
 import { isTrue } from '../../../src/state/objects/podStatus.ts';
 import { trimPod } from '../../../src/state/objects/trim.ts';
@@ -15,12 +15,12 @@ import { readJson } from '../../../dev/cluster/state.ts';
 import type { Watched } from '../../../src/kube/api/types.ts';
 
 /** Simulates an API server without tunnels, so that each connection uses a separate channel. */
-export function channelsThrough(client: Client): Reach {
-  return { ...reachThrough(client), hasTunnels: false };
+export function channelsThrough(client: Client): PodConnector {
+  return { ...podConnector(client), hasTunnels: false };
 }
 
 /** Watches a pod, and records when the pod and each of its replacements become ready. */
-export class WatchedPod implements PlaceWatch {
+export class WatchedPod implements MemberWatch {
   readonly #changed = new Emitter<Occupant>();
   readonly #watch: Watched<Pod>;
   readonly onDidChange = this.#changed.event;

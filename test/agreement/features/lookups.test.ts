@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { systemClock } from '../../../src/base/timers.ts';
 import { LiveCluster } from '../../../src/host/liveCluster.ts';
-import { knowledge } from '../../../src/rpc/protocol.ts';
+import { lookups } from '../../../src/rpc/protocol.ts';
 import { startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 
@@ -184,7 +184,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
   });
 
   test('predicts the nodes of a DaemonSet', async () => {
-    await using namespace = await testNamespace(cluster, 'landing');
+    await using namespace = await testNamespace(cluster, 'placementPreview');
     await using all = await world(cluster.kubeconfig);
     await eventually('nodes are known', async () => (await all.live.nodeLabels()) !== undefined);
     const objects = Object.entries(templates).map(([name, spec]) => daemonSet(name, spec));
@@ -228,22 +228,26 @@ describe('facts about a real cluster', { concurrency: false }, () => {
         ?.matchFields?.[0]?.values[0];
     const counts = new Set<number>();
     for (const [name, spec] of Object.entries(templates)) {
-      const landing = await all.live.landing({ containers: [], ...spec });
-      assert.ok(landing, name);
+      const placementPreview = await all.live.placementPreview({ containers: [], ...spec });
+      assert.ok(placementPreview, name);
       const there = made.filter(({ metadata }) => metadata.labels?.['app'] === name).map(nodeOf);
-      assert.deepEqual([...landing.reached.items].sort(), there.sort(), name);
+      assert.deepEqual([...placementPreview.reached.items].sort(), there.sort(), name);
       assert.equal(
-        landing.reaches,
+        placementPreview.reaches,
         sets.find(({ metadata }) => metadata.name === name)?.status.desiredNumberScheduled,
       );
-      assert.equal(landing.nodes, 6);
-      const others = landing.excluded.items.reduce((sum, { count }) => sum + count, 0);
-      assert.equal(landing.reaches + others, 6);
-      for (const { reasons } of landing.excluded.items) assert.ok(reasons.length > 0, name);
-      counts.add(landing.reaches);
+      assert.equal(placementPreview.nodes, 6);
+      const others = placementPreview.excluded.items.reduce((sum, { count }) => sum + count, 0);
+      assert.equal(placementPreview.reaches + others, 6);
+      for (const { reasons } of placementPreview.excluded.items) assert.ok(reasons.length > 0, name);
+      counts.add(placementPreview.reaches);
     }
     assert.ok(counts.size >= 4, `the templates differ: ${[...counts].join()}`);
-    assert.equal(await all.live.landing({ tolerations: { key: 'x' } }), undefined, 'an incomplete template');
+    assert.equal(
+      await all.live.placementPreview({ tolerations: { key: 'x' } }),
+      undefined,
+      'an incomplete template',
+    );
   });
 
   test('provides facts only for namespaces that the user can read', async () => {
@@ -274,7 +278,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
       await live.names(kinds.namespace),
       await live.names(kinds.class),
       await live.nodeLabels(),
-      await live.landing({}),
+      await live.placementPreview({}),
       await live.names(kinds.service, other.name),
       await live.names(kinds.secret, other.name),
       await live.keys('Secret', other.name, 'db'),
@@ -292,7 +296,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
     assert.equal(all.worker.client.running, false);
     // Even if the worker is already running for another reason, this request must not connect to a cluster.
     assert.equal(
-      await all.worker.client.request(knowledge.names, { ...kinds.namespace, namespace: undefined }),
+      await all.worker.client.request(lookups.names, { ...kinds.namespace, namespace: undefined }),
       null,
     );
     const counts = await all.worker.client.request({ method: 'counts' });
@@ -308,7 +312,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
       const asked = Date.now();
       assert.equal(await all.live.names(kinds.namespace), undefined);
       assert.equal(
-        await all.worker.client.request(knowledge.names, { ...kinds.namespace, namespace: undefined }),
+        await all.worker.client.request(lookups.names, { ...kinds.namespace, namespace: undefined }),
         null,
         'no cached responses',
       );

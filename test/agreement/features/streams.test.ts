@@ -49,8 +49,8 @@ async function openPod(annotations: Record<string, string> = {}) {
   worker.client.onStreamEnd(() => received.ends++);
   await worker.client.show('sets', true);
   const pod = await eventually('the pod has a row', async () => {
-    const slot = (await worker.all('sets')).find((row) => row.kind === 'slot');
-    return slot?.pod?.ref;
+    const member = (await worker.all('sets')).find((row) => row.kind === 'ordinal');
+    return member?.pod?.ref;
   });
   return {
     received,

@@ -1,4 +1,4 @@
-import type { VerbDeps } from '../../../src/host/command.ts';
+import type { CommandDeps } from '../../../src/host/command.ts';
 import type { DryRun, requests } from '../../../src/rpc/protocol.ts';
 import type { TestWorker } from '../../support/worker.ts';
 
@@ -6,7 +6,7 @@ import type { TestWorker } from '../../support/worker.ts';
 export function commandDeps(
   { client, settings }: TestWorker,
   before: (method: string) => Promise<void> | void = () => undefined,
-): VerbDeps {
+): CommandDeps {
   const request = async (
     type: typeof requests.deletePod,
     params: DryRun | undefined,

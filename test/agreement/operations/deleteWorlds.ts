@@ -14,28 +14,28 @@ import {
 
 // Generates random objects in two namespaces, and manifests that contain some of them.
 
-const place = fc.constantFrom('main' as const, 'other' as const);
+const member = fc.constantFrom('main' as const, 'other' as const);
 
 /** Generates a scenario that describes the cluster, the manifest, and what happens while the command runs. */
 export const worldArbitrary = fc.record({
   sets: fc.uniqueArray(
     fc.record({
       name: fc.constantFrom('db', 'web'),
-      place,
+      member,
       replicas: fc.nat(2),
       templates: fc.constantFrom([], ['data'], ['data'], ['data', 'log']),
       whenDeleted: fc.constantFrom('Retain' as const, 'Delete' as const),
       ephemeral: fc.boolean(),
     }),
-    { minLength: 1, maxLength: 3, selector: (set) => set.name + set.place },
+    { minLength: 1, maxLength: 3, selector: (set) => set.name + set.member },
   ),
   claims: fc.uniqueArray(
     fc.record({
       name: fc.constantFrom('backup', 'uploads', 'data-db-7'),
-      place,
+      member,
       owner: fc.constantFrom('none' as const, 'none' as const, 'set' as const, 'gadget' as const),
     }),
-    { maxLength: 4, selector: (one) => one.name + one.place },
+    { maxLength: 4, selector: (one) => one.name + one.member },
   ),
   gadgets: fc.oneof(
     { weight: 2, arbitrary: fc.constant(undefined) },
@@ -109,7 +109,7 @@ export async function buildWorld(
   const group = `${names.main}.example.com`;
   const disk = volume(`disk-${names.main}`);
   const crd = definition(group);
-  const sets = plan.sets.map(({ name, place: at, ...options }) =>
+  const sets = plan.sets.map(({ name, member: at, ...options }) =>
     statefulSet(name, { namespace: names[at], ...options }),
   );
   const gadgets = (plan.gadgets ?? []).map((name) => gadget(group, name, names.main));
@@ -124,7 +124,7 @@ export async function buildWorld(
   const services = [service('db', names.main)];
   await cluster.apply(...sets, ...gadgets, ...configs, ...services, ...(plan.volume ? [disk] : []));
   const claims = await Promise.all(
-    plan.claims.map(async ({ name, place: at, owner }) => {
+    plan.claims.map(async ({ name, member: at, owner }) => {
       const candidates = owner === 'set' ? sets : owner === 'gadget' ? gadgets : [];
       const found = candidates.find(({ metadata }) => metadata.namespace === names[at]);
       if (!found) return claim(name, names[at]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
-import type { MakeVerb } from '../../../src/host/command.ts';
+import type { MakeCommand } from '../../../src/host/command.ts';
 import { requests, type DeleteRequest } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
@@ -151,7 +151,7 @@ interface Person {
 /** Runs a command of the extension with the real worker and a fake editor. */
 async function runCommand(
   { worker: { client } }: RecordedWorker,
-  make: MakeVerb,
+  make: MakeCommand,
   args: readonly unknown[],
   { button, meanwhile, token }: Person,
 ): Promise<void> {
@@ -249,7 +249,7 @@ test(`destructive commands do exactly what was confirmed (KUBESETS_SEED=${SEED})
 });
 
 async function checkDeletePod(product: RecordedWorker, world: World, plan: WorldPlan): Promise<void> {
-  const set = plan.sets.find(({ replicas, place }) => replicas > 0 && place === 'main');
+  const set = plan.sets.find(({ replicas, member }) => replicas > 0 && member === 'main');
   if (!set) return;
   const [namespace] = product.worker.settings.namespaces ?? [];
   assert.ok(namespace);
@@ -262,7 +262,7 @@ async function checkDeletePod(product: RecordedWorker, world: World, plan: World
   const isListed = ({ label }: Existing): boolean =>
     label === `PersistentVolumeClaim ${namespace}/${name}-scratch`;
   const row = {
-    kind: 'slot',
+    kind: 'ordinal',
     set: { kind: 'StatefulSet', name: set.name },
     name,
     state: 'ready',
@@ -293,7 +293,7 @@ async function checkDeletePod(product: RecordedWorker, world: World, plan: World
 /** Returns a reference to a set in the selected namespace. */
 async function shownSet(product: RecordedWorker, plan: WorldPlan): Promise<SetRef | undefined> {
   const [namespace = ''] = product.worker.settings.namespaces ?? [];
-  const name = plan.sets.find(({ place }) => place === 'main')?.name;
+  const name = plan.sets.find(({ member }) => member === 'main')?.name;
   if (name === undefined) return undefined;
   const live = await cluster.get<{ metadata: { uid: string } }>('statefulset', name, namespace);
   return { kind: 'StatefulSet', context: 'recorded', namespace, name, uid: live?.metadata.uid ?? '' };
@@ -322,7 +322,7 @@ async function checkDeleteSet(product: RecordedWorker, world: World, plan: World
 
 async function checkScale(product: RecordedWorker, world: World, plan: WorldPlan): Promise<void> {
   const set = await shownSet(product, plan);
-  const replicas = plan.sets.find(({ place }) => place === 'main')?.replicas ?? 0;
+  const replicas = plan.sets.find(({ member }) => member === 'main')?.replicas ?? 0;
   if (!set || replicas === 0) return;
   const pods = async (): Promise<readonly string[]> => {
     const path = `jsonpath={.items[?(@.metadata.labels.app=="${set.name}")].metadata.name}`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
-import type { MakeVerb } from '../../../src/host/command.ts';
+import type { MakeCommand } from '../../../src/host/command.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -42,7 +42,7 @@ const shapeArbitrary = fc.record({
 type Shape = typeof shapeArbitrary extends fc.Arbitrary<infer T> ? T : never;
 
 interface Operation {
-  readonly make: MakeVerb;
+  readonly make: MakeCommand;
   readonly answers: readonly string[];
   readonly onDelete?: true;
   /** The spec fields to set in the manifest that the command applies. */
@@ -186,8 +186,8 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
   };
   const states = async (name: string): Promise<string> => {
     const wanted = { kind: 'StatefulSet', namespace: namespace.name, name } as const;
-    const { places } = await client.request(requests.places, wanted);
-    return places.map((place) => `${place.state}${place.pod?.updated ? '' : ' outdated'}`).join();
+    const { members } = await client.request(requests.members, wanted);
+    return members.map((member) => `${member.state}${member.pod?.updated ? '' : ' outdated'}`).join();
   };
   const isReady = async (name: string): Promise<boolean> =>
     (await states(name)).split(',').every((state) => state.startsWith('ready'));
@@ -218,7 +218,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
     const ref = { context: 'recorded', namespace: namespace.name, name: first, uid: before.get(first) };
     const row =
       name === 'force'
-        ? { kind: 'slot', set, name: first, state: 'ready', pod: { ref } }
+        ? { kind: 'ordinal', set, name: first, state: 'ready', pod: { ref } }
         : { kind: 'statefulset', set };
     proxy.changes.splice(0);
     fake.reset(...answers);

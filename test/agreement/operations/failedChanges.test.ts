@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import type { MakeVerb } from '../../../src/host/command.ts';
+import type { MakeCommand } from '../../../src/host/command.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -49,7 +49,7 @@ const set =
   });
 const pod: Row = (context) => ({
   row: {
-    kind: 'slot',
+    kind: 'ordinal',
     name: 'db-0',
     state: 'ready',
     reasons: [],
@@ -63,7 +63,7 @@ const node: Row = (context) => ({
 const file = (): Uri => new Uri('/db.yaml');
 
 interface Command {
-  readonly make: MakeVerb;
+  readonly make: MakeCommand;
   readonly arg: Row | (() => Uri);
   readonly answers: readonly string[];
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { SlotRow } from '../../../src/state/rows/rows.ts';
+import type { OrdinalRow } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
@@ -61,19 +61,19 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const slow = { spec: { template: { metadata: { annotations: { [delays.ready]: '2s' } } } } };
     await cluster.must(['-n', namespace.name, 'patch', 'statefulset/db', '-p', JSON.stringify(slow)]);
     const { client } = worker;
-    const slot = await eventually('db-0 is ready', async () => {
-      const { set, places } = await client
-        .request(requests.places, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
-        .catch(() => ({ set: undefined, places: [] }));
-      const [found] = places as readonly SlotRow[];
+    const row = await eventually('db-0 is ready', async () => {
+      const { set, members } = await client
+        .request(requests.members, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
+        .catch(() => ({ set: undefined, members: [] }));
+      const [found] = members as readonly OrdinalRow[];
       return found?.state === 'ready' && found.pod?.updated && set && { ...found, set };
     });
-    const pod = slot.pod?.ref ?? assert.fail();
+    const pod = row.pod?.ref ?? assert.fail();
     await using _endpoints = await fakeEndpoints(namespace.name, pod.uid);
-    const { set } = slot;
-    const place = { kind: 'slot', set: 'db', ordinal: 0 } as const;
-    const { context, targetId = '' } = set;
-    const identity = { context, targetId, namespace: namespace.name, place, remotePort: 5432 };
+    const { set } = row;
+    const member = { kind: 'ordinal', set: 'db', ordinal: 0 } as const;
+    const { context, clusterId = '' } = set;
+    const identity = { context, clusterId, namespace: namespace.name, member, remotePort: 5432 };
     await client.request(requests.startForward, { identity, localPort: 0 });
 
     const recovery = await client.request(requests.replacePod, { pod });
@@ -120,8 +120,8 @@ test('keeps the pods of a set that is being deleted', async () => {
     const pod = await eventually('the set is being deleted', async () => {
       const rows = await worker.all('sets');
       const isDeleting = rows.some((row) => row.kind === 'statefulset' && row.deleting);
-      const slot = rows.find((row) => row.kind === 'slot');
-      return isDeleting && slot?.pod?.ref;
+      const row = rows.find((row) => row.kind === 'ordinal');
+      return isDeleting && row?.pod?.ref;
     });
     await assert.rejects(worker.client.request(requests.replacePod, { pod }), { code: 'conflict' });
     assert.equal((await cluster.get<Pod>('pod', 'db-0', namespace.name))?.metadata.uid, pod.uid);

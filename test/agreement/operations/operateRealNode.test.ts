@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, test } from 'node:test';
 import pg from 'pg';
-import type { MakeVerb } from '../../../src/host/command.ts';
+import type { MakeCommand } from '../../../src/host/command.ts';
 import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
 import type { PodFacts } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
@@ -125,7 +125,8 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   const live = (): Promise<LiveSet | undefined> => cluster.get<LiveSet>('statefulset', 'pg', namespace);
   const pod = (): Promise<Pod | undefined> => cluster.get<Pod>('pod', 'pg-0', namespace);
 
-  const places = () => worker.client.request(requests.places, { kind: 'StatefulSet', namespace, name: 'pg' });
+  const members = () =>
+    worker.client.request(requests.members, { kind: 'StatefulSet', namespace, name: 'pg' });
 
   /** Waits for a ready pod whose UID differs from `before`. */
   async function successor(before: string): Promise<PodFacts> {
@@ -133,9 +134,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
       'pg-0 is ready',
       async () => {
         // This fails if the set doesn't exist yet, or if the API server is restarting.
-        const found = await places().catch(() => undefined);
-        const [place] = found?.places ?? [];
-        return place?.state === 'ready' && place.pod?.ref.uid !== before && place.pod;
+        const found = await members().catch(() => undefined);
+        const [member] = found?.members ?? [];
+        return member?.state === 'ready' && member.pod?.ref.uid !== before && member.pod;
       },
       120_000,
     );
@@ -156,9 +157,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     await died;
   }
 
-  async function run(make: MakeVerb, ...answers: readonly string[]): Promise<void> {
+  async function run(make: MakeCommand, ...answers: readonly string[]): Promise<void> {
     fake.reset(...answers);
-    await make(deps() as never).run({ row: { kind: 'statefulset', set: (await places()).set } });
+    await make(deps() as never).run({ row: { kind: 'statefulset', set: (await members()).set } });
   }
 
   before(async () => {
@@ -172,9 +173,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     const first = await successor('');
     assert.equal(first.node, 'real-1');
 
-    const { context } = (await places()).set;
-    const place = { kind: 'slot', set: 'pg', ordinal: 0 } as const;
-    const identity = { context, namespace, place, remotePort: 5432 };
+    const { context } = (await members()).set;
+    const member = { kind: 'ordinal', set: 'pg', ordinal: 0 } as const;
+    const identity = { context, namespace, member, remotePort: 5432 };
     const { id, localPort } = await worker.client.startForward({ identity, localPort: 0 });
     const copied = { id, address: `127.0.0.1:${localPort}` };
     connectionString = (await worker.client.request(requests.connectionString, copied)).text;
@@ -237,7 +238,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     };
     fake.reset('2Gi', 'Grow');
     const growing = growVolumes({ ...deps(), worker: { request } } as never).run({
-      row: { kind: 'statefulset', set: (await places()).set },
+      row: { kind: 'statefulset', set: (await members()).set },
     });
     await Promise.race([
       growing,

@@ -177,7 +177,7 @@ for (const start of [0, 5]) {
 test("an old pod that isn't ready blocks a rollout until a restart or rollback replaces it", async () => {
   await using it = await world('old');
   await it.apply({ broken: true });
-  await eventually('the first pod has a row', async () => (await it.row())?.unready?.place === 'db-0');
+  await eventually('the first pod has a row', async () => (await it.row())?.unready?.member === 'db-0');
   assert.equal(await it.blocked(), null, 'no rollout yet');
   await it.apply({ version: '2' });
   await isBlocked(it, 'outdated', 'db-0');
@@ -218,11 +218,11 @@ test('with the update strategy OnDelete, a restart repairs an unready pod, even 
   await it.apply({ onDelete: true });
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
   await it.apply({ onDelete: true, version: '2', broken: true });
-  const { places, set } = await it.worker.client.request(requests.places, {
+  const { members, set } = await it.worker.client.request(requests.members, {
     kind: 'StatefulSet',
     ...{ namespace: (await it.row())?.set.namespace ?? '', name: 'db' },
   });
-  await it.worker.client.request(requests.deletePod, { pod: places[1]?.pod?.ref ?? assert.fail() });
+  await it.worker.client.request(requests.deletePod, { pod: members[1]?.pod?.ref ?? assert.fail() });
   await eventually('db-1 is broken', async () => (await it.ready()) === 'db-0:1 db-2:1');
   await it.apply({ onDelete: true, version: '3' });
   fake.reset('Restart');
@@ -248,9 +248,9 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
   await client.request(requests.setPartition, { set, from: 3, to: 2 });
   await isReady(it, 'db-0:1 db-1:1 db-2:2');
   await assert.rejects(client.request(requests.setPartition, { set, from: 3, to: 0 }), { code: 'conflict' });
-  const slots = (await it.worker.all('sets')).filter((row) => row.kind === 'slot');
+  const ordinals = (await it.worker.all('sets')).filter((row) => row.kind === 'ordinal');
   assert.deepEqual(
-    slots.map((row) => [row.name, row.pod?.updated]),
+    ordinals.map((row) => [row.name, row.pod?.updated]),
     [
       ['db-0', false],
       ['db-1', false],
@@ -301,13 +301,13 @@ test('cancels a change if the spec was changed while its dialog was open', async
 test('Unblock Rollout keeps a pod that is ready by now', async () => {
   await using it = await world('recovered');
   await it.apply({ replicas: 1 });
-  const slot = await eventually('db-0 is ready', async () =>
-    (await it.worker.all('sets')).find((row) => row.kind === 'slot' && row.state === 'ready'),
+  const member = await eventually('db-0 is ready', async () =>
+    (await it.worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
   );
   const deps = commandDeps(it.worker);
   const request = (type: typeof requests.blockedRollout, params: never): Promise<unknown> =>
     type === requests.blockedRollout
-      ? Promise.resolve({ by: 'outdated', pods: [slot] })
+      ? Promise.resolve({ by: 'outdated', pods: [member] })
       : deps.worker.request(type, params);
   fake.reset('Delete');
   await unblockRollout({ ...deps, worker: { request } } as never).run({ row: await it.row() });

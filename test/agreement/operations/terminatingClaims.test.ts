@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { MakeVerb } from '../../../src/host/command.ts';
+import type { MakeCommand } from '../../../src/host/command.ts';
 import type { Row } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { present } from '../../../src/state/rows/present.ts';
@@ -71,8 +71,8 @@ await cluster.apply(
   set('safe'),
   set('late'),
 );
-const db1 = await row('db-1', (one) => one.kind === 'slot' && one.state === 'ready');
-const node = (db1.kind === 'slot' && db1.pod?.node) || assert.fail('db-1 has no node');
+const db1 = await row('db-1', (one) => one.kind === 'ordinal' && one.state === 'ready');
+const node = (db1.kind === 'ordinal' && db1.pod?.node) || assert.fail('db-1 has no node');
 await cluster.apply({
   apiVersion: 'apps/v1',
   kind: 'DaemonSet',
@@ -86,17 +86,17 @@ await cluster.apply({
   },
 });
 for (const name of ['db', 'held', 'manual', 'web', 'safe', 'late', 'agent']) await row(name, isReady);
-await row('stuck-0', (one) => one.kind === 'slot' && one.pod?.status === 'Running');
+await row('stuck-0', (one) => one.kind === 'ordinal' && one.pod?.status === 'Running');
 await cluster.apply(set('stuck', ordered));
 await kubectl('set', 'image', 'statefulset/held', 'main=main:2');
 await row('stuck', (one) => one.kind === 'statefulset' && one.blocked?.by === 'outdated');
-await row('held-0', (one) => one.kind === 'slot' && one.pod?.updated === false);
+await row('held-0', (one) => one.kind === 'ordinal' && one.pod?.updated === false);
 const doomed = ['data-db-1', 'data-held-1', 'data-manual-0', 'data-stuck-0', 'uploads', 'cache'];
 await kubectl('delete', 'pvc', ...doomed, '--wait=false');
 
 /** Runs a command on the rows with these labels, or on a manifest. Cancels the dialog that follows `answers`, and returns its text. */
 async function dialogOf(
-  make: MakeVerb,
+  make: MakeCommand,
   on: readonly string[] | Manifest,
   answers: readonly string[] = [],
 ): Promise<string> {
@@ -198,7 +198,7 @@ test("promises nothing if the user can't read claims", async () => {
   try {
     await limited.client.request(requests.show, { view: 'sets', visible: true });
     const pod = await eventually('the pod has a row', async () =>
-      (await limited.all('sets')).find((one) => one.kind === 'slot' && one.pod?.ref.name === 'db-1'),
+      (await limited.all('sets')).find((one) => one.kind === 'ordinal' && one.pod?.ref.name === 'db-1'),
     );
     fake.reset();
     await assert.rejects(deletePod(commandDeps(limited)).run({ row: pod }), { code: 'cancelled' });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
-import type { PlaceRow, Row, SlotRow } from '../../../src/state/rows/rows.ts';
+import type { NodeMemberRow, Row, OrdinalRow } from '../../../src/state/rows/rows.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { checkServiceAccounts } from '../../../dev/cluster/components.ts';
@@ -65,16 +65,16 @@ describe('rows start with the cause', () => {
 
   async function rowsOf(
     namespace: string,
-  ): Promise<{ set: Row; places: readonly (SlotRow | PlaceRow)[] } | undefined> {
+  ): Promise<{ set: Row; members: readonly (OrdinalRow | NodeMemberRow)[] } | undefined> {
     const above = (await worker.children('sets')).find(
       (row) => row.kind === 'namespace' && row.name === namespace,
     );
     const [set] = above ? await worker.children('sets', above.key) : [];
     if (!set) return undefined;
-    const places = (await worker.children('sets', set.key)).filter(
-      (row) => row.kind === 'slot' || row.kind === 'place',
+    const members = (await worker.children('sets', set.key)).filter(
+      (row) => row.kind === 'ordinal' || row.kind === 'nodeMember',
     );
-    return { set, places };
+    return { set, members };
   }
 
   for (const [index, [what, broken]] of cases.entries()) {
@@ -88,10 +88,10 @@ describe('rows start with the cause', () => {
         async () => {
           const rows = await rowsOf(namespace);
           if (!rows) return false;
-          const troubled = rows.places.filter(({ state }) => state !== 'ready' && state !== 'waiting');
+          const troubled = rows.members.filter(({ state }) => state !== 'ready' && state !== 'waiting');
           seen = [...troubled, rows.set].map((row) => present(row).description);
           const right = troubled.filter((row) => present(row).description.startsWith(wanted));
-          const enough = broken.everywhere ? right.length === rows.places.length : right.length === 1;
+          const enough = broken.everywhere ? right.length === rows.members.length : right.length === 1;
           return enough && present(rows.set).description.startsWith(wanted);
           // A failing readiness probe isn't reported until the container has run for 30 s.
         },
@@ -110,8 +110,8 @@ describe('rows start with the cause', () => {
     const namespace = namespaceOf(cases.length);
     await cluster.apply(...objects(cases.length, broken));
     await eventually(row, async () => {
-      const [slot] = (await rowsOf(namespace))?.places ?? [];
-      return slot && present(slot).description.startsWith(row);
+      const [member] = (await rowsOf(namespace))?.members ?? [];
+      return member && present(member).description.startsWith(row);
     });
     compared.push(await comparison('No default StorageClass', namespace, broken));
   });

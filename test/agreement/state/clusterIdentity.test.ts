@@ -5,7 +5,7 @@ import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import type { ForwardRow, SlotRow } from '../../../src/state/rows/rows.ts';
+import type { ForwardRow, OrdinalRow } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import {
   sharedCluster,
@@ -84,22 +84,24 @@ describe('a context that now points to another server or user', { concurrency: f
     await writeFile(kubeconfig, text.replaceAll('kube-sets-somebody', 'kube-sets'));
   };
 
-  async function started(): Promise<{ worker: TestWorker; slot: SlotRow; start: StartForward }> {
+  async function started(): Promise<{ worker: TestWorker; row: OrdinalRow; start: StartForward }> {
     const worker = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [space.name] });
     await worker.client.show('sets', true);
-    const slot = await eventually('db-0', async () =>
-      (await worker.all('sets')).find((row): row is SlotRow => row.kind === 'slot' && row.state === 'ready'),
+    const row = await eventually('db-0', async () =>
+      (await worker.all('sets')).find(
+        (row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready',
+      ),
     );
     const start: StartForward = {
       identity: {
-        context: slot.set.context,
+        context: row.set.context,
         namespace: space.name,
-        place: { kind: 'slot', set: 'db', ordinal: 0 },
+        member: { kind: 'ordinal', set: 'db', ordinal: 0 },
         remotePort: 8080,
       },
       localPort: 0,
     };
-    return { worker, slot, start };
+    return { worker, row, start };
   }
 
   async function forward(worker: TestWorker, start: StartForward): Promise<ForwardRow> {
@@ -154,10 +156,10 @@ describe('a context that now points to another server or user', { concurrency: f
   });
 
   test('rejects commands from rows and dialogs that were opened before the context changed', async () => {
-    const { worker, slot, start } = await started();
+    const { worker, row, start } = await started();
     try {
-      const ref = slot.pod?.ref;
-      assert.ok(ref?.targetId !== undefined);
+      const ref = row.pod?.ref;
+      assert.ok(ref?.clusterId !== undefined);
       const { client } = worker;
       const object = {
         text: JSON.stringify(set),
@@ -177,11 +179,11 @@ describe('a context that now points to another server or user', { concurrency: f
       assert.ok(replacement);
       await toOtherUser();
       await client.request(requests.refresh);
-      const { targetId } = ref;
+      const { clusterId } = ref;
       const apply = { objects: [object], where, dryRun: false, force: [] };
       for (const [what, run] of Object.entries({
         forward: () =>
-          client.request(requests.startForward, { ...start, identity: { ...start.identity, targetId } }),
+          client.request(requests.startForward, { ...start, identity: { ...start.identity, clusterId } }),
         log: () => client.request(requests.openLog, openLog(ref)),
         shell: () =>
           client.request(requests.openShell, {
@@ -192,7 +194,7 @@ describe('a context that now points to another server or user', { concurrency: f
             rows: 25,
           }),
         pod: () => client.request(requests.deletePod, { pod: ref }),
-        places: () => client.request(requests.places, slot.set),
+        members: () => client.request(requests.members, row.set),
         apply: () => client.request(requests.apply, apply),
         delete: () => client.request(requests.delete, { plan, claims: 'delete', id: 'd' }),
         replace: () => client.request(requests.replaceSet, replacement),

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
-import { coverage } from '../../../src/state/members/nodeMembers.ts';
+import { nodeMembers } from '../../../src/state/members/nodeMembers.ts';
 import type { DaemonSet, Node, Pod } from '../../../src/state/objects/objects.ts';
-import { place } from '../../../src/state/members/placement.ts';
+import { placementOn } from '../../../src/state/members/placement.ts';
 import { trimDaemonSet, trimNode, trimPod } from '../../../src/state/objects/trim.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { notReadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -192,8 +192,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
     const byOwner = new Map<string, Map<string, Pod>>();
     for (const pod of (pods ?? []).map(trimPod)) {
       const owner = pod.meta.owner?.uid ?? '';
-      const places = byOwner.get(owner) ?? new Map<string, Pod>();
-      byOwner.set(owner, places.set(pod.targetNode ?? '', pod));
+      const members = byOwner.get(owner) ?? new Map<string, Pod>();
+      byOwner.set(owner, members.set(pod.targetNode ?? '', pod));
     }
     return { nodes: (nodes ?? []).map(trimNode), sets: (sets ?? []).map(trimDaemonSet), pods: byOwner };
   }
@@ -203,7 +203,9 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
     return JSON.stringify([
       nodes.map((n) => [n.meta.labels, n.taints, n.unschedulable]),
       sets.map((s) => [s.generation, s.status]),
-      [...pods].map(([, places]) => [...places.values()].map((p) => [p.meta.uid, p.phase, p.meta.deleting])),
+      [...pods].map(([, members]) =>
+        [...members.values()].map((p) => [p.meta.uid, p.phase, p.meta.deleting]),
+      ),
     ]);
   }
 
@@ -270,7 +272,7 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
       let wanted = 0;
       let strays = 0;
       for (const node of world.nodes) {
-        const { shouldRun, keep, reasons } = place(set.placement, node);
+        const { shouldRun, keep, reasons } = placementOn(set.placement, node);
         const name = node.meta.name;
         const was = were?.get(name)?.meta.uid;
         const is = there.get(name)?.meta.uid;
@@ -292,16 +294,16 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
       if (strays !== set.status.misscheduled) {
         wrong.push(`${set.meta.name}: misscheduled ${set.status.misscheduled}, model ${strays}`);
       }
-      const { counts, eligible } = coverage(
+      const { counts, eligible } = nodeMembers(
         set,
         { nodes: world.nodes, pods: [...there.values()], warningsOf: () => [], claim: () => undefined },
         Date.now(),
       );
       // Unlike the controller, rows still count a failed node if its pod belongs there after it recovers.
       const failed = world.nodes.filter((node) => {
-        if (!there.has(node.meta.name) || place(set.placement, node).shouldRun) return false;
+        if (!there.has(node.meta.name) || placementOn(set.placement, node).shouldRun) return false;
         const taints = node.taints.filter(({ key }) => key !== 'node.kubernetes.io/not-ready');
-        return place(set.placement, { ...node, taints }).shouldRun;
+        return placementOn(set.placement, { ...node, taints }).shouldRun;
       }).length;
       if (eligible !== wanted + failed || counts.misscheduled !== strays - failed || counts.missing !== 0) {
         wrong.push(`${set.meta.name}: coverage says ${JSON.stringify({ eligible, ...counts })}`);

@@ -63,7 +63,7 @@ test('shows the resource usage of pods, sets, and all DaemonSets of a node', asy
   await using _server = await startMetricsServer(cluster, log);
   const find = async (kind: Row['kind'], label: string): Promise<Row | undefined> =>
     (await rows()).find((row) => row.kind === kind && present(row).label === label && 'usage' in row);
-  const pod = await eventually('the usage of a pod', () => find('slot', 'db-0'), 120_000);
+  const pod = await eventually('the usage of a pod', () => find('ordinal', 'db-0'), 120_000);
   assertCpu(pod, 120);
   const [cpu = '', memory] = present(pod).tooltip.slice(-2);
   assert.match(cpu, /^CPU \d+m \(request 100m, limit 500m\)$/);
@@ -85,9 +85,9 @@ test('shows the resource usage of pods, sets, and all DaemonSets of a node', asy
   assert.match(present(node).description, / · DaemonSets \d% CPU$/);
   assert.ok(present(node).tooltip.includes('Memory of all DaemonSets: 128Mi of 32Gi (request 256Mi)'));
 
-  assert.ok(pod.kind === 'slot');
-  const { context, targetId = '' } = pod.set;
-  const wanted = { target: { context, targetId }, key: pod.key, namespace: 'default', isRefresh: false };
+  assert.ok(pod.kind === 'ordinal');
+  const { context, clusterId = '' } = pod.set;
+  const wanted = { target: { context, clusterId }, key: pod.key, namespace: 'default', isRefresh: false };
   const text = detailsText(await worker.client.request(requests.details, wanted));
   assert.match(text, /CPU \d+m \(request 100m, limit 500m\)/);
 });

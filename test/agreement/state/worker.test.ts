@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { SlotRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import type { OrdinalRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
 import { requests } from '../../../src/rpc/protocol.ts';
 import { startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { echoServer } from '../../support/echo.ts';
@@ -90,7 +90,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
     const sets = await worker.all('sets');
     const nodes = await worker.children('nodes');
     const pods = sets.flatMap((row) =>
-      (row.kind === 'slot' || row.kind === 'place') && row.pod ? [row.pod.ref] : [],
+      (row.kind === 'ordinal' || row.kind === 'nodeMember') && row.pod ? [row.pod.ref] : [],
     );
     return {
       pods: pods.map((ref) => `${ref.namespace}/${ref.name}/${ref.uid}`).sort(),
@@ -113,7 +113,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
       await live(worker);
       await eventually('both sets are ready', async () => {
         const rows = await worker.all('sets');
-        return rows.filter((row) => row.kind === 'slot' && row.state === 'ready').length === 4;
+        return rows.filter((row) => row.kind === 'ordinal' && row.state === 'ready').length === 4;
       });
       await delay(500);
       const rows = await worker.all('sets');
@@ -177,7 +177,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         'the pods are ready',
         async () => {
           const rows = await worker.all('sets');
-          return rows.filter((row) => row.kind === 'slot' && row.state === 'ready').length === 2;
+          return rows.filter((row) => row.kind === 'ordinal' && row.state === 'ready').length === 2;
         },
         60_000,
       );
@@ -190,15 +190,15 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         rows.some((row) => row.kind === 'problem' && row.what === 'persistentvolumeclaims'),
         "a row explains that claims can't be listed",
       );
-      const agents = rows.filter((row) => row.kind === 'place');
+      const agents = rows.filter((row) => row.kind === 'nodeMember');
       assert.ok(agents.length > 0, 'nodes with a pod have a row');
-      const slot = rows.find((row): row is SlotRow => row.kind === 'slot');
+      const row = rows.find((row): row is OrdinalRow => row.kind === 'ordinal');
       await assert.rejects(
         worker.client.request(requests.startForward, {
           identity: {
-            context: slot?.set.context ?? '',
+            context: row?.set.context ?? '',
             namespace: namespace.name,
-            place: { kind: 'slot', set: 'web', ordinal: 0 },
+            member: { kind: 'ordinal', set: 'web', ordinal: 0 },
             remotePort: 8080,
           },
           localPort: 0,
@@ -216,9 +216,9 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
     try {
       await live(worker);
-      const ready = async (): Promise<SlotRow | undefined> =>
+      const ready = async (): Promise<OrdinalRow | undefined> =>
         (await worker.all('sets')).find(
-          (row): row is SlotRow => row.kind === 'slot' && row.state === 'ready',
+          (row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready',
         );
       const before = await eventually('ready', ready);
       await cluster.must(['-n', namespace.name, 'delete', 'pod', 'web-0']);
@@ -246,16 +246,16 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
     try {
       await live(worker);
-      const slot = await eventually('ready', async () =>
+      const row = await eventually('ready', async () =>
         (await worker.all('sets')).find(
-          (row): row is SlotRow => row.kind === 'slot' && row.state === 'ready',
+          (row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready',
         ),
       );
       const start = {
         identity: {
-          context: slot.set.context,
+          context: row.set.context,
           namespace: namespace.name,
-          place: { kind: 'slot', set: 'web', ordinal: 0 },
+          member: { kind: 'ordinal', set: 'web', ordinal: 0 },
           remotePort: 8080,
         },
         localPort: 0,
@@ -268,7 +268,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         await eventually('the forward', () => ask(localPort, 'again').catch(() => undefined)),
         'again',
       );
-      await eventually('rows', async () => (await worker.all('sets')).some((row) => row.kind === 'slot'));
+      await eventually('rows', async () => (await worker.all('sets')).some((row) => row.kind === 'ordinal'));
     } finally {
       worker.dispose();
       await echo.close();
@@ -287,17 +287,18 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
       const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
       try {
         await live(worker);
-        const slot = await eventually('web-0', async () =>
+        const row = await eventually('web-0', async () =>
           (await worker.all('sets')).find(
-            (row): row is SlotRow => row.kind === 'slot' && row.name === 'web-0' && row.state === 'ready',
+            (row): row is OrdinalRow =>
+              row.kind === 'ordinal' && row.name === 'web-0' && row.state === 'ready',
           ),
         );
-        const { context, namespace: ns, name } = slot.set;
+        const { context, namespace: ns, name } = row.set;
         const { id, localPort: port } = await worker.client.startForward({
           identity: {
             context,
             namespace: ns,
-            place: { kind: 'slot', set: name, ordinal: 0 },
+            member: { kind: 'ordinal', set: name, ordinal: 0 },
             remotePort: 8080,
           },
           localPort: 0,

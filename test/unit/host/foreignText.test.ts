@@ -20,7 +20,7 @@ test("the name of a Secret can't add a link to a warning", async () => {
     id: '1',
     address: '127.0.0.1',
     localPort: 27017,
-    place: 'web-0',
+    member: 'web-0',
     namespace: 'a',
   };
   const settings = { cluster: { readSecrets: true } };

@@ -15,13 +15,13 @@ beforeEach(() => fake.reset());
 const set = { kind: 'StatefulSet', context: 'test', namespace: 'shop', name: 'web', uid: 'web' };
 const port = { name: 'http', port: 8080, protocol: 'TCP', container: 'main' };
 
-function slot(ordinal: number, withPod = true): { row: Row } {
+function ordinalRow(ordinal: number, withPod = true): { row: Row } {
   const name = `web-${ordinal}`;
   const ref = { context: 'test', namespace: 'shop', name, uid: `uid-${ordinal}` };
   const pod = withPod ? { pod: { ref, ports: [port], containers: ['main'] } } : {};
   return {
     row: {
-      kind: 'slot',
+      kind: 'ordinal',
       key: name,
       set,
       ordinal,
@@ -35,7 +35,7 @@ function slot(ordinal: number, withPod = true): { row: Row } {
 }
 
 function forward(id: string, localPort: number): { row: Row } {
-  const row = { kind: 'forward', id, key: id, address: '127.0.0.1', localPort, place: id, remotePort: 80 };
+  const row = { kind: 'forward', id, key: id, address: '127.0.0.1', localPort, member: id, remotePort: 80 };
   return { row: { ...row, state: { is: 'listening' }, connections: 0 } as never };
 }
 
@@ -67,7 +67,7 @@ function deps(answer: (params: never) => unknown = () => undefined) {
 test('Delete Pod deletes all selected pods after one confirmation that names them', async () => {
   const { sent, deps: all } = deps();
   fake.reset('Delete');
-  const pods = [slot(0), slot(1), slot(2)];
+  const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
   await deletePod(all).run(pods[1], pods);
   assert.deepEqual(
     sent.map(({ method, params }) => [method, (params as { pod: { uid: string } }).pod.uid]),
@@ -81,14 +81,18 @@ test('Delete Pod deletes all selected pods after one confirmation that names the
 test("Delete Pod ignores selected rows that aren't pods, such as the set of a selected pod", async () => {
   const { sent, deps: all } = deps();
   fake.reset('Delete');
-  await deletePod(all).run(slot(0), [setRow, slot(0), claim, slot(1, false)]);
+  await deletePod(all).run(ordinalRow(0), [setRow, ordinalRow(0), claim, ordinalRow(1, false)]);
   assert.deepEqual(sent.length, 1);
   assert.match(fake.texts('dialog')[0] ?? '', /^Delete pod web-0\?/);
 });
 
 test('Delete Pod asks for a pod if a set is selected without any of its pods', async () => {
-  const other = { ...slot(0).row, set: { ...set, uid: 'other', name: 'other' } };
-  const { sent, deps: all } = deps(() => ({ set, ports: [], places: [slot(4).row, slot(5).row] }));
+  const other = { ...ordinalRow(0).row, set: { ...set, uid: 'other', name: 'other' } };
+  const { sent, deps: all } = deps(() => ({
+    set,
+    ports: [],
+    members: [ordinalRow(4).row, ordinalRow(5).row],
+  }));
   fake.reset('web-5', 'Delete');
   await deletePod(all).run({ row: other }, [{ row: other }, setRow]);
   assert.match(fake.texts('dialog')[0] ?? '', /^Delete 2 pods\?\nshop\/web-0\nshop\/web-5\n/);
@@ -100,7 +104,7 @@ test("deletes the other pods if one can't be deleted, and reports that one", asy
     if (pod.name === 'web-1') throw new UserError({ code: 'conflict', message: 'The pod was re-created.' });
   });
   fake.reset('Delete');
-  const pods = [slot(0), slot(1), slot(2)];
+  const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
   await assert.rejects(deletePod(all).run(pods[0], pods), { message: 'web-1: The pod was re-created.' });
   assert.equal(sent.length, 3);
 });
@@ -109,7 +113,7 @@ test("uses only the clicked row if it isn't selected", async () => {
   const { sent, deps: all } = deps();
   fake.reset('Delete');
   // VS Code passes no selection if the clicked row isn't selected.
-  await deletePod(all).run(slot(7), undefined);
+  await deletePod(all).run(ordinalRow(7), undefined);
   assert.deepEqual(
     sent.map(({ params }) => (params as { pod: { name: string } }).pod.name),
     ['web-7'],
@@ -122,7 +126,7 @@ test('Port Forward starts a forward for each selected pod, each on its own port'
     id: '',
     localPort,
   }));
-  await portForward(all).run(slot(0), [slot(0), slot(1), slot(2, false)]);
+  await portForward(all).run(ordinalRow(0), [ordinalRow(0), ordinalRow(1), ordinalRow(2, false)]);
   assert.deepEqual(
     sent.map(({ params }) => (params as { localPort: number }).localPort),
     [8080, 8081, 8082],
@@ -143,12 +147,14 @@ test('Stop Port Forward and Copy Address apply to all selected forwards', async 
 });
 
 test("Delete Pod doesn't promise a new pod on a node that isn't ready", async () => {
-  const facts = { kind: 'place', node: 'n1', state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
+  const facts = { kind: 'nodeMember', node: 'n1', state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
   fake.reset('Delete');
-  await deletePod(deps().deps).run({ row: { ...slot(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } } });
+  await deletePod(deps().deps).run({
+    row: { ...ordinalRow(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } },
+  });
   assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
-  const rows = [slot(0), slot(1)].map(({ row }) => {
-    assert.ok(row.kind === 'slot');
+  const rows = [ordinalRow(0), ordinalRow(1)].map(({ row }) => {
+    assert.ok(row.kind === 'ordinal');
     return { row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } } };
   });
   fake.reset('Delete');

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../../src/kube/client.ts';
 import { createAuthority, issueCertificate } from '../../../dev/cluster/pki.ts';
-import type { ClusterEntry, Target, UserEntry } from '../../../src/kube/auth/types.ts';
+import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../../src/kube/auth/types.ts';
 
 export function targetFor(
   server: string,
   user: Partial<UserEntry> = {},
   cluster: Partial<ClusterEntry> = {},
-): Target {
+): ClusterIdentity {
   return {
     context: { name: 'ctx', cluster: 'c', server, user: 'u', namespace: 'default', current: true },
     cluster: { name: 'c', server, insecure: false, disableCompression: false, ...cluster },

@@ -1,4 +1,4 @@
-import type { CommandId, ManifestTarget } from '../../../host/contributions.ts';
+import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
 import type { Operation } from '../../../rpc/protocol.ts';
@@ -24,7 +24,7 @@ const needs: Readonly<Partial<Record<CommandId, Operation | 'update' | 'delete' 
 export function isAllowed(
   command: CommandId,
   live: LiveContext | undefined,
-  set?: ManifestTarget['manifest'],
+  set?: ManifestSelection['manifest'],
 ): boolean {
   const need = needs[command];
   if (!live || !need) return true;

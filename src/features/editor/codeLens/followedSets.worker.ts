@@ -3,7 +3,7 @@ import { Coalescer, type Clock } from '../../../base/timers.ts';
 import { setRow } from '../../../state/rows/setRows.ts';
 import type { RowSources } from '../../../state/rows/storeView.ts';
 import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
-import { Alarm } from '../../../base/deadlineTimer.ts';
+import { DeadlineTimer } from '../../../base/deadlineTimer.ts';
 import type { Session } from '../../../state/session/session.ts';
 import type { Sessions } from '../../../state/session/sessions.ts';
 
@@ -25,7 +25,7 @@ export class FollowedSets implements Disposable {
   readonly #deps: FollowedSetsDeps;
   readonly #store = new DisposableStore();
   readonly #update: Coalescer;
-  readonly #alarm: Alarm;
+  readonly #deadline: DeadlineTimer;
   #sets: readonly NamedSet[] = [];
   #sent = '[]';
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
@@ -33,7 +33,7 @@ export class FollowedSets implements Disposable {
   constructor(deps: FollowedSetsDeps) {
     this.#deps = deps;
     this.#update = this.#store.add(new Coalescer(deps.clock, INTERVAL, () => this.#send()));
-    this.#alarm = this.#store.add(new Alarm(deps.clock, () => this.#update.request()));
+    this.#deadline = this.#store.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
     const ask = (): void => {
       if (this.#sets.length > 0) this.#update.request();
     };
@@ -65,7 +65,7 @@ export class FollowedSets implements Disposable {
     if (session.namespaces && !session.namespaces.includes(namespace)) return { set: wanted };
     const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
     if (!set) return { set: wanted };
-    const expectChange = (at: number): void => this.#alarm.request(at);
+    const expectChange = (at: number): void => this.#deadline.request(at);
     return { set: wanted, row: setRow(set, { ...this.#deps.sources(session), expectChange }) };
   }
 

@@ -3,13 +3,13 @@ import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { KubeObject } from '../../../manifests/yaml/parse.ts';
-import type { Landing } from '../../../state/objects/lookups.ts';
+import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
 import { actionsFor } from './setActions.ui.ts';
 import { fileLenses, lensesOf, setsIn } from './setLenses.ui.ts';
-import { verbsOf } from './setCommands.ts';
+import { commandsOf } from './setCommands.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;
@@ -17,7 +17,7 @@ const TIMEOUT = 300;
 export interface SetLensesDeps {
   readonly documents: Documents;
   readonly worker: Pick<WorkerClient, 'follow' | 'onFollowed' | 'onDidDie'>;
-  readonly cluster: Pick<LiveCluster, 'live' | 'landing' | 'onDidChange'>;
+  readonly cluster: Pick<LiveCluster, 'live' | 'placementPreview' | 'onDidChange'>;
   isEnabled(document: vscode.TextDocument): boolean;
   changed(): void;
 }
@@ -47,7 +47,7 @@ export class SetLenses implements Disposable {
     this.follow();
     const manifest = this.#deps.documents.get(document);
     const sets = manifest ? setsIn(manifest) : [];
-    const landings = await Promise.all(sets.map(({ object }) => this.#landing(object)));
+    const previews = await Promise.all(sets.map(({ object }) => this.#landing(object)));
     if (token.isCancellationRequested) return [];
     if (sets.length === 0) return [];
     const { live } = this.#deps.cluster;
@@ -56,8 +56,16 @@ export class SetLenses implements Disposable {
       ...sets.flatMap((set, i) => {
         const at = document.positionAt(set.offset);
         const row = this.rowOf(set.target);
-        const actions = actionsFor(verbsOf(set.object, set.target), { cluster: { live }, rowOf: () => row });
-        const facts = { row, landing: landings[i], live, more: actions.map(({ command }) => command) };
+        const actions = actionsFor(commandsOf(set.object, set.target), {
+          cluster: { live },
+          rowOf: () => row,
+        });
+        const facts = {
+          row,
+          placementPreview: previews[i],
+          live,
+          more: actions.map(({ command }) => command),
+        };
         return lensesOf(set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];
@@ -68,9 +76,9 @@ export class SetLenses implements Disposable {
   }
 
   /** Returns the nodes on which a DaemonSet would run; undefined if that takes too long. */
-  async #landing(object: KubeObject): Promise<Landing | undefined> {
+  async #landing(object: KubeObject): Promise<PlacementPreview | undefined> {
     const spec = this.#deps.cluster.live ? podSpecOf(object) : undefined;
-    return spec === undefined ? undefined : this.#deps.cluster.landing(spec, TIMEOUT);
+    return spec === undefined ? undefined : this.#deps.cluster.placementPreview(spec, TIMEOUT);
   }
 
   /** Subscribes to the state of the visible sets. */

@@ -1,26 +1,26 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
-import type { Landing } from '../../../state/objects/lookups.ts';
+import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import { isOutage } from '../../../state/members/placement.ts';
 import { reasonText } from '../../../state/causes/reasonText.ts';
 
 /** A list item: either a node or a heading for a group of nodes. */
-export interface LandingItem {
+export interface PlacementItem {
   readonly heading: boolean;
   readonly label: string;
   readonly description: string;
 }
 
 /** Lists the nodes that a DaemonSet excludes or that aren't ready, each with its reason. Then lists the nodes on which it runs. */
-export function landingItems({
+export function placementItems({
   nodes,
   reaches,
   notReady = 0,
   reached,
   excluded,
-}: Landing): readonly LandingItem[] {
-  const heading = (label: string): LandingItem => ({ heading: true, label, description: '' });
-  const others = (areFailed: boolean): readonly LandingItem[] =>
+}: PlacementPreview): readonly PlacementItem[] {
+  const heading = (label: string): PlacementItem => ({ heading: true, label, description: '' });
+  const others = (areFailed: boolean): readonly PlacementItem[] =>
     excluded.items
       .filter(({ reasons }) => isOutage(reasons) === areFailed)
       .flatMap((group) => {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { CommandId } from '../../../host/contributions.ts';
 import { mapAt, toJs } from '../../../manifests/yaml/nodes.ts';
 import type { KubeObject } from '../../../manifests/yaml/parse.ts';
-import type { Landing } from '../../../state/objects/lookups.ts';
+import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 
 export interface SetLens {
   readonly title: string;
@@ -17,8 +17,8 @@ export function podSpecOf(object: KubeObject): unknown {
 }
 
 /** Shows how many nodes a DaemonSet will run on once the manifest is applied. A click lists the nodes. */
-export function landingLens(name: string, landing: Landing): SetLens {
-  const { nodes, reaches, notReady } = landing;
+export function placementLens(name: string, placementPreview: PlacementPreview): SetLens {
+  const { nodes, reaches, notReady } = placementPreview;
   return {
     title: notReady
       ? l10n.t('Will run on {0} of {1} nodes ({2} not ready)', reaches + notReady, nodes, notReady)
@@ -26,7 +26,7 @@ export function landingLens(name: string, landing: Landing): SetLens {
         ? l10n.t('Will run on all {0} nodes', nodes)
         : l10n.t('Will run on {0} of {1} nodes', reaches, nodes),
     tooltip: l10n.t('Show which nodes {0} will run on, and why others are excluded', name),
-    command: 'kubesets.showLanding',
-    arguments: [name, landing],
+    command: 'kubesets.showPlacement',
+    arguments: [name, placementPreview],
   };
 }

@@ -4,14 +4,14 @@ import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
 import type { Documents } from '../documents.ui.ts';
 import { isAllowed, isUseful } from './commandRules.ui.ts';
-import { setVerbsAt, type SetVerb } from './setCommands.ts';
+import { setCommandsAt, type SetCommand } from './setCommands.ts';
 
 const kind = vscode.CodeActionKind.Empty.append('kubesets');
 
 interface SetActionsDeps {
   readonly documents: Documents;
   readonly cluster: Pick<LiveCluster, 'live'>;
-  readonly rowOf: (set: SetVerb['target']) => StatefulSetRow | DaemonSetRow | undefined;
+  readonly rowOf: (set: SetCommand['target']) => StatefulSetRow | DaemonSetRow | undefined;
 }
 
 /**
@@ -24,7 +24,7 @@ export function registerSetActions({ documents, cluster, rowOf }: SetActionsDeps
       if (context.only && !context.only.contains(kind)) return undefined;
       const manifest = documents.get(document);
       if (!manifest) return undefined;
-      return actionsFor(setVerbsAt(manifest, document.offsetAt(range.start)), { cluster, rowOf });
+      return actionsFor(setCommandsAt(manifest, document.offsetAt(range.start)), { cluster, rowOf });
     },
   };
   return vscode.languages.registerCodeActionsProvider({ language: 'yaml' }, provider, {
@@ -34,29 +34,29 @@ export function registerSetActions({ documents, cluster, rowOf }: SetActionsDeps
 
 /** Returns the actions that are allowed and useful at the moment. */
 export function actionsFor(
-  verbs: readonly SetVerb[],
+  commands: readonly SetCommand[],
   { cluster, rowOf }: Omit<SetActionsDeps, 'documents'>,
 ): vscode.CodeAction[] {
-  return verbs
-    .filter(({ verb, target }) => {
-      const command = commandOf(verb);
+  return commands
+    .filter(({ id, target }) => {
+      const command = commandOf(id);
       return isAllowed(command, cluster.live, target) && isUseful(command, rowOf(target));
     })
     .map(toAction);
 }
 
-function commandOf(verb: SetVerb['verb']): CommandId {
-  return verb === 'forwardPort' ? 'kubesets.portForward' : `kubesets.${verb}`;
+function commandOf(id: SetCommand['id']): CommandId {
+  return id === 'forwardPort' ? 'kubesets.portForward' : `kubesets.${id}`;
 }
 
-function toAction({ verb, target }: SetVerb): vscode.CodeAction {
-  const action = new vscode.CodeAction(titleOf({ verb, target }), kind.append(verb));
-  action.command = { command: commandOf(verb), title: action.title, arguments: [{ manifest: target }] };
+function toAction({ id, target }: SetCommand): vscode.CodeAction {
+  const action = new vscode.CodeAction(titleOf({ id, target }), kind.append(id));
+  action.command = { command: commandOf(id), title: action.title, arguments: [{ manifest: target }] };
   return action;
 }
 
-function titleOf({ verb, target: { kind: set, name, ordinal, port } }: SetVerb): string {
-  switch (verb) {
+function titleOf({ id, target: { kind: set, name, ordinal, port } }: SetCommand): string {
+  switch (id) {
     case 'forwardPort':
       return set === 'StatefulSet'
         ? vscode.l10n.t('Forward Port {0} of {1}', String(port), `${name}-${ordinal}`)

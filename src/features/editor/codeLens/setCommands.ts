@@ -1,5 +1,5 @@
 import type { TextRange } from '../../../base/text.ts';
-import type { ManifestTarget } from '../../../host/contributions.ts';
+import type { ManifestSelection } from '../../../host/contributions.ts';
 import { documentAt, nodeAt, stepsWithin } from '../../../manifests/yaml/locate.ts';
 import {
   at,
@@ -13,8 +13,8 @@ import {
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 
 /** A command in the lightbulb, and its target in the manifest. */
-export interface SetVerb {
-  readonly verb:
+export interface SetCommand {
+  readonly id:
     | 'forwardPort'
     | 'portForward'
     | 'showLogs'
@@ -30,40 +30,38 @@ export interface SetVerb {
     | 'deletePod'
     | 'forceDeletePod'
     | 'delete';
-  readonly target: ManifestTarget['manifest'];
+  readonly target: ManifestSelection['manifest'];
 }
 
 /**
  * Returns the commands for a set if `offset` is on the line of its `apiVersion`, `kind` or name. Returns the commands for a port
  * if `offset` is on a container port.
  */
-export function setVerbsAt(manifest: Manifest, offset: number): readonly SetVerb[] {
+export function setCommandsAt(manifest: Manifest, offset: number): readonly SetCommand[] {
   if (manifest.templated) return [];
   const line = lineAt(manifest.text, offset);
   for (const object of documentAt(manifest, offset)?.objects ?? []) {
     const set = setIn(object);
     if (!set) continue;
-    const first = firstPlace(object, set);
+    const first = firstMember(object, set);
     const port = portAt(manifest, object, offset) ?? portAt(manifest, object, line.start);
-    const forward: SetVerb = { verb: 'portForward', target: first };
-    if (port !== undefined) return [{ verb: 'forwardPort', target: { ...first, port } }, forward];
-    if (head.some((path) => isWritten(object.node, path, line))) return verbsOf(object, set);
+    const forward: SetCommand = { id: 'portForward', target: first };
+    if (port !== undefined) return [{ id: 'forwardPort', target: { ...first, port } }, forward];
+    if (head.some((path) => isWritten(object.node, path, line))) return commandsOf(object, set);
   }
   return [];
 }
 
-export function verbsOf(object: KubeObject, set: SetTarget): readonly SetVerb[] {
-  const verbs = set.kind === 'StatefulSet' ? statefulSetVerbs : daemonSetVerbs;
+export function commandsOf(object: KubeObject, set: SetSelection): readonly SetCommand[] {
+  const commands = set.kind === 'StatefulSet' ? statefulSetCommands : daemonSetCommands;
   const grows = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
   return [
-    { verb: 'portForward', target: firstPlace(object, set) },
-    ...verbs
-      .filter((verb) => verb !== 'growVolumes' || grows)
-      .map((verb): SetVerb => ({ verb, target: set })),
+    { id: 'portForward', target: firstMember(object, set) },
+    ...commands.filter((id) => id !== 'growVolumes' || grows).map((id): SetCommand => ({ id, target: set })),
   ];
 }
 
-const statefulSetVerbs: readonly SetVerb['verb'][] = [
+const statefulSetCommands: readonly SetCommand['id'][] = [
   'showLogs',
   'unblockRollout',
   'continueRollout',
@@ -79,7 +77,7 @@ const statefulSetVerbs: readonly SetVerb['verb'][] = [
   'delete',
 ];
 
-const daemonSetVerbs: readonly SetVerb['verb'][] = [
+const daemonSetCommands: readonly SetCommand['id'][] = [
   'showLogs',
   'restartSet',
   'showRevisions',
@@ -90,14 +88,14 @@ const daemonSetVerbs: readonly SetVerb['verb'][] = [
   'delete',
 ];
 
-type SetTarget = ManifestTarget['manifest'];
+type SetSelection = ManifestSelection['manifest'];
 
-export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetTarget | undefined {
+export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetSelection | undefined {
   if (!apiVersion.startsWith('apps/') || name === undefined) return undefined;
   return kind === 'StatefulSet' || kind === 'DaemonSet' ? { kind, namespace, name } : undefined;
 }
 
-export function firstPlace(object: KubeObject, set: SetTarget): SetTarget {
+export function firstMember(object: KubeObject, set: SetSelection): SetSelection {
   return set.kind === 'StatefulSet' ? { ...set, ordinal: firstOrdinal(object) } : set;
 }
 
@@ -127,9 +125,9 @@ function firstOrdinal(object: KubeObject): number {
 
 /** Returns the number of the TCP port at the offset. */
 function portAt(manifest: Manifest, object: KubeObject, offset: number): number | undefined {
-  const place = nodeAt(manifest, offset);
-  if (place?.object !== object) return undefined;
-  const path = stepsWithin(object, place.node);
+  const cursor = nodeAt(manifest, offset);
+  if (cursor?.object !== object) return undefined;
+  const path = stepsWithin(object, cursor.node);
   const [spec, template, podSpec, containers, , ports, index] = path;
   if (`${spec}.${template}.${podSpec}` !== 'spec.template.spec' || ports !== 'ports') return undefined;
   // Include init containers, because the ports of sidecars can be reached, too.

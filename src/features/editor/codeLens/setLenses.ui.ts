@@ -1,20 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
-import type { CommandId, ManifestTarget } from '../../../host/contributions.ts';
+import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
-import type { Landing } from '../../../state/objects/lookups.ts';
+import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
 import { present } from '../../../state/rows/present.ts';
 import { readyText } from '../../../state/rows/setText.ts';
 import type { SetLens } from './placementLens.ts';
-import { landingLens } from './placementLens.ts';
+import { placementLens } from './placementLens.ts';
 import { isAllowed } from './commandRules.ui.ts';
-import { firstPlace, setIn } from './setCommands.ts';
+import { firstMember, setIn } from './setCommands.ts';
 
 export interface SetInText {
   readonly object: KubeObject;
-  readonly target: ManifestTarget['manifest'];
+  readonly target: ManifestSelection['manifest'];
   /** Offset of the object in the file, in UTF-16 code units. */
   readonly offset: number;
 }
@@ -22,7 +22,7 @@ export interface SetInText {
 export interface SetFacts {
   readonly row?: StatefulSetRow | DaemonSetRow | undefined;
   /** The nodes on which the DaemonSet in the editor would run. */
-  readonly landing?: Landing | undefined;
+  readonly placementPreview?: PlacementPreview | undefined;
   /** All commands for the set. */
   readonly more?: readonly unknown[];
   readonly live?: LiveContext | undefined;
@@ -63,22 +63,24 @@ export function fileLenses(file: unknown, live: LiveContext | undefined): readon
  */
 export function lensesOf(
   { object, target }: SetInText,
-  { row, landing, live, more }: SetFacts,
+  { row, placementPreview, live, more }: SetFacts,
 ): readonly SetLens[] {
   const nodes = row?.kind === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
   const isChanged =
-    landing &&
-    (nodes === undefined || nodes < landing.reaches || nodes > landing.reaches + (landing.notReady ?? 0));
+    placementPreview &&
+    (nodes === undefined ||
+      nodes < placementPreview.reaches ||
+      nodes > placementPreview.reaches + (placementPreview.notReady ?? 0));
   return [
     ...commandsFor(row)
       .filter((command) => isAllowed(command, live, target))
       .map((command) =>
-        commandLens(command, command === 'kubesets.portForward' ? firstPlace(object, target) : target),
+        commandLens(command, command === 'kubesets.portForward' ? firstMember(object, target) : target),
       ),
     ...(row && more ? [moreLens(target.name, more)] : []),
     ...(row ? [stateLens(row)] : []),
-    ...(isChanged ? [landingLens(target.name, landing)] : []),
+    ...(isChanged ? [placementLens(target.name, placementPreview)] : []),
   ];
 }
 
@@ -120,14 +122,14 @@ function stateLens(row: StatefulSetRow | DaemonSetRow): SetLens {
   };
 }
 
-function commandLens(command: LensCommand, target: ManifestTarget['manifest']): SetLens {
+function commandLens(command: LensCommand, target: ManifestSelection['manifest']): SetLens {
   const { kind, name, ordinal } = target;
   return {
     title: titleOf(command),
     tooltip:
       ordinal === undefined ? `${kind} ${name}` : l10n.t('Forward a local port to {0}', `${name}-${ordinal}`),
     command,
-    arguments: [{ manifest: target } satisfies ManifestTarget],
+    arguments: [{ manifest: target } satisfies ManifestSelection],
   };
 }
 

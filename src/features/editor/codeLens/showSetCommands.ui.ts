@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { pick } from '../../../host/quickInput.ts';
-import type { MakeVerb } from '../../../host/command.ts';
+import type { MakeCommand } from '../../../host/command.ts';
 
 /** Offers all commands for a set. Runs from the *More…* CodeLens. */
-export const showSetCommands: MakeVerb = () => ({
+export const showSetCommands: MakeCommand = () => ({
   id: 'kubesets.showSetCommands',
   async run(commands) {
     if (!Array.isArray(commands)) return;

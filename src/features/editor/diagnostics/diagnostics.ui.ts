@@ -112,9 +112,9 @@ class Round implements Disposable {
     let lines = this.#lines.get(manifest);
     if (!lines) this.#lines.set(manifest, (lines = new LineMap(manifest.text)));
     const [start, end] = [lines.positionAt(range.start), lines.positionAt(range.end)];
-    const place = new vscode.Range(start.line, start.character, end.line, end.character);
+    const location = new vscode.Range(start.line, start.character, end.line, end.character);
     return [
-      new vscode.DiagnosticRelatedInformation(new vscode.Location(vscode.Uri.parse(uri), place), message),
+      new vscode.DiagnosticRelatedInformation(new vscode.Location(vscode.Uri.parse(uri), location), message),
     ];
   }
 

@@ -7,7 +7,7 @@ import type { Linter } from './linter.ui.ts';
 import { statusOf, type Status } from './statusWords.ts';
 
 const showProblems = 'workbench.actions.view.problems';
-const showLog: CommandId = 'kubesets.showLog';
+const showOutput: CommandId = 'kubesets.showLog';
 
 const severities = {
   information: vscode.LanguageStatusSeverity.Information,
@@ -22,7 +22,7 @@ const commands: Readonly<Record<Status['opens'], () => vscode.Command>> = {
     arguments: ['kubesets.lint.enabled'],
     title: vscode.l10n.t('Settings'),
   }),
-  log: () => ({ command: showLog, title: vscode.l10n.t('Show Extension Log') }),
+  log: () => ({ command: showOutput, title: vscode.l10n.t('Show Extension Log') }),
 };
 
 /** Shows the number of findings in the language status of manifests. */

@@ -15,7 +15,7 @@ const ROUND_TIME = 5_000;
 /** The timeout (ms) of a request. */
 const TIMEOUT = 10_000;
 /** The maximum number of facts. Any further facts stay unknown. */
-const MOST_FACTS = 200;
+const MAX_FACTS = 200;
 
 interface Fact {
   readonly request: () => Promise<unknown>;
@@ -101,7 +101,7 @@ export class LiveFacts implements Disposable {
       known.used = used;
       return known.value as T | undefined;
     }
-    if (this.#known.size >= MOST_FACTS) return undefined;
+    if (this.#known.size >= MAX_FACTS) return undefined;
     const fact: Fact = { request, value: undefined, used };
     this.#known.set(key, fact);
     this.#pending.add(fact);

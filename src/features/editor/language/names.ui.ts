@@ -123,12 +123,12 @@ function providersOf(linter: Pick<Linter, 'files' | 'alsoWith'>): Providers {
 function sameAs({ code, files, uri, offset }: Opened): readonly Occurrence[] {
   const names = new code.Names(files);
   const one = names.at(uri, offset);
-  const places = new Map<string, Occurrence>();
+  const unique = new Map<string, Occurrence>();
   for (const other of one ? names.same(one) : []) {
     const key = `${code.placeOf(other).start} ${other.file.uri}`;
-    if (!places.has(key)) places.set(key, other);
+    if (!unique.has(key)) unique.set(key, other);
   }
-  return [...places.values()];
+  return [...unique.values()];
 }
 
 function highlight({ role }: Occurrence): vscode.DocumentHighlightKind {

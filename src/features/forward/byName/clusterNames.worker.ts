@@ -6,16 +6,16 @@ import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { Client } from '../../../kube/client.ts';
-import type { PlaceWatch } from '../types.ts';
+import type { MemberWatch } from '../types.ts';
 import { meaningsOf } from './clusterName.worker.ts';
-import { EndpointPlace } from './endpointMember.worker.ts';
+import { EndpointMember } from './endpointMember.worker.ts';
 import { ServiceEndpoints, type Service } from './serviceEndpoints.worker.ts';
 
 /** The destination to which a name resolves. */
-export interface NamedPlace {
+export interface NamedMember {
   readonly namespace: string;
   /** The watch on the destination pod. The caller must dispose of the watch. */
-  readonly place: PlaceWatch;
+  readonly member: MemberWatch;
   readonly remotePort: number | string;
 }
 
@@ -66,9 +66,9 @@ export class ClusterNames implements Disposable {
 
   /**
    * Returns the destination of a client's connection.
-   * @throws UserError `forbidden` if the name is unknown, `not-found` for an unknown pod, `no-such-place` for an unknown port
+   * @throws UserError `forbidden` if the name is unknown, `not-found` for an unknown pod, `no-such-member` for an unknown port
    */
-  resolve(name: string, port: number): NamedPlace {
+  resolve(name: string, port: number): NamedMember {
     const { namespace, domain } = this.#options;
     if (isIP(name) !== 0) {
       throw new UserError({
@@ -94,8 +94,8 @@ export class ClusterNames implements Disposable {
         endpoints
           .endpoints(service.name, host)
           .filter(({ ports }) => typeof remotePort === 'number' || ports.some((p) => p.name === remotePort));
-      const place = new EndpointPlace(host ?? service.name, find, endpoints);
-      return { namespace: meaning.namespace, place, remotePort };
+      const member = new EndpointMember(host ?? service.name, find, endpoints);
+      return { namespace: meaning.namespace, member, remotePort };
     }
     throw unknown ?? unknownName(name, this.#options);
   }
@@ -111,7 +111,7 @@ function portOf(service: Service, port: number): string {
   const found = service.ports.find((one) => one.port === port);
   if (found) return found.name;
   throw new UserError({
-    code: 'no-such-place',
+    code: 'no-such-member',
     message: l10n.t('Service {0} has no TCP port {1}', service.name, port),
     remedy: l10n.t('Available ports: {0}.', service.ports.map((one) => one.port).join(', ')),
   });

@@ -1,24 +1,24 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../../base/errors.ts';
 import { visible } from '../../../base/visible.ts';
-import type { MakeVerb, VerbDeps } from '../../../host/command.ts';
+import type { MakeCommand, CommandDeps } from '../../../host/command.ts';
 import { pick, pickMany } from '../../../host/quickInput.ts';
 import { rowsOf } from '../../../host/selection.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import { requests } from '../../../rpc/protocol.ts';
-import { targetRef, type TargetRef } from '../../../state/objects/refs.ts';
+import { clusterRef, type ClusterRef } from '../../../state/objects/refs.ts';
 import { present } from '../../../state/rows/present.ts';
 import type { NamesRow, Row } from '../../../state/rows/rows.ts';
 import { nameRequests } from './protocol.ts';
 
 /** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
-export const connectByName: MakeVerb = (deps) => ({
+export const connectByName: MakeCommand = (deps) => ({
   id: 'kubesets.connectByName',
   run: (clicked, selected) => start(deps, rowsOf(clicked, selected)),
 });
 
 /** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
-export const openNamesTerminal: MakeVerb = (deps) => ({
+export const openNamesTerminal: MakeCommand = (deps) => ({
   id: 'kubesets.openNamesTerminal',
   async run(...[clicked, selected]) {
     const { worker } = deps;
@@ -59,7 +59,7 @@ function environment(at: string, apiServer: string): Record<string, string> {
 }
 
 /** Returns a proxy of the window's context. */
-async function chooseProxy(deps: VerbDeps): Promise<NamesRow> {
+async function chooseProxy(deps: CommandDeps): Promise<NamesRow> {
   const { context } = await deps.worker.request(requests.where);
   const rows = await deps.worker.request(requests.forwards);
   const open = rows
@@ -73,16 +73,16 @@ async function chooseProxy(deps: VerbDeps): Promise<NamesRow> {
   return (await pick(items, { placeHolder })).row;
 }
 
-async function start({ worker, choices, views }: VerbDeps, rows: readonly Row[]): Promise<NamesRow> {
+async function start({ worker, choices, views }: CommandDeps, rows: readonly Row[]): Promise<NamesRow> {
   const where = await worker.request(requests.where);
-  const selected = rows.flatMap(placeOf);
+  const selected = rows.flatMap(locationOf);
   const namespaces =
     selected.length > 0
       ? [...new Set(selected.map(({ namespace }) => namespace))]
       : await chooseNamespaces(worker, choices.namespaces ?? [where.namespace]);
   const [only, ...others] = namespaces;
   const row = await worker.connectByName({
-    ...targetRef(selected[0]?.target ?? where),
+    ...clusterRef(selected[0]?.target ?? where),
     namespaces,
     namespace: only !== undefined && others.length === 0 ? only : where.namespace,
   });
@@ -91,7 +91,7 @@ async function start({ worker, choices, views }: VerbDeps, rows: readonly Row[])
   return row;
 }
 
-function placeOf(row: Row): readonly { readonly namespace: string; readonly target: TargetRef }[] {
+function locationOf(row: Row): readonly { readonly namespace: string; readonly target: ClusterRef }[] {
   if (row.kind === 'namespace') return [{ namespace: row.name, target: { context: row.context } }];
   if (row.kind === 'statefulset' || row.kind === 'daemonset')
     return [{ namespace: row.set.namespace, target: row.set }];

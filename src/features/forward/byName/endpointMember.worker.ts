@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { Emitter } from '../../../base/emitter.ts';
 import type { Disposable } from '../../../base/disposable.ts';
 import type { Endpoint, ServiceEndpoints } from './serviceEndpoints.worker.ts';
-import type { Occupant, PlaceWatch } from '../types.ts';
+import type { Occupant, MemberWatch } from '../types.ts';
 
 /** Selects a random ready pod behind a Service name or pod name. The selection changes only if that pod is deleted. */
-export class EndpointPlace implements PlaceWatch {
+export class EndpointMember implements MemberWatch {
   readonly #name: string;
   readonly #endpoints: () => readonly Endpoint[];
   readonly #namespace: ServiceEndpoints;

@@ -7,14 +7,14 @@ import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
 import { listAll, type RawObject } from '../../../kube/api/list.ts';
-import type { Answers } from '../../../rpc/requestRouter.ts';
-import { targetRef, type SetRef } from '../../../state/objects/refs.ts';
+import type { RequestRouter } from '../../../rpc/requestRouter.ts';
+import { clusterRef, type SetRef } from '../../../state/objects/refs.ts';
 import type { NamesRow } from '../../../state/rows/rows.ts';
-import { targetChanged } from '../../../state/session/sameCluster.ts';
+import { clusterChanged } from '../../../state/session/sameCluster.ts';
 import type { Sessions } from '../../../state/session/sessions.ts';
 import { pathOf } from '../../../state/store/resources.ts';
 import { setConnectionString } from '../connectionStrings.worker.ts';
-import { assertMayForward, reachOf } from '../forwardsHost.worker.ts';
+import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';
 import { LOOPBACK } from '../listener.worker.ts';
 import type { ForwardCounts } from '../types.ts';
 import { ClusterNames } from './clusterNames.worker.ts';
@@ -37,14 +37,12 @@ const PORT = 1080;
 /** The user name for clients that require one. The proxy accepts any name. */
 const USERNAME = 'kubesets';
 
-export function serveNames(answers: Answers, deps: Deps): NameProxies {
+export function serveNames(router: RequestRouter, deps: Deps): NameProxies {
   const names = new NameProxies(deps);
-  answers.on(nameRequests.start, (wanted) => names.start(wanted));
-  answers.on(nameRequests.credentials, ({ id }) => names.credentials(id));
-  answers.on(nameRequests.sets, ({ id }, signal) =>
-    statefulSets(deps.sessions, names.parameters(id), signal),
-  );
-  answers.on(nameRequests.connectionString, (wanted, signal) => {
+  router.on(nameRequests.start, (wanted) => names.start(wanted));
+  router.on(nameRequests.credentials, ({ id }) => names.credentials(id));
+  router.on(nameRequests.sets, ({ id }, signal) => statefulSets(deps.sessions, names.parameters(id), signal));
+  router.on(nameRequests.connectionString, (wanted, signal) => {
     const { domain } = names.parameters(wanted.id);
     return setConnectionString(
       deps.sessions,
@@ -63,7 +61,7 @@ async function statefulSets(
   const { client } = await sessions.of(proxy);
   const trim = (raw: unknown): SetRef => {
     const { namespace = '', name = '', uid = '' } = (raw as RawObject).metadata ?? {};
-    return { kind: 'StatefulSet', ...targetRef(proxy), namespace, name, uid };
+    return { kind: 'StatefulSet', ...clusterRef(proxy), namespace, name, uid };
   };
   const paths = proxy.namespaces.map((namespace) => pathOf('statefulsets', namespace));
   const lists = await Promise.all(paths.map((path) => listAll({ client, path, trim, signal })));
@@ -88,10 +86,10 @@ export class NameProxies implements Disposable {
   async start(wanted: ConnectByName): Promise<StartedByName> {
     const { sessions, clock, log } = this.#deps;
     const session = await sessions.of(wanted);
-    const target = targetRef(session.store);
+    const target = clusterRef(session.store);
     const namespaces = [...new Set(wanted.namespaces)].sort();
-    const id = `names:${JSON.stringify([target.context, target.targetId, ...namespaces])}`;
-    if (wanted.restores !== undefined && wanted.restores !== id) throw targetChanged(wanted.context);
+    const id = `names:${JSON.stringify([target.context, target.clusterId, ...namespaces])}`;
+    if (wanted.restores !== undefined && wanted.restores !== id) throw clusterChanged(wanted.context);
     const existing = this.#open(id);
     if (existing) return existing;
 
@@ -119,7 +117,7 @@ export class NameProxies implements Disposable {
             await names.listed();
             return names.resolve(host, port);
           },
-          reach: reachOf(sessions, target),
+          connector: connectorOf(sessions, target),
           clock,
           log,
         }),
@@ -131,7 +129,7 @@ export class NameProxies implements Disposable {
         if (!now) {
           names.dispose();
           const why = l10n.t('Run Connect by Name again.');
-          return proxy.close([targetChanged(target.context).message, why].join(' '));
+          return proxy.close([clusterChanged(target.context).message, why].join(' '));
         }
         if (now.client !== client) names.watch((client = now.client));
       };

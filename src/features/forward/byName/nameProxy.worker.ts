@@ -11,22 +11,22 @@ import { countingClock, type CountingClock } from '../counting.worker.ts';
 import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
 import { Occupancy } from '../member.worker.ts';
 import { Carriers } from '../tunnel/carriers.worker.ts';
-import type { ForwardCounts, Reach } from '../types.ts';
-import type { NamedPlace } from './clusterNames.worker.ts';
+import type { ForwardCounts, PodConnector } from '../types.ts';
+import type { NamedMember } from './clusterNames.worker.ts';
 import { FirstBytes } from './firstBytes.worker.ts';
 import { readHttpRequest } from './httpRequest.worker.ts';
 import { endWith, InvalidClient, type ProxyRequest } from './proxyRequest.worker.ts';
 import { readSocksRequest } from './socksRequest.worker.ts';
 
-const HANDSHAKE = 10_000; // ms for a client to send its request
+const HANDSHAKE_TIMEOUT_MS = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;
 
 interface Options extends WantedPort {
   /** The password that clients must send, or undefined if none is required. Read for each new connection. */
   readonly password: string | undefined;
   /** @throws UserError for a name that can't be reached */
-  resolve(host: string, port: number): Promise<NamedPlace>;
-  readonly reach: Reach;
+  resolve(host: string, port: number): Promise<NamedMember>;
+  readonly connector: PodConnector;
   readonly clock: Clock;
   readonly log?: Log;
   readonly limits?: Partial<ForwardLimits> & { readonly handshake?: number };
@@ -64,7 +64,7 @@ export class NameProxy implements Disposable {
   }
 
   get server(): string {
-    return this.#options.reach.server;
+    return this.#options.connector.server;
   }
 
   get connections(): number {
@@ -131,7 +131,7 @@ export class NameProxy implements Disposable {
       // A `close` event follows.
     });
     this.#handshakes.add(socket);
-    const timer = this.#clock.after(this.#options.limits?.handshake ?? HANDSHAKE, () =>
+    const timer = this.#clock.after(this.#options.limits?.handshake ?? HANDSHAKE_TIMEOUT_MS, () =>
       socket.resetAndDestroy(),
     );
     let request: ProxyRequest | undefined;
@@ -139,9 +139,9 @@ export class NameProxy implements Disposable {
       const client = new FirstBytes(socket);
       request = await readerFor(await client.peek())(client, this.#options.password);
       client.release();
-      const place = await this.#options.resolve(request.host, request.port);
-      if (socket.destroyed) place.place.dispose();
-      else this.#serve(socket, request, place);
+      const member = await this.#options.resolve(request.host, request.port);
+      if (socket.destroyed) member.member.dispose();
+      else this.#serve(socket, request, member);
     } catch (error) {
       this.#reject(socket, request, error);
     } finally {
@@ -150,21 +150,21 @@ export class NameProxy implements Disposable {
     }
   }
 
-  #serve(socket: Socket, request: ProxyRequest, { namespace, place, remotePort }: NamedPlace): void {
+  #serve(socket: Socket, request: ProxyRequest, { namespace, member, remotePort }: NamedMember): void {
     const { host } = this.#rejected ?? {};
     if (host === undefined || host === request.host) this.#setRejected(undefined);
     let carriers = this.#carriers.get(namespace);
     if (!carriers) {
-      carriers = new Carriers(this.#options.reach, namespace, this.#clock);
+      carriers = new Carriers(this.#options.connector, namespace, this.#clock);
       this.#carriers.set(namespace, carriers);
     }
-    const occupancy = new Occupancy(place, this.#clock);
+    const occupancy = new Occupancy(member, this.#clock);
     const connection = this.#connections.serve(socket, { remotePort, occupancy, carriers, request }, () =>
-      place.dispose(),
+      member.dispose(),
     );
-    place.onDidChange(() => {
+    member.onDidChange(() => {
       occupancy.note();
-      connection.onPlaceChange();
+      connection.onMemberChange();
     });
   }
 

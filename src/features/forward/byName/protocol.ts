@@ -1,9 +1,9 @@
 import type { ConnectionString, Request } from '../../../rpc/protocol.ts';
-import type { SetRef, TargetRef } from '../../../state/objects/refs.ts';
+import type { SetRef, ClusterRef } from '../../../state/objects/refs.ts';
 import type { NamesRow } from '../../../state/rows/rows.ts';
 
 /** The parameters for a proxy that connects to Services and pods by their cluster DNS names. */
-export interface ConnectByName extends TargetRef {
+export interface ConnectByName extends ClusterRef {
   readonly namespaces: readonly string[];
   /** The namespace for names that don't include one. */
   readonly namespace: string;

@@ -19,7 +19,7 @@ const REPLIES: Partial<Record<ErrorCode, number>> = {
   'not-found': 4, // host unreachable
   gone: 4,
   timeout: 4,
-  'no-such-place': 5, // connection refused
+  'no-such-member': 5, // connection refused
 };
 const GENERAL_FAILURE = 1;
 

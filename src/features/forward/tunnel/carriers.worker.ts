@@ -4,24 +4,24 @@ import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { Carrier } from './carrier.worker.ts';
 import { ChannelCarrier } from './channelCarrier.worker.ts';
 import { TunnelPool } from './tunnelPool.worker.ts';
-import type { PresentPod, Reach } from '../types.ts';
+import type { PresentPod, PodConnector } from '../types.ts';
 
 /**
  * Connects a forward to its pod through reusable tunnels. API servers before Kubernetes 1.31 don't support tunnels. With such a
  * server, each connection uses a `v4.channel.k8s.io` WebSocket.
  */
 export class Carriers implements Disposable {
-  readonly #reach: Reach;
+  readonly #connector: PodConnector;
   readonly #namespace: string;
   readonly #pool: TunnelPool<PresentPod>;
   #channels = 0;
 
-  constructor(reach: Reach, namespace: string, clock: Clock) {
-    this.#reach = reach;
+  constructor(connector: PodConnector, namespace: string, clock: Clock) {
+    this.#connector = connector;
     this.#namespace = namespace;
     this.#pool = new TunnelPool({
       clock,
-      open: (pod, signal) => reach.openTunnel({ namespace, name: pod.name }, signal),
+      open: (pod, signal) => connector.openTunnel({ namespace, name: pod.name }, signal),
     });
   }
 
@@ -32,12 +32,12 @@ export class Carriers implements Disposable {
 
   /** Opens a tunnel in advance. This has no effect on the pod. */
   warm(pod: PresentPod): void {
-    if (this.#reach.hasTunnels) this.#pool.warm(pod);
+    if (this.#connector.hasTunnels) this.#pool.warm(pod);
   }
 
   /** Opens a connection to a pod's port. @throws UserError, with `not-found` or `gone` if the pod doesn't exist any more */
   async connect(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
-    if (!this.#reach.hasTunnels) return this.#channel(pod, port, signal);
+    if (!this.#connector.hasTunnels) return this.#channel(pod, port, signal);
     let rejection: ApiError;
     try {
       return await this.#pool.take(pod, port, signal);
@@ -47,7 +47,7 @@ export class Carriers implements Disposable {
     }
     const carrier = await this.#channel(pod, port, signal);
     // The server supports channels but not tunnels. After a 5xx, keep trying tunnels, because the failure may be temporary.
-    if (rejection.status < 500) this.#reach.hasTunnels = false;
+    if (rejection.status < 500) this.#connector.hasTunnels = false;
     return carrier;
   }
 
@@ -61,7 +61,7 @@ export class Carriers implements Disposable {
 
   async #channel(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
     const target = { namespace: this.#namespace, name: pod.name };
-    const ws = await this.#reach.openChannel(target, port, signal);
+    const ws = await this.#connector.openChannel(target, port, signal);
     this.#channels++;
     ws.once('close', () => this.#channels--);
     return new ChannelCarrier(ws, port);

@@ -1,7 +1,7 @@
 import type { WebSocket } from 'ws';
 import type { Client } from '../../../kube/client.ts';
 import { podPath } from '../../../kube/api/objects.ts';
-import type { Reach } from '../types.ts';
+import type { PodConnector } from '../types.ts';
 
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
 const CHANNELS = 'v4.channel.k8s.io';
@@ -10,16 +10,16 @@ const CHANNELS = 'v4.channel.k8s.io';
  * How long to wait (ms) before trying tunnels again after a rejection.
  * The server may have been upgraded since, or the rejection may have come from a proxy.
  */
-const ASK_AGAIN = 600_000;
+const TUNNEL_RETRY_MS = 600_000;
 /** The time when each server last rejected a tunnel. The key is the server's address, because its API client may be replaced. */
 const rejections = new Map<string, number>();
 
-export function reachThrough(client: Pick<Client, 'server' | 'connect'>): Reach {
+export function podConnector(client: Pick<Client, 'server' | 'connect'>): PodConnector {
   const { server } = client;
   return {
     server,
     get hasTunnels() {
-      return performance.now() - (rejections.get(server) ?? -Infinity) >= ASK_AGAIN;
+      return performance.now() - (rejections.get(server) ?? -Infinity) >= TUNNEL_RETRY_MS;
     },
     set hasTunnels(has) {
       if (has) rejections.delete(server);

@@ -25,10 +25,10 @@ export interface PumpOptions {
 }
 
 const LINGER = 2_000; // ms for a peer to close its side once ours is closed
-const SILENCE = 30_000;
+const SILENCE_TIMEOUT_MS = 30_000;
 const ERROR_GRACE = 500; // ms for the kubelet to close the connection after it has reported an error
-const LAST_WORDS = 1_000; // ms of silence after which a deleted pod is assumed to have sent everything
-const LONGEST_FAREWELL = 10_000;
+const DRAIN_IDLE_MS = 1_000; // ms of silence after which a deleted pod is assumed to have sent everything
+const DRAIN_TIMEOUT_MS = 10_000;
 
 /**
  * Transfers data between a client's socket and a carrier, with backpressure in both directions.
@@ -91,9 +91,9 @@ export class Pump {
     const { clock } = this.#options;
     const start = (this.#lastData = clock.now());
     const look = (): void =>
-      this.#after('farewell', LAST_WORDS, () => {
-        const quiet = clock.now() - this.#lastData >= LAST_WORDS && !this.#carrier.isPaused;
-        if (quiet || clock.now() - start >= LONGEST_FAREWELL) this.#finish({ by: 'owner' });
+      this.#after('farewell', DRAIN_IDLE_MS, () => {
+        const quiet = clock.now() - this.#lastData >= DRAIN_IDLE_MS && !this.#carrier.isPaused;
+        if (quiet || clock.now() - start >= DRAIN_TIMEOUT_MS) this.#finish({ by: 'owner' });
         else look();
       });
     look();
@@ -172,7 +172,7 @@ export class Pump {
     this.#options.onHalfClose?.();
     this.#lastData = this.#options.clock.now();
     if (!this.#awaitsResponse) this.#sentFin = this.#carrier.finish();
-    this.#watchSilence(this.#options.silence ?? SILENCE);
+    this.#watchSilence(this.#options.silence ?? SILENCE_TIMEOUT_MS);
   };
 
   #watchSilence(limit: number): void {
@@ -241,7 +241,7 @@ export class Pump {
 
   /** Resets the connection if the client stops reading the remaining data. */
   #destroyWhenStuck(left = Infinity): void {
-    this.#after('socket', this.#options.silence ?? SILENCE, () => {
+    this.#after('socket', this.#options.silence ?? SILENCE_TIMEOUT_MS, () => {
       if (this.#socket.writableLength < left) this.#destroyWhenStuck(this.#socket.writableLength);
       else this.#socket.resetAndDestroy();
     });

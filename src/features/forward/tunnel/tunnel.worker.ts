@@ -10,7 +10,7 @@ import { StreamPair } from './streamPair.worker.ts';
 /** The number of workers in the kubelet's SPDY library (moby/spdystream `FRAME_WORKERS`). Pings are assigned to them round-robin. */
 const WORKERS = 5;
 /** The tunnel pings the kubelet once this many data frames are unconfirmed. */
-const ASK = 8;
+const FRAMES_PER_PING = 8;
 /**
  * The maximum number of data frames that may be queued in the kubelet.
  * When a pod isn't reading, a kubelet worker buffers up to 50 frames (`QUEUE_SIZE`).
@@ -18,7 +18,7 @@ const ASK = 8;
  */
 const MAX_AHEAD = 36;
 /** How long (ms) the kubelet has to answer pings after a connection ends. */
-const CHECK = 5_000;
+const PING_TIMEOUT_MS = 5_000;
 
 export interface TunnelHost {
   readonly clock: Clock;
@@ -88,7 +88,7 @@ export class Tunnel {
       send: (bytes) => {
         this.#ws.send(dataFrame(streams.data, bytes), this.#onSent);
         this.#ahead++;
-        if (this.#pendingPings === 0 && this.#ahead >= ASK) this.#ping();
+        if (this.#pendingPings === 0 && this.#ahead >= FRAMES_PER_PING) this.#ping();
         return this.#ws.bufferedAmount <= KEEP && this.#ahead < MAX_AHEAD;
       },
       hasRoom: () => this.#hasRoom,
@@ -153,14 +153,14 @@ export class Tunnel {
     if (this.#retired || this.#ws.readyState !== this.#ws.OPEN) return this.terminate();
     if (toReset !== undefined) this.#ws.send(resetFrame(toReset));
     this.#ping();
-    this.#check = this.#host.clock.after(CHECK, () => this.terminate());
+    this.#check = this.#host.clock.after(PING_TIMEOUT_MS, () => this.terminate());
   }
 
   #onPong(): void {
     if (this.#pendingPings === 0 || --this.#pendingPings > 0) return;
     this.#ahead -= this.#pinged;
     if (this.#pair) {
-      if (this.#ahead >= ASK) this.#ping();
+      if (this.#ahead >= FRAMES_PER_PING) this.#ping();
       return this.#onSent();
     }
     this.#check?.dispose();

@@ -5,22 +5,22 @@ import type { Clock } from '../../../base/timers.ts';
 import type { Carrier } from './carrier.worker.ts';
 import { Tunnel } from './tunnel.worker.ts';
 
-const IDLE = 30_000; // ms until an idle tunnel is closed
+const IDLE_TIMEOUT_MS = 30_000; // ms until an idle tunnel is closed
 const MAX_IDLE = 4;
-const STALE = 2_000; // ms for the kubelet to respond through an idle tunnel, whose connection may be dead
+const PING_TIMEOUT_MS = 2_000; // ms for the kubelet to respond through an idle tunnel, whose connection may be dead
 
-interface Target {
+interface PodTunnels {
   readonly uid: string;
 }
 
-export interface TunnelPoolHost<P extends Target> {
+export interface TunnelPoolHost<P extends PodTunnels> {
   readonly clock: Clock;
   /** Opens a tunnel's WebSocket to a pod. @throws UserError */
   open(pod: P, signal: AbortSignal): Promise<WebSocket>;
 }
 
 /** A pool of tunnels to a pod. Each tunnel carries one connection at a time and stays open for a while so that it can be reused. */
-export class TunnelPool<P extends Target> implements Disposable {
+export class TunnelPool<P extends PodTunnels> implements Disposable {
   readonly #host: TunnelPoolHost<P>;
   readonly #tunnels = new Map<Tunnel, string>();
   /** Idle tunnels with their timers, in the order in which they became idle. */
@@ -105,7 +105,7 @@ export class TunnelPool<P extends Target> implements Disposable {
 
   /** Opens a connection in an idle tunnel. Returns undefined if the tunnel is dead. */
   async #tryOpen(tunnel: Tunnel, port: number, signal: AbortSignal): Promise<Carrier | undefined> {
-    const stale = this.#host.clock.after(STALE, () => tunnel.terminate());
+    const stale = this.#host.clock.after(PING_TIMEOUT_MS, () => tunnel.terminate());
     try {
       return await tunnel.open(port, signal);
     } catch {
@@ -140,7 +140,7 @@ export class TunnelPool<P extends Target> implements Disposable {
     if (this.#idle.size >= MAX_IDLE || this.#abort.signal.aborted) return tunnel.terminate();
     this.#idle.set(
       tunnel,
-      this.#host.clock.after(IDLE, () => tunnel.terminate()),
+      this.#host.clock.after(IDLE_TIMEOUT_MS, () => tunnel.terminate()),
     );
   }
 }

@@ -29,9 +29,9 @@ export interface Layout {
 /** The height of a heading with a title and two lines for a problem. */
 export const HEADING = 58;
 const GAP = 20;
-const MOST_TRIES = 80;
+const MAX_TRIES = 80;
 /** The minimum width of a group, so that its heading fits. */
-const NARROWEST = 180;
+const MIN_GROUP_WIDTH = 180;
 
 /** Tile sizes from large to small. If none fits, the smallest is used and the map scrolls. */
 const CELLS: readonly Cell[] = [
@@ -73,7 +73,7 @@ function arrangeCells(groups: ReadonlyMap<string, readonly Tile[]>, width: numbe
   const largest = Math.max(0, ...[...groups.values()].map((tiles) => tiles.length));
   const fewest = Math.max(1, Math.ceil(largest / most));
   let best = arrangeRows(groups, width, cell, fewest);
-  for (let rows = fewest + 1; rows <= Math.min(largest, fewest + MOST_TRIES); rows++) {
+  for (let rows = fewest + 1; rows <= Math.min(largest, fewest + MAX_TRIES); rows++) {
     const next = arrangeRows(groups, width, cell, rows);
     if (next.height < best.height) best = next;
   }
@@ -90,7 +90,7 @@ function arrangeRows(
   let [x, y, bottom] = [0, 0, 0];
   for (const [name, tiles] of groups) {
     const columns = Math.ceil(tiles.length / rows);
-    const needed = Math.max(columns * cell.width, NARROWEST);
+    const needed = Math.max(columns * cell.width, MIN_GROUP_WIDTH);
     if (x > 0 && x + needed > width) [x, y] = [0, bottom + GAP];
     blocks.push({ name, tiles, x, y: y + HEADING, columns, width: needed });
     bottom = Math.max(bottom, y + HEADING + Math.ceil(tiles.length / columns) * cell.height);

@@ -9,7 +9,7 @@ import { RANGES } from './timeScale.ts';
 import { countStates, type Choice, type MapView } from './view.ts';
 
 /** How many earlier phases the table lists. */
-const EARLIER = 5;
+const MAX_EARLIER_PHASES = 5;
 
 /** The ordinals of a StatefulSet over time. */
 export class PodMap implements MapView {
@@ -97,7 +97,7 @@ export class PodMap implements MapView {
         timelineText(timeline),
         visible([node, timeline.zone].filter(Boolean).join(' · ')),
         revisionText(revision, this.#set),
-        earlier.slice(-EARLIER).reverse().join(', '),
+        earlier.slice(-MAX_EARLIER_PHASES).reverse().join(', '),
       ],
     };
   }

@@ -1,5 +1,5 @@
 import type { Colors } from './symbols.ts';
-import type { Target } from './selection.ts';
+import type { Selectable } from './selection.ts';
 
 /** What to draw: everything between `top` and `bottom`, or only the targets with these names. */
 export interface Part {
@@ -11,10 +11,10 @@ export interface Part {
 /** A drawing that can be larger than its window. */
 export interface Scene {
   readonly height: number;
-  readonly targets: readonly Target[];
+  readonly targets: readonly Selectable[];
   /** Computes the layout for a window of this size. */
   resize(size: { readonly width: number; readonly height: number }): void;
   draw(context: CanvasRenderingContext2D, part: Part, colors: Colors): void;
   /** Returns the lines of a target's tooltip. */
-  describe(target: Target): readonly string[];
+  describe(target: Selectable): readonly string[];
 }

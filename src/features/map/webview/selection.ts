@@ -1,5 +1,5 @@
 /** An area that can be hovered, focused and clicked. Its position and size are in pixels. */
-export interface Target {
+export interface Selectable {
   /** Identifies the target, even after the map has changed. */
   readonly id: string;
   /** The name of the tile or timeline. */
@@ -11,11 +11,11 @@ export interface Target {
 }
 
 export function neighbor(
-  targets: readonly Target[],
-  from: Target,
+  targets: readonly Selectable[],
+  from: Selectable,
   [dx, dy]: readonly [number, number],
-): Target | undefined {
-  let best: Target | undefined;
+): Selectable | undefined {
+  let best: Selectable | undefined;
   let least = Infinity;
   for (const target of targets) {
     const [x, y] = [target.x - from.x, target.y - from.y];

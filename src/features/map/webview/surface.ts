@@ -1,6 +1,6 @@
 import type { Part, Scene } from './scene.ts';
 import { readColors, type Colors } from './symbols.ts';
-import { neighbor, type Target } from './selection.ts';
+import { neighbor, type Selectable } from './selection.ts';
 
 interface Parts {
   readonly window: HTMLElement;
@@ -114,11 +114,11 @@ export class Surface {
     for (const [name, size] of Object.entries(sizes)) ring.style.setProperty(name, `${size}px`);
   }
 
-  #find(id: string | undefined): Target | undefined {
+  #find(id: string | undefined): Selectable | undefined {
     return id === undefined ? undefined : this.#scene?.targets.find((target) => target.id === id);
   }
 
-  #at({ offsetX, offsetY }: MouseEvent): Target | undefined {
+  #at({ offsetX, offsetY }: MouseEvent): Selectable | undefined {
     const y = offsetY + this.#parts.window.scrollTop;
     return this.#scene?.targets.findLast(
       (target) =>
@@ -158,7 +158,7 @@ export class Surface {
     event.preventDefault();
   }
 
-  #focus(target: Target): void {
+  #focus(target: Selectable): void {
     const { window, announcement } = this.#parts;
     this.#focused = target.id;
     if (target.y < window.scrollTop) window.scrollTop = target.y - 30;
@@ -169,7 +169,7 @@ export class Surface {
     this.#placeRing();
   }
 
-  #describe(target: Target | undefined): void {
+  #describe(target: Selectable | undefined): void {
     const { tooltip, window } = this.#parts;
     this.#hovered = target?.id;
     tooltip.hidden = target === undefined;

@@ -1,5 +1,5 @@
 import type { TileState } from '../map.ts';
-import type { PlaceState } from '../../../state/rows/rows.ts';
+import type { MemberState } from '../../../state/rows/rows.ts';
 
 /** The name of a custom property in map.css, without the leading dashes. */
 type Color = 'good' | 'warning' | 'bad' | 'info' | 'muted' | 'text' | 'soft' | 'background';
@@ -129,7 +129,7 @@ interface Box {
 }
 
 /** Phases with a pod are drawn as bars. Phases without a pod are drawn as lines. */
-const BARS: Readonly<Record<PlaceState, readonly [Color, 'solid' | 'striped' | 'outlined' | 'line']>> = {
+const BARS: Readonly<Record<MemberState, readonly [Color, 'solid' | 'striped' | 'outlined' | 'line']>> = {
   ready: ['good', 'solid'],
   notReady: ['warning', 'striped'],
   starting: ['info', 'outlined'],
@@ -146,7 +146,7 @@ const BARS: Readonly<Record<PlaceState, readonly [Color, 'solid' | 'striped' | '
 
 export function drawBar(
   context: CanvasRenderingContext2D,
-  state: PlaceState,
+  state: MemberState,
   { x, y, width, height }: Box,
   colors: Colors,
 ): void {

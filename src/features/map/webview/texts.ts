@@ -22,7 +22,7 @@ const PROBLEMS: ReadonlySet<TileState> = new Set([
 ]);
 
 /** Node failures that occur within this many ms count as one outage. */
-const OUTAGE = 10 * 60_000;
+const OUTAGE_WINDOW_MS = 10 * 60_000;
 
 /** Describes the most frequent problem in a group and when it began. `state` determines the color of the text. */
 export function groupProblem(
@@ -42,7 +42,7 @@ export function groupProblem(
   if (!first) return undefined;
   const times = most.flatMap(({ since }) => since ?? []).sort((a, b) => a - b);
   const median = times[Math.floor(times.length / 2)] ?? 0;
-  const start = times.find((since) => since > median - OUTAGE);
+  const start = times.find((since) => since > median - OUTAGE_WINDOW_MS);
   const cause = causeOf(first);
   const text = start === undefined ? cause : l10n.t('Since {0}: {1}', timeText(start, 'short'), cause);
   return { text, state: first.state };

@@ -6,7 +6,7 @@ import { timeText } from '../../../base/timeText.ts';
 import { arrange, groupTiles, HEADING, type Block, type Layout } from './layout.ts';
 import type { Part, Scene } from './scene.ts';
 import { drawSymbol, stateColor, type Colors } from './symbols.ts';
-import type { Target } from './selection.ts';
+import type { Selectable } from './selection.ts';
 import { groupProblem, groupTitle } from './texts.ts';
 
 /** The heights of a line of text and of the line with a node's name. */
@@ -18,7 +18,7 @@ export class TileScene implements Scene {
   readonly #isShown: (tile: Tile) => boolean;
   #groups: ReadonlyMap<string, readonly Tile[]> = new Map();
   #layout: Layout = arrange(new Map(), { width: 0, height: 0 });
-  targets: readonly Target[] = [];
+  targets: readonly Selectable[] = [];
 
   /** Tiles for which `isShown` returns false are drawn almost transparent. */
   constructor(tiles: ReadonlyMap<string, Tile>, isShown: (tile: Tile) => boolean) {
@@ -74,7 +74,7 @@ export class TileScene implements Scene {
     context.globalAlpha = 1;
   }
 
-  #drawTile(context: CanvasRenderingContext2D, tile: Tile, { x, y }: Target, colors: Colors): void {
+  #drawTile(context: CanvasRenderingContext2D, tile: Tile, { x, y }: Selectable, colors: Colors): void {
     const { width, height, isNamed, lines } = this.#layout.cell;
     const size = isNamed ? 14 : height - Math.max(2, Math.round(height / 8));
     context.globalAlpha = this.#isShown(tile) ? 1 : 0.15;
@@ -93,7 +93,7 @@ export class TileScene implements Scene {
     return tiles.map((tile) => this.#tiles.get(tile.name) ?? tile);
   }
 
-  describe({ name }: Target): readonly string[] {
+  describe({ name }: Selectable): readonly string[] {
     const tile = this.#tiles.get(name);
     if (!tile) return [];
     const since = tile.since === undefined ? [] : [l10n.t('since {0}', timeText(tile.since))];

@@ -6,7 +6,7 @@ import { phaseText, problemText, revisionText, timelineText } from '../mapText.t
 import { timeText } from '../../../base/timeText.ts';
 import type { Scene } from './scene.ts';
 import { drawBar, drawSymbol, type Colors } from './symbols.ts';
-import type { Target } from './selection.ts';
+import type { Selectable } from './selection.ts';
 import { drawText, fit } from './tileScene.ts';
 import { segments, suggestRange, ticks, type Segment } from './timeScale.ts';
 
@@ -18,7 +18,7 @@ const BAR = 18;
 /** Limits the width of the labels, both in pixels (`most`) and as a fraction of the window (`share`). */
 const LABELS = { most: 280, share: 0.4 };
 /** The minimum width of a phase, so that short ones stay visible. */
-const THINNEST = 3;
+const MIN_PHASE_WIDTH = 3;
 
 /** The state that the drawing depends on, apart from the timelines. */
 interface Moment {
@@ -31,7 +31,7 @@ interface Moment {
   readonly selected: TileState | undefined;
 }
 
-interface SegmentTarget extends Target {
+interface SegmentTarget extends Selectable {
   readonly segment: Segment;
 }
 
@@ -67,8 +67,8 @@ export class TimelineScene implements Scene {
     const scale = this.#scale();
     this.targets = rows.flatMap(({ name, phases }, row) =>
       segments(phases, now - range, now).map((segment) => {
-        const x = Math.min(scale(segment.from), this.#width - THINNEST);
-        const width = Math.max(THINNEST, scale(segment.to) - x);
+        const x = Math.min(scale(segment.from), this.#width - MIN_PHASE_WIDTH);
+        const width = Math.max(MIN_PHASE_WIDTH, scale(segment.to) - x);
         const y = AXIS + row * ROW + LINES.bar - BAR / 2;
         return { id: `${name}/${segment.phase.since}`, name, segment, x, y, width, height: BAR };
       }),
@@ -112,7 +112,7 @@ export class TimelineScene implements Scene {
       context.globalAlpha = (selected ?? phase.state) === phase.state ? (isCurrent ? 1 : 0.55) : 0.15;
       drawBar(context, phase.state, target, colors);
       context.globalAlpha = 1;
-      const text = this.#placeText(phase);
+      const text = this.#memberText(phase);
       if (phase.state === 'ready' && `${target.name}${text}` !== label) {
         context.fillStyle = colors.text;
         context.fillText(fit(context, text, target.width - 12), target.x + 6, target.y + BAR / 2 + 1);
@@ -130,7 +130,7 @@ export class TimelineScene implements Scene {
     return l10n.t('{0}/{1} updated', updated, all.length);
   }
 
-  #placeText({ node, revision }: Phase): string {
+  #memberText({ node, revision }: Phase): string {
     return [revision && revisionText(revision, this.#set), node && visible(node)].filter(Boolean).join(' · ');
   }
 
@@ -178,7 +178,7 @@ export class TimelineScene implements Scene {
     return visible([cause, last?.node, zone].filter(Boolean).join(' · '));
   }
 
-  describe({ id, name }: Target): readonly string[] {
+  describe({ id, name }: Selectable): readonly string[] {
     const timeline = this.#timelines.get(name);
     const segment = this.targets.find((target) => target.id === id)?.segment;
     if (!timeline || !segment) return [];

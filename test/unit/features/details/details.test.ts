@@ -93,7 +93,7 @@ test('writes details as text, and keeps each text from the cluster on one line',
   const ended = { reason: 'OOMKilled', exitCode: 137 };
   const details = {
     row: {
-      kind: 'slot',
+      kind: 'ordinal',
       set: { kind: 'StatefulSet', name: 'web' },
       name: 'web-0',
       state: 'failing',
@@ -144,7 +144,7 @@ test('shows the resource usage of a pod, and of each container if it has several
   const set = { kind: 'StatefulSet', name: 'web' };
   const text = (shown: readonly object[]): string =>
     detailsText({
-      row: { kind: 'slot', set, name: 'web-0', state: 'ready', reasons: [], pod, usage: usage(30) },
+      row: { kind: 'ordinal', set, name: 'web-0', state: 'ready', reasons: [], pod, usage: usage(30) },
       ...{
         children: [],
         containers: shown,

@@ -15,7 +15,7 @@ import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
 
 const NODE = { key: formatKey({ kind: 'node', context: 'c', name: 'n1' }) };
-const POD = { key: formatKey({ kind: 'slot', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
+const POD = { key: formatKey({ kind: 'ordinal', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
 
 const time = '2020-01-01T00:00:00Z';
 const spec = { nodeName: 'n1', containers: [{ name: 'main' }] };

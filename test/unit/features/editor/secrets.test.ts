@@ -103,7 +103,7 @@ async function copied({ worker }: World): Promise<ConnectionString> {
     identity: {
       context: 'c',
       namespace: 'default',
-      place: { kind: 'pod', name: 'db-0' },
+      member: { kind: 'pod', name: 'db-0' },
       remotePort: 5432,
     },
     localPort: 0,

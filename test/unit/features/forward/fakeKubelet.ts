@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { fromResponse } from '../../../../src/kube/http/serverErrors.ts';
 import { openWebSocket } from '../../../../src/kube/http/webSocket.ts';
-import type { Reach } from '../../../../src/features/forward/types.ts';
+import type { PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeSpdySession } from './fakeSpdy.ts';
 
 export type Protocol = 'tunnel' | 'channel';
@@ -152,7 +152,7 @@ export class PairStream implements FakeStream {
  * Simulates port forwarding through an API server and its kubelets, using real WebSockets on loopback. The kubelets can be made to
  * misbehave. The tests in test/agreement use a real API server instead.
  */
-export class FakeKubelet implements Reach {
+export class FakeKubelet implements PodConnector {
   readonly streams: FakeStream[] = [];
   readonly sessions: FakeSpdySession[] = [];
   readonly #server: Server;
@@ -208,10 +208,10 @@ export class FakeKubelet implements Reach {
     return this.#sockets.size;
   }
 
-  readonly openTunnel: Reach['openTunnel'] = (pod, signal) =>
+  readonly openTunnel: PodConnector['openTunnel'] = (pod, signal) =>
     this.#open(`/${pod.name}`, 'SPDY/3.1+portforward.k8s.io', signal);
 
-  readonly openChannel: Reach['openChannel'] = (pod, port, signal) =>
+  readonly openChannel: PodConnector['openChannel'] = (pod, port, signal) =>
     this.#open(`/${pod.name}?ports=${port}`, 'v4.channel.k8s.io', signal);
 
   async stop(): Promise<void> {

@@ -5,19 +5,19 @@ import { UserError } from '../../../../src/base/errors.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
 import type { ForwardLimits } from '../../../../src/features/forward/connections.worker.ts';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
-import type { ForwardIdentity, Occupant, Reach } from '../../../../src/features/forward/types.ts';
+import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakePlace, leaving, pod, ready, until } from './support.ts';
 
 const identity: ForwardIdentity = {
   context: 'kind',
   namespace: 'ns',
-  place: { kind: 'slot', set: 'mongodb', ordinal: 0 },
+  member: { kind: 'ordinal', set: 'mongodb', ordinal: 0 },
   remotePort: 27017,
 };
 
 let kubelet: FakeKubelet;
-let place: FakePlace;
+let member: FakePlace;
 let forward: Forward | undefined;
 
 beforeEach(async () => {
@@ -26,7 +26,7 @@ beforeEach(async () => {
     stream.data(`<${stream.pod}>`);
     stream.onData((bytes) => stream.data(bytes));
   });
-  place = new FakePlace();
+  member = new FakePlace();
 });
 
 afterEach(async () => {
@@ -46,7 +46,7 @@ async function start(
   options: {
     limits?: Partial<ForwardLimits>;
     remotePort?: number | string;
-    reach?: Reach;
+    connector?: PodConnector;
     localPort?: number;
     isExact?: boolean;
   } = {},
@@ -55,8 +55,8 @@ async function start(
     identity: { ...identity, remotePort: options.remotePort ?? identity.remotePort },
     localPort: options.localPort ?? 0,
     isExact: options.isExact ?? false,
-    place,
-    reach: options.reach ?? kubelet,
+    member,
+    connector: options.connector ?? kubelet,
     clock: systemClock,
     ...(options.limits ? { limits: options.limits } : {}),
   });
@@ -83,7 +83,7 @@ test("connects a waiting client to the pod's successor", async () => {
   await until(() => first.text === '<mongodb-0.a>', 'banner');
   assert.equal(f.connections, 1);
 
-  place.set(absent('mongodb-0 is terminating'));
+  member.set(absent('mongodb-0 is terminating'));
   assert.deepEqual(f.state, { is: 'waiting', why: 'mongodb-0 is terminating' });
   await until(() => first.closed, 'the old connection ends');
   assert.equal(first.error, 'ECONNRESET');
@@ -91,7 +91,7 @@ test("connects a waiting client to the pod's successor", async () => {
   const second = new Client(port);
   second.socket.write('sent early');
   await until(() => f.connections === 1, 'waiting');
-  place.set(ready('b'));
+  member.set(ready('b'));
   await until(
     () => second.text === '<mongodb-0.b>sent early',
     'served by the successor, including early data',
@@ -106,7 +106,7 @@ test('notices a replaced pod by its UID', async () => {
   const f = await start();
   const client = new Client(f.localPort);
   await until(() => client.bytes > 0, 'banner');
-  place.set(ready('b'));
+  member.set(ready('b'));
   await until(() => client.closed, 'closed');
   assert.equal(client.error, 'ECONNRESET');
 });
@@ -115,11 +115,11 @@ test('keeps the connections of a terminating pod, and sends new ones to its succ
   const f = await start();
   const old = new Client(f.localPort);
   await until(() => old.bytes > 0, 'banner');
-  place.set(leaving('a'));
+  member.set(leaving('a'));
   assert.equal(f.state.is, 'waiting');
   const next = new Client(f.localPort);
   await until(() => f.connections === 2, 'waiting');
-  place.set(leaving('a', ready('b')));
+  member.set(leaving('a', ready('b')));
   await until(() => next.text === '<mongodb-0.b>', 'served by the successor');
   old.socket.write('still served');
   await until(() => old.text === '<mongodb-0.a>still served', 'served by the old pod');
@@ -138,7 +138,7 @@ test('delivers all data of a deleted pod to a slow client, then resets the conne
   const size = 32 << 20;
   for (let sent = 0; sent < size; sent += 1 << 20) kubelet.streams[0]?.data(Buffer.alloc(1 << 20));
   await new Promise((resolve) => setTimeout(resolve, 100));
-  place.set(absent());
+  member.set(absent());
   await new Promise((resolve) => setTimeout(resolve, 1_500));
   client.socket.resume();
   await until(() => client.closed, 'closed', 10_000);
@@ -151,14 +151,14 @@ test('closes its port and resets open and waiting connections when stopped', asy
   const port = f.localPort;
   const served = new Client(f.localPort);
   await until(() => served.bytes > 0, 'banner');
-  place.set(leaving('a'));
+  member.set(leaving('a'));
   const waiting = new Client(f.localPort);
   await until(() => f.connections === 2, 'waiting');
   f.dispose();
   await until(() => served.closed && waiting.closed, 'closed');
   assert.deepEqual([served.error, waiting.error], ['ECONNRESET', 'ECONNRESET']);
   assert.deepEqual(f.state, { is: 'closed', why: 'Stopped' });
-  assert.equal(place.disposed, true);
+  assert.equal(member.disposed, true);
   const late = new Client(port);
   await until(() => late.closed, 'refused');
   assert.equal(late.error, 'ECONNREFUSED');
@@ -168,7 +168,7 @@ test('ends with a reason when its context points to another server', async () =>
   const f = await start();
   const client = new Client(f.localPort);
   await until(() => client.bytes > 0, 'banner');
-  place.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
+  member.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
   assert.deepEqual(f.state, { is: 'closed', why: 'Context kind now points to another server.' });
   await until(() => client.closed, 'closed');
   assert.equal(client.error, 'ECONNRESET');
@@ -182,22 +182,22 @@ test('keeps connections when readiness changes, and waits until a successor is r
   const client = new Client(f.localPort);
   await until(() => client.bytes > 0, 'banner');
   const unready = (uid: string): Occupant => ({ is: 'unready', why: 'not Ready', ...pod(uid) });
-  place.set(unready('a'));
+  member.set(unready('a'));
   assert.deepEqual(f.state, { is: 'listening' });
   client.socket.write('on');
   await until(() => client.text.endsWith('on'), 'still connected');
-  place.set(unready('b'));
+  member.set(unready('b'));
   assert.deepEqual(f.state, { is: 'waiting', why: 'not Ready' });
   await until(() => client.closed, 'ended with its pod');
   const next = new Client(f.localPort);
   await until(() => f.connections === 1, 'waiting');
-  place.set(ready('b'));
+  member.set(ready('b'));
   await until(() => next.text === '<mongodb-0.b>', 'served');
   next.socket.destroy();
 });
 
 test('reports why waiting for a pod timed out', async () => {
-  place.occupant = absent('0/5 nodes available');
+  member.occupant = absent('0/5 nodes available');
   const f = await start({ limits: { wait: 60 } });
   const client = new Client(f.localPort);
   await until(() => client.closed, 'closed');
@@ -206,7 +206,7 @@ test('reports why waiting for a pod timed out', async () => {
 });
 
 test('limits the number of waiting clients, and removes those that give up', async () => {
-  place.occupant = absent();
+  member.occupant = absent();
   const f = await start({ limits: { queue: 2 } });
   const clients = [new Client(f.localPort), new Client(f.localPort)];
   await until(() => f.connections === 2, 'both wait');
@@ -267,7 +267,7 @@ test("looks up a port name in the current pod, and lists the pod's ports if the 
   assert.equal(kubelet.streams[0]?.port, 27017);
   client.socket.destroy();
   const ports = [{ container: 'db', name: 'mongo', port: 27018, protocol: 'TCP' }];
-  place.set({ is: 'ready', name: 'mongodb-0', uid: 'b', ports });
+  member.set({ is: 'ready', name: 'mongodb-0', uid: 'b', ports });
   const lost = new Client(f.localPort);
   await until(() => lost.closed, 'closed');
   assert.match(f.lastError ?? '', /no port named db.*mongo \(27018\)/);
@@ -292,7 +292,7 @@ test('uses the next free port if the requested port is in use, or fails if `isEx
   await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
   assert.equal(forward?.state.is, 'closed');
   forward = undefined;
-  place = new FakePlace();
+  member = new FakePlace();
   const { localPort, wantedPort } = await start({ localPort: taken });
   assert.ok(localPort > taken);
   assert.equal(wantedPort, taken);
@@ -317,7 +317,7 @@ test('stops connecting to a pod that has been replaced in the meantime', async (
   let dials = 0;
   const late = new AbortController();
   const f = await start({
-    reach: {
+    connector: {
       server: kubelet.server,
       hasTunnels: false,
       openTunnel: kubelet.openTunnel,
@@ -329,7 +329,7 @@ test('stops connecting to a pod that has been replaced in the meantime', async (
   });
   const client = new Client(f.localPort);
   await until(() => dials === 1, 'dialing');
-  place.set(ready('b'));
+  member.set(ready('b'));
   await until(() => client.text === '<mongodb-0.b>', 'served by the successor');
   release?.();
   await until(() => kubelet.streams.length === 2 && kubelet.open === 1, 'the first connection is closed');
@@ -346,13 +346,13 @@ test('applies the time limit to all attempts together', async () => {
       setTimeout(() => reject(new UserError({ code: 'unreachable', message: 'No way there' })), 40).unref(),
     );
   };
-  const reach: Reach = {
+  const connector: PodConnector = {
     server: kubelet.server,
     hasTunnels: false,
     openTunnel: connect,
     openChannel: connect,
   };
-  const f = await start({ reach, limits: { dial: 400 } });
+  const f = await start({ connector, limits: { dial: 400 } });
   const startedAt = performance.now();
   const client = new Client(f.localPort);
   await until(() => client.closed, 'closed');

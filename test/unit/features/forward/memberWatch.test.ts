@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { Occupant } from '../../../../src/features/forward/types.ts';
-import { watchPlace } from '../../../../src/features/forward/memberWatch.worker.ts';
+import { watchMember } from '../../../../src/features/forward/memberWatch.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 
 const ready = (uid: string): Occupant => ({ is: 'ready', name: 'mongodb-0', uid, ports: [] });
@@ -19,7 +19,7 @@ test('keeps the last pod while the lists are read again', () => {
   const changed = new Emitter<void>();
   const session = fakeSession(changed);
   let known: Occupant | undefined;
-  const watch = watchPlace(
+  const watch = watchMember(
     () => session,
     new Emitter<void>().event,
     () => known,
@@ -44,7 +44,7 @@ test('continues with a session that replaces the previous one', () => {
   const [first, second] = [fakeSession(), fakeSession()];
   let current = first;
   const replaced = new Emitter<void>();
-  const watch = watchPlace(
+  const watch = watchMember(
     () => current,
     replaced.event,
     (session) => ready(session === first ? 'old' : 'new'),

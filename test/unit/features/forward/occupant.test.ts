@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ForwardPlace, Occupant } from '../../../../src/features/forward/types.ts';
+import type { ForwardMember, Occupant } from '../../../../src/features/forward/types.ts';
 import type { DaemonSet, Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
 import { occupantAt } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { ResourceName } from '../../../../src/state/store/resources.ts';
@@ -10,7 +10,7 @@ import { daemonSet, NOW, pod, statefulSet } from '../../state/support.ts';
 
 /** Returns the occupant of a place. The store contains only `pods` and `set`. */
 function at(
-  place: Partial<ForwardPlace>,
+  member: Partial<ForwardMember>,
   pods: readonly Pod[],
   set?: StatefulSet | DaemonSet,
   store = new Store('c'),
@@ -20,19 +20,19 @@ function at(
   if (set) put(set.kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets', set);
   for (const one of pods) put('pods', one);
   const session = { store, listed: () => true } as unknown as Session;
-  const identity = { context: 'c', namespace: 'shop', remotePort: 80, place: place as ForwardPlace };
+  const identity = { context: 'c', namespace: 'shop', remotePort: 80, member: member as ForwardMember };
   return occupantAt(session, identity, NOW);
 }
 
-const slot = { kind: 'slot', set: 'web', ordinal: 0 } as const;
+const atOrdinal = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
 const node = { kind: 'node', set: 'web', node: 'n1' } as const;
 
 test('keeps the connections of a terminating pod, even if its set was deleted', () => {
   const set = statefulSet();
   const pods = [pod('web-0', set, { uid: 'old', deleting: true })];
   const expected = { is: 'absent', why: 'pod web-0 is terminating', leaving: ['old'] };
-  assert.deepEqual(at(slot, pods, set), expected);
-  assert.deepEqual(at(slot, pods), expected);
+  assert.deepEqual(at(atOrdinal, pods, set), expected);
+  assert.deepEqual(at(atOrdinal, pods), expected);
 });
 
 test("uses a DaemonSet's next pod while the previous one is terminating", () => {
@@ -58,12 +58,12 @@ test("doesn't read all pods of the set", () => {
   const store = new Store('c');
   store.podsOf = () => assert.fail('reads all pods');
   const [sts, ds] = [statefulSet(), daemonSet()];
-  assert.equal(at(slot, [pod('web-0', sts)], sts, store)?.is, 'ready');
+  assert.equal(at(atOrdinal, [pod('web-0', sts)], sts, store)?.is, 'ready');
   assert.equal(at(node, [pod('web-x', ds)], ds, store)?.is, 'ready');
 });
 
 test('ignores a pod with the same name but another owner', () => {
-  const found = at(slot, [pod('web-0', statefulSet({ name: 'other' }))], statefulSet());
+  const found = at(atOrdinal, [pod('web-0', statefulSet({ name: 'other' }))], statefulSet());
   assert.deepEqual(found, { is: 'absent', why: "pod web-0 doesn't exist" });
 });
 
@@ -75,9 +75,9 @@ test('keeps the pod while its StatefulSet is re-created', () => {
     return { ...found, meta };
   };
   for (const now of [set, undefined]) {
-    const found = at(slot, [orphan('web-5d8f')], now);
+    const found = at(atOrdinal, [orphan('web-5d8f')], now);
     assert.equal(found?.is === 'ready' && found.uid, 'kept');
   }
-  assert.equal(at(slot, [orphan('other-5d8f')])?.is, 'absent');
+  assert.equal(at(atOrdinal, [orphan('other-5d8f')])?.is, 'absent');
   assert.equal(at(node, [orphan('5d8f')])?.is, 'absent');
 });

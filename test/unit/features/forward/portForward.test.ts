@@ -20,26 +20,26 @@ const declared = (...ports: number[]): PortFacts[] =>
 const set = {
   kind: 'StatefulSet',
   context: 'kind',
-  targetId: 'me',
+  clusterId: 'me',
   namespace: 'shop',
   name: 'web',
   uid: 'w',
 };
 const known = {
   identity: {
-    ...{ context: 'kind', targetId: 'me', namespace: 'shop', remotePort: 80 },
-    place: { kind: 'set', setKind: 'StatefulSet', set: 'web' },
+    ...{ context: 'kind', clusterId: 'me', namespace: 'shop', remotePort: 80 },
+    member: { kind: 'set', setKind: 'StatefulSet', set: 'web' },
   },
   localPort: 8080,
 } as const;
 
-function deps(forwards: ReadonlyMap<string, StartForward> = new Map(), places: readonly object[] = []) {
+function deps(forwards: ReadonlyMap<string, StartForward> = new Map(), members: readonly object[] = []) {
   const started: StartForward[] = [];
   const stopped: string[] = [];
   const restored: unknown[] = [];
   const worker = {
     forwards,
-    request: () => Promise.resolve({ set, ports: declared(80), places }),
+    request: () => Promise.resolve({ set, ports: declared(80), members }),
     startForward: (forward: StartForward) => {
       started.push(forward);
       return Promise.resolve({ kind: 'forwardSet', forwards: [], key: 'key', id: 'id' });
@@ -118,8 +118,8 @@ test('saves port forwards with the workspace, and restores them only on request'
 });
 
 test('Port Forward asks for a pod only if the set has several', async () => {
-  const slots = [0, 1].map((ordinal) => ({
-    kind: 'slot',
+  const ordinals = [0, 1].map((ordinal) => ({
+    kind: 'ordinal',
     set,
     ordinal,
     name: `web-${ordinal}`,
@@ -128,8 +128,8 @@ test('Port Forward asks for a pod only if the set has several', async () => {
     ports: declared(80),
   }));
   const clicked = { row: { kind: 'statefulset', set } };
-  const one = deps(new Map(), slots.slice(0, 1));
+  const one = deps(new Map(), ordinals.slice(0, 1));
   await portForward(one.all).run(clicked);
-  assert.deepEqual(one.started[0]?.identity.place, { kind: 'slot', set: 'web', ordinal: 0 });
-  await assert.rejects(portForward(deps(new Map(), slots).all).run(clicked), { code: 'cancelled' });
+  assert.deepEqual(one.started[0]?.identity.member, { kind: 'ordinal', set: 'web', ordinal: 0 });
+  await assert.rejects(portForward(deps(new Map(), ordinals).all).run(clicked), { code: 'cancelled' });
 });

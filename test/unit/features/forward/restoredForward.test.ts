@@ -11,8 +11,8 @@ import { eventually, TestWorker } from '../../../support/worker.ts';
 import { FakeApiServer } from '../../kube/support.ts';
 
 const byName = { context: 'c', namespaces: ['default'], namespace: 'default' };
-const place = { kind: 'pod', name: 'db-0' } as const;
-const forward = { identity: { context: 'c', namespace: 'default', place, remotePort: 5432 }, localPort: 0 };
+const member = { kind: 'pod', name: 'db-0' } as const;
+const forward = { identity: { context: 'c', namespace: 'default', member, remotePort: 5432 }, localPort: 0 };
 
 test('restores port forwards while the API server is unavailable, unless permission is missing', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'kubesets-restored-'));

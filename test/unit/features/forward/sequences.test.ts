@@ -19,7 +19,7 @@ interface Model {
 
 interface Real {
   readonly forward: Forward;
-  readonly place: FakePlace;
+  readonly member: FakePlace;
   readonly clock: FakeClock;
   readonly kubelet: FakeKubelet;
   readonly port: number;
@@ -45,29 +45,29 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 );
 
 async function take(what: Step, model: Model, real: Real): Promise<void> {
-  const { place, clock, kubelet, forward } = real;
+  const { member, clock, kubelet, forward } = real;
   const name = `uid${model.next}`;
   switch (what.do) {
     case 'leave':
       model.leaving = model.uid ?? model.leaving;
       model.uid = undefined;
-      return place.set(model.leaving === undefined ? absent() : leaving(model.leaving));
+      return member.set(model.leaving === undefined ? absent() : leaving(model.leaving));
     case 'go':
       model.uid = model.leaving = undefined;
-      return place.set(absent());
+      return member.set(absent());
     case 'come':
       model.uid = name;
       model.next++;
-      return place.set(model.leaving === undefined ? ready(name) : leaving(model.leaving, ready(name)));
+      return member.set(model.leaving === undefined ? ready(name) : leaving(model.leaving, ready(name)));
     case 'swap':
       model.uid = name;
       model.leaving = undefined;
       model.next++;
-      return place.set(ready(name));
+      return member.set(ready(name));
     case 'unready':
       if (model.uid === undefined) return;
       model.leaving = undefined;
-      place.set({ is: 'unready', why: 'probe', ...pod(model.uid) });
+      member.set({ is: 'unready', why: 'probe', ...pod(model.uid) });
       return;
     case 'refuse':
       kubelet.refuse = { status: 404, message: 'pod not found' };
@@ -118,16 +118,16 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
         stream.data(`<${stream.pod}>`);
         stream.onData((bytes) => stream.data(bytes));
       });
-      const place = new FakePlace(ready('uid0'));
+      const member = new FakePlace(ready('uid0'));
       const identity = {
         context: 'c',
         namespace: 'n',
-        place: { kind: 'slot', set: 'mongodb', ordinal: 0 },
+        member: { kind: 'ordinal', set: 'mongodb', ordinal: 0 },
         remotePort: 27017,
       } as const;
-      const forward = new Forward({ identity, localPort: 0, place, reach: kubelet, clock });
+      const forward = new Forward({ identity, localPort: 0, member, connector: kubelet, clock });
       await forward.start();
-      const real: Real = { forward, place, clock, kubelet, port: forward.localPort };
+      const real: Real = { forward, member, clock, kubelet, port: forward.localPort };
       const model: Model = { uid: 'uid0', leaving: undefined, next: 1, clients: [] };
       try {
         for (const one of taken) {
@@ -155,7 +155,7 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
         }
         // Finally, a ready pod serves new clients again.
         kubelet.refuse = undefined;
-        place.set(ready('last'));
+        member.set(ready('last'));
         clock.advance(5_000);
         const last = new Client(real.port);
         await until(() => servedBy(last) === 'last', 'the last client is served');

@@ -1,9 +1,9 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { Emitter } from '../../../../src/base/emitter.ts';
-import type { Occupant, PlaceWatch, PresentPod } from '../../../../src/features/forward/types.ts';
+import type { Occupant, MemberWatch, PresentPod } from '../../../../src/features/forward/types.ts';
 
 /** A fake place (the position of a pod in its set). The test sets the pod that occupies it. */
-export class FakePlace implements PlaceWatch {
+export class FakePlace implements MemberWatch {
   readonly #changed = new Emitter<Occupant>();
   readonly onDidChange = this.#changed.event;
   occupant: Occupant;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
 import type { DaemonSet, StatefulSet } from '../../../../src/state/objects/objects.ts';
-import { followPlace } from '../../../../src/features/logs/followMember.worker.ts';
+import { followMember } from '../../../../src/features/logs/followMember.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeLog } from './fakeLog.ts';
@@ -27,7 +27,7 @@ async function follow(owner: StatefulSet | DaemonSet, old: string, name: string)
   const ref = { context: 'c', namespace: 'shop', name: old, uid: 'a' };
   const onLines = (lines: readonly LogLine[]): void =>
     void (text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join(''));
-  const done = followPlace(session, { pod: ref, container: 'main', onLines }, abort.signal);
+  const done = followMember(session, { pod: ref, container: 'main', onLines }, abort.signal);
   done.catch(() => undefined);
   return {
     received: () => text,

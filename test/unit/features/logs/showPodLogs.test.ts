@@ -4,7 +4,7 @@ import type { LogPods } from '../../../../src/features/logs/logs.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
-const { showLogs } = await import('../../../../src/features/logs/showPodLogs.ui.ts');
+const { showPodLogs } = await import('../../../../src/features/logs/showPodLogs.ui.ts');
 
 const set = { kind: 'StatefulSet', context: 'c', namespace: 'shop', name: 'web', uid: 'web' };
 
@@ -21,7 +21,7 @@ function pod(ordinal: number, containers: readonly string[] = ['main']): Row {
     created: 0,
     ports: [],
   };
-  return { kind: 'slot', key: name, name, set, ordinal, state: 'ready', pod: facts } as never;
+  return { kind: 'ordinal', key: name, name, set, ordinal, state: 'ready', pod: facts } as never;
 }
 
 /** The keys of the logs from the last call of `opened`. */
@@ -32,12 +32,12 @@ async function opened(rows: readonly Row[], ...answers: readonly string[]) {
   fake.reset(...answers);
   const logs: { readonly name: string; readonly key: string; readonly of: LogPods }[] = [];
   const podLogs = { open: (log: (typeof logs)[0]) => Promise.resolve(void logs.push(log)) };
-  const places = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
+  const members = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
   const request = (_: unknown, { name }: typeof set) =>
-    Promise.resolve({ set, places: name === 'empty' ? [] : places, containers: ['main', 'backup'] });
+    Promise.resolve({ set, members: name === 'empty' ? [] : members, containers: ['main', 'backup'] });
   const worker = { request };
   const nodes = rows.map((row) => ({ row }));
-  await showLogs({ worker, podLogs } as never).run(nodes[0], nodes);
+  await showPodLogs({ worker, podLogs } as never).run(nodes[0], nodes);
   keys = logs.map(({ name, key }) => `${name}?${key}`);
   return logs.map(({ name, of }) => ({
     name,

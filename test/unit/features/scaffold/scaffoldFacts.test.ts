@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { liveObjects, withReach } from '../../../../src/features/scaffold/scaffoldFacts.ui.ts';
-import type { KindRef, Landing, Listing } from '../../../../src/state/objects/lookups.ts';
-import { landing, typedPlacement } from '../../../../src/state/members/placementPreview.ts';
+import { liveObjects, withPlacement } from '../../../../src/features/scaffold/scaffoldFacts.ui.ts';
+import type { KindRef, PlacementPreview, Listing } from '../../../../src/state/objects/lookups.ts';
+import { placementPreview, typedPlacement } from '../../../../src/state/members/placementPreview.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { existingObject, suggestions } from '../../../../src/manifests/scaffold/existingObjects.ts';
@@ -30,9 +30,9 @@ const cluster = (isGone = false) => ({
     const items = isGone ? undefined : existing[`${kind} ${namespace}`.trim()];
     return Promise.resolve(items && { items, complete: true });
   },
-  landing: (podSpec: unknown): Promise<Landing | undefined> => {
+  placementPreview: (podSpec: unknown): Promise<PlacementPreview | undefined> => {
     const spec = typedPlacement(podSpec);
-    return Promise.resolve(isGone || !spec ? undefined : landing(spec, nodes));
+    return Promise.resolve(isGone || !spec ? undefined : placementPreview(spec, nodes));
   },
 });
 
@@ -42,7 +42,7 @@ test("shows how many of the cluster's nodes each option includes", async () => {
     for (const question of system.questions) {
       if (question.type !== 'choice' || question.id !== 'nodes') continue;
       questionCount++;
-      const options = await withReach(cluster(), system, {}, question);
+      const options = await withPlacement(cluster(), system, {}, question);
       const details = Object.fromEntries(options.map(({ value, detail }) => [value, detail]));
       assert.match(
         details['ordinary'] ?? '',
@@ -53,7 +53,7 @@ test("shows how many of the cluster's nodes each option includes", async () => {
         /^3 of 4 nodes · 1 excluded: Taint dedicated=db:NoSchedule not tolerated — Tolerates/,
       );
       assert.match(details['every'] ?? '', /^4 of 4 nodes — Tolerates all taints/);
-      assert.deepEqual(await withReach(cluster(true), system, {}, question), question.options);
+      assert.deepEqual(await withPlacement(cluster(true), system, {}, question), question.options);
     }
   }
   assert.ok(questionCount >= 4, `${questionCount}`);

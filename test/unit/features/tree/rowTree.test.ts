@@ -77,8 +77,8 @@ test('lists problems first, but keeps workloads in place while their pods start'
   const rows: Record<string, readonly object[]> = {
     '': [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', 1)],
     b: [set('db'), set('web')],
-    db: pods('slot'),
-    web: pods('place'),
+    db: pods('ordinal'),
+    web: pods('nodeMember'),
   };
   const worker = {
     running: true,
@@ -110,8 +110,8 @@ test('lists problems first, but keeps workloads in place while their pods start'
   await assertRootUpdated();
   assert.equal(await shown(''), 'denied,b,a');
   assert.equal(await shown('b'), 'web,db');
-  assert.equal(await shown('db'), 'slot ready,slot failing');
-  assert.equal(await shown('web'), 'place failing,place ready');
+  assert.equal(await shown('db'), 'ordinal ready,ordinal failing');
+  assert.equal(await shown('web'), 'nodeMember failing,nodeMember ready');
   await delay(300);
   assert.deepEqual(updates, []);
 });

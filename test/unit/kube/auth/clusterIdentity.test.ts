@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { targetId } from '../../../../src/kube/auth/clusterIdentity.ts';
-import type { ClusterEntry, Target, UserEntry } from '../../../../src/kube/auth/types.ts';
+import { clusterId } from '../../../../src/kube/auth/clusterIdentity.ts';
+import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../../../src/kube/auth/types.ts';
 
 const id = (cluster: Partial<ClusterEntry>, user: Partial<UserEntry>, context = 'prod'): string =>
-  targetId({
+  clusterId({
     context: { name: context, cluster: 'c', server: '', user: 'u', namespace: 'default', current: true },
     cluster: { name: 'c', server: 'https://a:6443', insecure: false, disableCompression: false, ...cluster },
     user: { name: 'u', token: 't', ...user },
-  } satisfies Target);
+  } satisfies ClusterIdentity);
 
 const same = id({}, {});
 

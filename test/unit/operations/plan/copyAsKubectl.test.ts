@@ -15,7 +15,7 @@ const ports = [
 
 function pod(ordinal: number, containers: readonly string[] = ['main']): { row: Row } {
   const ref = { context: 'my cluster', namespace: 'shop', name: `web-${ordinal}`, uid: `uid-${ordinal}` };
-  return { row: { kind: 'slot', set, ordinal, pod: { ref, ports, containers } } as never };
+  return { row: { kind: 'ordinal', set, ordinal, pod: { ref, ports, containers } } as never };
 }
 
 async function copied(label: string, ...rows: readonly { row: Row }[]): Promise<string> {

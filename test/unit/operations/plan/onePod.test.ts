@@ -37,7 +37,9 @@ test('the dialogs for a drain and a restart use the singular for one pod', async
     { kind: 'statefulset', set },
     {
       [requests.setSpec.method]: { updatesOnDelete: true },
-      [requests.places.method]: { places: [{ kind: 'slot', state: 'ready', reasons: [], pod: { ref } }] },
+      [requests.members.method]: {
+        members: [{ kind: 'ordinal', state: 'ready', reasons: [], pod: { ref } }],
+      },
     },
   );
   assert.match(restart, /OnDelete\. 1 pod will be deleted\./);

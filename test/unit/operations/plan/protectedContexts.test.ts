@@ -77,7 +77,7 @@ test('explains why a connection string has no password if readSecrets is off', a
     id: '1',
     address: '127.0.0.1',
     localPort: 5432,
-    place: 'db-0',
+    member: 'db-0',
     namespace: 'a',
   };
   await copyForwardConnection(deps as never).run({ row });

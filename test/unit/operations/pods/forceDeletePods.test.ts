@@ -24,7 +24,7 @@ async function run(
   fake.reset(...answers);
   const row = (name: string): object => {
     const ref = { context: 'ctx', namespace: 'shop', name, uid: name };
-    return { row: { kind: 'slot', name, state: 'ready', reasons: [], pod: { ref } } };
+    return { row: { kind: 'ordinal', name, state: 'ready', reasons: [], pod: { ref } } };
   };
   const rows = Object.keys(nodes).map(row);
   const deps = { worker: { request }, settings: { cluster: { kubeconfig: [] } } };

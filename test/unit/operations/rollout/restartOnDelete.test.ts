@@ -14,16 +14,16 @@ const failedNode = { code: 'nodeNotReady', isAvailable: true };
 async function restart(...states: readonly string[]): Promise<readonly string[]> {
   const current = [...states];
   const sent: string[] = [];
-  const places = (): object[] =>
+  const members = (): object[] =>
     current.map((state, i) => ({
-      ...{ kind: 'slot', name: `db-${i}`, state, reasons: state === 'notReady' ? [failedNode] : [] },
+      ...{ kind: 'ordinal', name: `db-${i}`, state, reasons: state === 'notReady' ? [failedNode] : [] },
       ...(state === 'waiting' ? {} : { pod: { ref: { ...set, name: `db-${i}` }, node: `n${i}` } }),
     }));
   const request = ({ method }: { method: string }, params: { pod: { name: string } }): Promise<unknown> => {
     if (method === requests.setSpec.method) return Promise.resolve({ updatesOnDelete: true });
-    if (method === requests.places.method) return Promise.resolve({ places: places() });
+    if (method === requests.members.method) return Promise.resolve({ members: members() });
     if (method === requests.firstUnready.method) {
-      const result = places().find((_, i) => current[i] !== 'ready');
+      const result = members().find((_, i) => current[i] !== 'ready');
       // Simulate the controller, which makes all pods ready.
       if (sent.length > 0) current.fill('ready');
       return Promise.resolve(result);

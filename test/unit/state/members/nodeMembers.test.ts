@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { PLACE_ORDER, coverage, type Coverage } from '../../../../src/state/members/nodeMembers.ts';
+import { MEMBER_ORDER, nodeMembers, type NodeMembers } from '../../../../src/state/members/nodeMembers.ts';
 import type { DaemonSet, Node, Pod, Warning } from '../../../../src/state/objects/objects.ts';
-import { place } from '../../../../src/state/members/placement.ts';
+import { placementOn } from '../../../../src/state/members/placement.ts';
 import { NOW, daemonSet, node, pod, warning, warningsOf } from '../support.ts';
 
 function read(
@@ -11,16 +11,16 @@ function read(
   nodes: readonly Node[] | undefined,
   pods: readonly Pod[],
   warnings: readonly Warning[] = [],
-): Coverage {
+): NodeMembers {
   const lookup = nodes ? { node: (name: string) => nodes.find((n) => n.meta.name === name) } : {};
-  return coverage(
+  return nodeMembers(
     set,
     { nodes, pods, warningsOf: warningsOf(warnings), claim: () => undefined, ...lookup },
     NOW,
   );
 }
 
-const brief = (found: Coverage): string[] => found.places.map((p) => `${p.node} ${p.state}`);
+const brief = (found: NodeMembers): string[] => found.members.map((p) => `${p.node} ${p.state}`);
 const tainted = (effect: string): { taints: object[] } => ({ taints: [{ key: 'k', value: 'v', effect }] });
 
 const unplaced = (target: string, set: DaemonSet, message: string): Pod => ({
@@ -60,9 +60,9 @@ describe('coverage', () => {
     assert.equal(found.eligible, 5);
     assert.equal(found.counts.excluded, 1);
     const taint = [{ code: 'taint', key: 'k', value: 'v', effect: 'NoSchedule' }];
-    assert.deepEqual(found.places[5]?.reasons, taint);
-    assert.deepEqual(found.places[6]?.reasons, taint);
-    assert.deepEqual(found.places[2]?.reasons, [{ code: 'unschedulable', message: 'Insufficient cpu' }]);
+    assert.deepEqual(found.members[5]?.reasons, taint);
+    assert.deepEqual(found.members[6]?.reasons, taint);
+    assert.deepEqual(found.members[2]?.reasons, [{ code: 'unschedulable', message: 'Insufficient cpu' }]);
   });
 
   test("shows the controller's error for a node as the reason for its missing pod", () => {
@@ -76,7 +76,7 @@ describe('coverage', () => {
     );
     const found = read(set, [node('n1'), node('n10')], [], [forbidden, killed]);
     assert.deepEqual(
-      found.places.map((p) => p.reasons.map((r) => ('reason' in r ? r.reason : r.code))),
+      found.members.map((p) => p.reasons.map((r) => ('reason' in r ? r.reason : r.code))),
       [['FailedDaemonPod'], ['FailedCreate']],
     );
   });
@@ -92,7 +92,7 @@ describe('coverage', () => {
     const set = daemonSet();
     const found = read(set, [], [pod('a', set, { node: 'n1' })]);
     assert.deepEqual(brief(found), ['n1 misscheduled']);
-    assert.deepEqual(found.places[0]?.reasons, [{ code: 'nodeGone' }]);
+    assert.deepEqual(found.members[0]?.reasons, [{ code: 'nodeGone' }]);
   });
 
   test("prefers the pod that isn't being deleted", () => {
@@ -103,7 +103,7 @@ describe('coverage', () => {
       [going, next],
       [next, going],
     ]) {
-      assert.equal(read(set, [node('n1')], pods).places[0]?.pod?.meta.name, 'b');
+      assert.equal(read(set, [node('n1')], pods).members[0]?.pod?.meta.name, 'b');
     }
   });
 
@@ -131,19 +131,19 @@ describe('coverage', () => {
           all,
           somePods.map((p, i) => pod(`p${i}`, set, p)),
         );
-        const names = found.places.map((p) => p.node);
+        const names = found.members.map((p) => p.node);
         const expected = new Set([...all.map((n) => n.meta.name), ...somePods.map((p) => p.node)]);
         assert.deepEqual([...names].sort(), [...expected].sort());
-        const order = found.places.map((p) => PLACE_ORDER.indexOf(p.state));
+        const order = found.members.map((p) => MEMBER_ORDER.indexOf(p.state));
         assert.deepEqual(
           order,
           [...order].sort((a, b) => a - b),
         );
-        assert.equal(found.eligible, all.filter((n) => place(set.placement, n).shouldRun).length);
-        for (const state of PLACE_ORDER) {
-          assert.equal(found.counts[state], found.places.filter((p) => p.state === state).length);
+        assert.equal(found.eligible, all.filter((n) => placementOn(set.placement, n).shouldRun).length);
+        for (const state of MEMBER_ORDER) {
+          assert.equal(found.counts[state], found.members.filter((p) => p.state === state).length);
         }
-        for (const p of found.places) {
+        for (const p of found.members) {
           if (p.state === 'excluded' || p.state === 'misscheduled') assert.ok(p.reasons.length > 0);
           assert.equal(p.pod === undefined, p.state === 'excluded' || p.state === 'missing');
         }

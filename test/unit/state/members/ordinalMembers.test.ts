@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { claimName, parseOrdinal, podName } from '../../../../src/state/objects/names.ts';
 import type { Claim, Pod, StatefulSet, Warning } from '../../../../src/state/objects/objects.ts';
-import { slots, type Slots } from '../../../../src/state/members/ordinalMembers.ts';
+import { ordinalMembers, type OrdinalMembers } from '../../../../src/state/members/ordinalMembers.ts';
 import { causeText } from '../../../../src/state/causes/causeText.ts';
 import { NOW, ago, claim, node, pod, statefulSet, warning, warningsOf } from '../support.ts';
 
@@ -13,10 +13,10 @@ function read(
   set: StatefulSet,
   pods: readonly Pod[],
   more: { claims?: readonly Claim[]; warnings?: readonly Warning[]; lost?: boolean } = {},
-): Slots {
+): OrdinalMembers {
   const { claims = [], warnings = [] } = more;
   const lookup = { node: () => (more.lost ? undefined : node('n1', { ready: false })) };
-  return slots(
+  return ordinalMembers(
     set,
     {
       pods,
@@ -29,7 +29,7 @@ function read(
   );
 }
 
-const brief = (found: Slots): string[] => found.slots.map((s) => `${s.name} ${s.state}`);
+const brief = (found: OrdinalMembers): string[] => found.ordinals.map((s) => `${s.name} ${s.state}`);
 
 test('parses the ordinal after the name of the set', () => {
   assert.equal(parseOrdinal('web', 'web-12'), 12);
@@ -47,7 +47,9 @@ describe('slots', () => {
     const set = statefulSet({ spec: { replicas: 4, ordinals: { start: 5 } } });
     const found = read(set, [pod('web-6', set, { ready: false }), pod('web-5', set)]);
     assert.deepEqual(brief(found), ['web-5 ready', 'web-6 notReady', 'web-7 waiting', 'web-8 waiting']);
-    assert.deepEqual(found.slots[3]?.reasons, [{ code: 'waitsForOrdinal', pod: 'web-6', state: 'notReady' }]);
+    assert.deepEqual(found.ordinals[3]?.reasons, [
+      { code: 'waitsForOrdinal', pod: 'web-6', state: 'notReady' },
+    ]);
   });
 
   test('reports no waiting pods if podManagementPolicy is Parallel', () => {
@@ -70,7 +72,7 @@ describe('slots', () => {
       [old, young],
       [young, old],
     ]) {
-      assert.equal(read(set, pods).slots[0]?.pod?.meta.uid, 'young');
+      assert.equal(read(set, pods).ordinals[0]?.pod?.meta.uid, 'young');
     }
   });
 
@@ -88,14 +90,14 @@ describe('slots', () => {
         warning(uid, 'FailedCreate', quota.replace('quota', 'old'), 200),
       ],
     });
-    assert.deepEqual(found.slots[0], {
+    assert.deepEqual(found.ordinals[0], {
       ordinal: 0,
       name: 'web-0',
       state: 'missing',
       reasons: [{ code: 'event', reason: 'FailedCreate', message: quota }],
     });
     const again = read(set, [], { warnings: [warning(uid, 'FailedCreate', quota, old)] });
-    assert.equal(again.slots[0]?.reasons.length, 1, 'until the event expires');
+    assert.equal(again.ordinals[0]?.reasons.length, 1, 'until the event expires');
   });
 
   test("shows the controller's last error as the reason for all missing pods, unless a pod has been created since", () => {
@@ -103,7 +105,7 @@ describe('slots', () => {
     const quota = '(combined from similar events): create Pod web-2 in StatefulSet web failed error: quota';
     const warnings = [warning(set.meta.uid, 'FailedCreate', quota, 600)];
     const causes = (created: number): number[] =>
-      read(set, [pod('web-0', set, { created })], { warnings }).slots.map((s) => s.reasons.length);
+      read(set, [pod('web-0', set, { created })], { warnings }).ordinals.map((s) => s.reasons.length);
     assert.deepEqual(causes(700), [0, 1, 1, 1]);
     assert.deepEqual(causes(100), [0, 0, 1, 0]);
   });
@@ -111,14 +113,14 @@ describe('slots', () => {
   test('a pod can be missing because of a terminating claim, a deleted set or an unprocessed change', () => {
     const set = statefulSet({ spec: { replicas: 1, ...TEMPLATES } });
     const claims = [claim('data-web-0', { deleting: true })];
-    assert.deepEqual(read(set, [], { claims }).slots[0]?.reasons, [
+    assert.deepEqual(read(set, [], { claims }).ordinals[0]?.reasons, [
       { code: 'claim', name: 'data-web-0', phase: 'Bound', deleting: true },
     ]);
     const going = statefulSet({ deleting: true, spec: { replicas: 2 } });
-    const facts = read(going, []).slots.map((s) => s.reasons);
+    const facts = read(going, []).ordinals.map((s) => s.reasons);
     assert.deepEqual(facts, [[{ code: 'setDeleting' }], [{ code: 'setDeleting' }]]);
     const ahead = statefulSet({ generation: 2, spec: { replicas: 1 } });
-    assert.deepEqual(read(ahead, []).slots[0]?.reasons, [{ code: 'notObserved' }]);
+    assert.deepEqual(read(ahead, []).ordinals[0]?.reasons, [{ code: 'notObserved' }]);
   });
 
   test("for a pending pod, shows the state of its claim before the scheduler's message", () => {
@@ -129,13 +131,13 @@ describe('slots', () => {
     const scheduler = { code: 'unschedulable', message } as const;
     const data = claim('data-web-0', { phase: 'Pending' });
     const found = read(set, [waiting], { claims: [data] });
-    assert.equal(found.slots[0]?.state, 'pending');
+    assert.equal(found.ordinals[0]?.state, 'pending');
     const unbound = { code: 'claim', name: 'data-web-0', phase: 'Pending', deleting: false } as const;
-    assert.deepEqual(found.slots[0].reasons, [unbound, scheduler]);
+    assert.deepEqual(found.ordinals[0].reasons, [unbound, scheduler]);
     const why = 'storageclass.storage.k8s.io "fast" not found';
     const warnings = [warning(data.meta.uid, 'ProvisioningFailed', why)];
     const explained = read(set, [waiting], { claims: [data], warnings });
-    assert.deepEqual(explained.slots[0]?.reasons, [{ ...unbound, message: why }, scheduler]);
+    assert.deepEqual(explained.ordinals[0]?.reasons, [{ ...unbound, message: why }, scheduler]);
   });
 
   test('ignores a claim that waits for its pod (WaitForFirstConsumer)', () => {
@@ -144,23 +146,23 @@ describe('slots', () => {
     const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
     const waiting = pod('web-0', set, { node: '', claims: ['data-web-0'], status: { conditions } });
     const found = read(set, [waiting], { claims: [claim('data-web-0', { phase: 'Pending' })] });
-    assert.deepEqual(found.slots[0]?.reasons, [{ code: 'unschedulable', message }]);
+    assert.deepEqual(found.ordinals[0]?.reasons, [{ code: 'unschedulable', message }]);
   });
 
   test("reports first that a node was deleted or isn't ready", () => {
     const set = statefulSet({ spec: { replicas: 1 } });
     const going = pod('web-0', set, { deleting: true });
-    assert.deepEqual(read(set, [going], { lost: false }).slots[0]?.reasons, [
+    assert.deepEqual(read(set, [going], { lost: false }).ordinals[0]?.reasons, [
       { code: 'nodeNotReady', node: 'n1' },
     ]);
-    assert.deepEqual(read(set, [going], { lost: true }).slots[0]?.reasons, [{ code: 'nodeGone' }]);
+    assert.deepEqual(read(set, [going], { lost: true }).ordinals[0]?.reasons, [{ code: 'nodeGone' }]);
   });
 
   test('reports a pod as ready only after minReadySeconds', () => {
     const set = statefulSet({ spec: { replicas: 2, minReadySeconds: 40 } });
     const found = read(set, [pod('web-0', set, { readyFor: 30 })]);
     assert.deepEqual(brief(found), ['web-0 notReady', 'web-1 waiting']);
-    assert.deepEqual(found.slots[0]?.reasons, [{ code: 'settling', until: NOW + 10_000 }]);
+    assert.deepEqual(found.ordinals[0]?.reasons, [{ code: 'settling', until: NOW + 10_000 }]);
     assert.deepEqual(brief(read(set, [pod('web-0', set, { readyFor: 40 })])), [
       'web-0 ready',
       'web-1 missing',
@@ -181,11 +183,11 @@ describe('slots', () => {
         warning('p1', 'FailedMount', 'MountVolume.SetUp failed', 60),
       ],
     });
-    assert.deepEqual(found.slots[0]?.reasons, [
+    assert.deepEqual(found.ordinals[0]?.reasons, [
       { code: 'container', name: 'main', reason: 'CrashLoopBackOff', message: 'back-off 5m0s' },
     ]);
-    assert.equal(found.slots[1]?.state, 'starting');
-    assert.deepEqual(found.slots[1].reasons, [
+    assert.equal(found.ordinals[1]?.state, 'starting');
+    assert.deepEqual(found.ordinals[1].reasons, [
       { code: 'event', reason: 'FailedMount', message: 'MountVolume.SetUp failed' },
     ]);
   });
@@ -204,7 +206,9 @@ describe('slots', () => {
       return pod(podName('web', ordinal), set, { ready: false, status: { containerStatuses: [status] } });
     };
     const found = read(set, [again(0, true, 31), again(1, true, 600), again(2, false, 31)]);
-    const text = found.slots.map(({ state, reasons: [first] }) => `${state}: ${first && causeText(first)}`);
+    const text = found.ordinals.map(
+      ({ state, reasons: [first] }) => `${state}: ${first && causeText(first)}`,
+    );
     assert.deepEqual(text, [
       'notReady: OOMKilled',
       'notReady: Container main is not ready',
@@ -248,20 +252,20 @@ describe('slots', () => {
           const pods = all.map(({ ordinal, ...rest }) => pod(podName('web', ordinal), set, rest));
           const found = read(set, pods);
           assert.deepEqual(
-            found.slots.map((s) => s.ordinal),
+            found.ordinals.map((s) => s.ordinal),
             Array.from({ length: replicas }, (_, i) => start + i),
           );
-          const shown = [...found.slots, ...found.leftovers].flatMap((s) => s.pod?.meta.uid ?? []);
+          const shown = [...found.ordinals, ...found.leftovers].flatMap((s) => s.pod?.meta.uid ?? []);
           assert.deepEqual(shown.sort(), pods.map((p) => p.meta.uid).sort(), 'contains every pod once');
-          const lowest = found.slots.find((s) => s.state !== 'ready');
-          for (const slot of found.slots) {
-            if (slot.pod) assert.notEqual(slot.state, 'waiting');
-            else if (policy === 'Parallel' || slot === lowest) assert.equal(slot.state, 'missing');
-            else assert.equal(slot.state, 'waiting');
-            const [reason] = slot.reasons;
+          const lowest = found.ordinals.find((s) => s.state !== 'ready');
+          for (const member of found.ordinals) {
+            if (member.pod) assert.notEqual(member.state, 'waiting');
+            else if (policy === 'Parallel' || member === lowest) assert.equal(member.state, 'missing');
+            else assert.equal(member.state, 'waiting');
+            const [reason] = member.reasons;
             if (reason?.code !== 'waitsForOrdinal') continue;
             assert.equal(reason.pod, lowest?.name);
-            assert.ok(slot.ordinal > (lowest?.ordinal ?? Infinity));
+            assert.ok(member.ordinal > (lowest?.ordinal ?? Infinity));
           }
         },
       ),
@@ -273,6 +277,6 @@ describe('slots', () => {
 test('limits the number of missing pods of a huge set, but lists every existing pod', () => {
   const set = statefulSet({ spec: { replicas: 2 ** 31 - 1 } });
   const found = read(set, [pod('web-70000', set), pod('web-0', set), pod('web-10000', set)]);
-  assert.equal(found.slots.length, 10_002);
+  assert.equal(found.ordinals.length, 10_002);
   assert.deepEqual(brief(found).slice(-3), ['web-9999 waiting', 'web-10000 ready', 'web-70000 ready']);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { place } from '../../../../src/state/members/placement.ts';
+import { placementOn } from '../../../../src/state/members/placement.ts';
 import { placementSpec } from '../../../../src/state/objects/trim.ts';
 import { node } from '../support.ts';
 
@@ -108,7 +108,7 @@ const outcomes = { TT: 'creates pods', FT: 'keeps only existing pods', FF: 'dele
 describe('placement', () => {
   for (const [what, on, template, answer] of cases) {
     test(`${what}: ${outcomes[answer]}`, () => {
-      const { shouldRun, keep, reasons } = place(placementSpec(template), node('n1', on));
+      const { shouldRun, keep, reasons } = placementOn(placementSpec(template), node('n1', on));
       assert.equal(`${shouldRun ? 'T' : 'F'}${keep ? 'T' : 'F'}`, answer);
       assert.equal(reasons.length === 0, shouldRun);
     });
@@ -121,7 +121,7 @@ describe('placement', () => {
       ...affinity(expression('zone', 'In', 'a', 'b'), expression('d', 'In')),
     };
     const on = node('n1', { ...dSsd, taints: [taint('dedicated', 'NoExecute', 'db')] });
-    assert.deepEqual(place(placementSpec(template), on).reasons, [
+    assert.deepEqual(placementOn(placementSpec(template), on).reasons, [
       { code: 'nodeName', want: 'other' },
       { code: 'nodeSelector', key: 'd', want: 'hdd', have: 'ssd' },
       { code: 'nodeSelector', key: 'gpu', want: 'yes' },

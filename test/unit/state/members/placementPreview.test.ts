@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { landing, typedPlacement } from '../../../../src/state/members/placementPreview.ts';
+import { placementPreview, typedPlacement } from '../../../../src/state/members/placementPreview.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
 
 const node = (i: number, labels: Record<string, string> = {}): ReturnType<typeof trimNode> =>
@@ -11,7 +11,7 @@ test('groups nodes by reason, counts all of them, and lists only some', () => {
   const nodes = Array.from({ length: 1200 }, (_, i) => node(i, i < 500 ? { zone: 'a' } : {}));
   const spec = typedPlacement({ nodeSelector: { zone: 'a' } });
   assert.ok(spec);
-  const { nodes: all, reaches, reached, excluded } = landing(spec, nodes);
+  const { nodes: all, reaches, reached, excluded } = placementPreview(spec, nodes);
   assert.deepEqual([all, reaches, reached.items.length, reached.complete], [1200, 500, 500, true]);
   const [group, ...more] = excluded.items;
   assert.deepEqual([more.length, group?.count, group?.nodes.items.length], [0, 700, 500]);
@@ -19,7 +19,7 @@ test('groups nodes by reason, counts all of them, and lists only some', () => {
   // Each node has a different reason.
   const one = typedPlacement({ nodeSelector: { hostname: 'n7' } });
   assert.ok(one);
-  const alone = landing(one, nodes);
+  const alone = placementPreview(one, nodes);
   assert.deepEqual([alone.reaches, alone.excluded.items.length, alone.excluded.complete], [1, 100, false]);
 });
 
@@ -56,7 +56,7 @@ test('returns undefined for an invalid pod spec', () => {
   fc.assert(
     fc.property(fc.dictionary(key, deep), (json) => {
       const spec = typedPlacement(json);
-      if (spec) landing(spec, [node(1)]);
+      if (spec) placementPreview(spec, [node(1)]);
     }),
   );
 });
@@ -64,7 +64,7 @@ test('returns undefined for an invalid pod spec', () => {
 test('counts the nodes that are excluded only because they have failed', () => {
   const taints = [{ key: 'node.kubernetes.io/unreachable', value: '', effect: 'NoSchedule' }];
   const nodes = [node(0, { zone: 'a' }), { ...node(1, { zone: 'a' }), taints }, { ...node(2), taints }];
-  const { reaches, notReady } = landing(
+  const { reaches, notReady } = placementPreview(
     typedPlacement({ nodeSelector: { zone: 'a' } }) ?? assert.fail(),
     nodes,
   );

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
 import { blockedRollout } from '../../../../src/state/members/rollout.ts';
-import { slots } from '../../../../src/state/members/ordinalMembers.ts';
+import { ordinalMembers } from '../../../../src/state/members/ordinalMembers.ts';
 import { trimPod } from '../../../../src/state/objects/trim.ts';
 import { NOW, ago, pod, statefulSet } from '../support.ts';
 
@@ -15,7 +15,7 @@ const updating = { currentRevision: 'r1', updateRevision: 'r2' };
  */
 function blocked(set: StatefulSet, ...pods: readonly Pod[]): string | undefined {
   const sources = { pods, claims: [], claim: () => undefined, warningsOf: () => [] };
-  const found = blockedRollout(set, slots(set, sources, NOW).slots, NOW);
+  const found = blockedRollout(set, ordinalMembers(set, sources, NOW).ordinals, NOW);
   if (!found) return undefined;
   return [found.by, ...found.pods.map(({ name }) => name), ...(found.starting ? ['starting'] : [])].join(' ');
 }

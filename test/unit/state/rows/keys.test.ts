@@ -13,8 +13,8 @@ const anyKey: fc.Arbitrary<RowKey> = fc.oneof(
     name: text,
   }),
   fc.record({ kind: fc.constantFrom('set' as const, 'nodePod' as const), context: text, uid: text }),
-  fc.record({ kind: fc.constant('slot' as const), context: text, uid: text, ordinal: fc.nat() }),
-  fc.record({ kind: fc.constant('place' as const), context: text, uid: text, node: text }),
+  fc.record({ kind: fc.constant('ordinal' as const), context: text, uid: text, ordinal: fc.nat() }),
+  fc.record({ kind: fc.constant('nodeMember' as const), context: text, uid: text, node: text }),
   fc.record({
     kind: fc.constant('fold' as const),
     context: text,
@@ -52,7 +52,16 @@ test('formats different keys differently', () => {
 });
 
 test('returns undefined for invalid keys', () => {
-  for (const no of ['', 'set', 'set/a', 'set/a/b/c/d', 'slot/a/b/x', 'group/a/b/c', 'what/a/b', 'set/%/b']) {
+  for (const no of [
+    '',
+    'set',
+    'set/a',
+    'set/a/b/c/d',
+    'ordinal/a/b/x',
+    'group/a/b/c',
+    'what/a/b',
+    'set/%/b',
+  ]) {
     assert.equal(parseKey(no), undefined, no);
   }
 });

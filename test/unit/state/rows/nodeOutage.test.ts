@@ -4,7 +4,12 @@ import { daemonSetTiles, timelines } from '../../../../src/features/map/mapItems
 import { nodePodRows } from '../../../../src/state/rows/nodeRows.ts';
 import { PodHistory } from '../../../../src/state/members/podHistory.ts';
 import { needsEvents } from '../../../../src/state/causes/podReasons.ts';
-import { coverageOf, namespaceRows, setRow, slotsOf } from '../../../../src/state/rows/setRows.ts';
+import {
+  nodeMembersOf,
+  namespaceRows,
+  setRow,
+  ordinalMembersOf,
+} from '../../../../src/state/rows/setRows.ts';
 import { comesFirst } from '../../../../src/features/tree/problems.ts';
 import { present } from '../../../../src/state/rows/present.ts';
 import { daemonSet, node, NOW, pod, rowSources, statefulSet } from '../support.ts';
@@ -33,7 +38,7 @@ test("shows a failed node as the cause instead of its taint, even if the pod's s
 });
 
 test('reports a pod as misscheduled if its failed node is also excluded for another reason', () => {
-  const { counts, eligible } = coverageOf(set, outage(['dedicated', 'node.kubernetes.io/unreachable']));
+  const { counts, eligible } = nodeMembersOf(set, outage(['dedicated', 'node.kubernetes.io/unreachable']));
   assert.deepEqual([counts.misscheduled, eligible], [1, 1]);
 });
 
@@ -80,7 +85,7 @@ test('expects the controller to wait for a pod on a failed node only if its stat
       nodes,
       pods: [pod('web-0', web, { node: 'n2', ready })],
     });
-    assert.equal(slotsOf(web, sources).slots[1]?.state, ready ? 'missing' : 'waiting');
+    assert.equal(ordinalMembersOf(web, sources).ordinals[1]?.state, ready ? 'missing' : 'waiting');
     assert.equal('blocked' in setRow(web, sources), !ready);
   }
 });

@@ -93,9 +93,9 @@ describe('a set that is updated', () => {
     });
     const nodes = ['n1', 'n2', 'n3', 'n4'].map((name) => node(name));
     const pods = ['n1', 'n2', 'n3'].map((name) => pod(`fluentd-${name}`, set, { node: name }));
-    const [row, ...places] = rowsOf({ daemonsets: [set], nodes, pods });
+    const [row, ...members] = rowsOf({ daemonsets: [set], nodes, pods });
     assert.deepEqual([row?.description, row?.color], ['3/4 ready · 1/4 updated', undefined]);
-    assert.deepEqual([places[3]?.description, places[3]?.color], ['Not created yet', undefined]);
+    assert.deepEqual([members[3]?.description, members[3]?.color], ['Not created yet', undefined]);
   });
 
   test('starts with the problem that blocks the update', () => {
@@ -205,7 +205,7 @@ describe('port forwards of a set', () => {
   const waiting = (localPort: number): object =>
     forward(localPort, { state: { is: 'waiting', why: "pod web-1 isn't ready" }, connections: 0 });
   const text = (...forwards: object[]): string => {
-    const row = { kind: 'forwardSet', place: 'web', remotePort: 80, localPort: 8080, forwards };
+    const row = { kind: 'forwardSet', member: 'web', remotePort: 80, localPort: 8080, forwards };
     const { label, description } = present(row as never);
     return `${label} ${description}`;
   };

@@ -6,7 +6,7 @@ import type { Row } from '../../../../src/state/rows/rows.ts';
 import type { RowSources } from '../../../../src/state/rows/storeView.ts';
 import { present } from '../../../../src/state/rows/present.ts';
 import { Store } from '../../../../src/state/store/store.ts';
-import type { Touched } from '../../../../src/state/store/storeChange.ts';
+import type { StoreChange } from '../../../../src/state/store/storeChange.ts';
 import { NOW, claim, pod, statefulSet } from '../support.ts';
 
 const set = (name: string) =>
@@ -15,9 +15,9 @@ const set = (name: string) =>
     spec: { replicas: 1, volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] },
   });
 
-function storeOf(claims: readonly Claim[]): { store: Store; from: RowSources; changes: Touched[] } {
+function storeOf(claims: readonly Claim[]): { store: Store; from: RowSources; changes: StoreChange[] } {
   const store = new Store('ctx');
-  const changes: Touched[] = [];
+  const changes: StoreChange[] = [];
   store.onDidChange((touched) => changes.push(touched));
   store.apply('persistentvolumeclaims/*', 'persistentvolumeclaims', { type: 'replace', objects: claims });
   return { store, from: { view: store, now: NOW, isUnused: () => true }, changes };

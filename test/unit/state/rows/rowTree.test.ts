@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { SetObject } from '../../../../src/state/objects/objects.ts';
-import { everyPlaceRow } from '../../../../src/state/rows/memberRows.ts';
+import { everyMemberRow } from '../../../../src/state/rows/memberRows.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
 import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../../../../src/state/rows/rowTree.ts';
 import type { RowSources } from '../../../../src/state/rows/storeView.ts';
@@ -10,9 +10,9 @@ import { claim, daemonSet, node, pod, rowSources, statefulSet, warning } from '.
 const words = (rows: readonly Row[]): string[] =>
   rows.map((row) => {
     switch (row.kind) {
-      case 'slot':
+      case 'ordinal':
         return `${row.name} ${row.state}`;
-      case 'place':
+      case 'nodeMember':
         return `${row.node} ${row.state}`;
       case 'fold':
         return `${row.count} ${row.of}`;
@@ -36,7 +36,7 @@ const words = (rows: readonly Row[]): string[] =>
         return row.name;
       case 'forward':
       case 'forwardSet':
-        return row.place;
+        return row.member;
       case 'names':
         return row.id;
     }
@@ -112,22 +112,22 @@ describe('rows', () => {
     });
     const sets = childRows(shop?.key ?? '', from);
     assert.deepEqual(words(sets), ['fluentd 1', 'mongodb 1']);
-    const places = childRows(keyOf(sets, 'mongodb'), from);
-    assert.deepEqual(words(places), [
+    const members = childRows(keyOf(sets, 'mongodb'), from);
+    assert.deepEqual(words(members), [
       'mongodb-0 ready',
       'mongodb-1 failing',
       'mongodb-2 waiting',
       'retainedVolumes 1',
       'leftoverPods 1',
     ]);
-    assert.deepEqual(words(childRows(keyOf(places, 'mongodb-1'), from)), [
+    assert.deepEqual(words(childRows(keyOf(members, 'mongodb-1'), from)), [
       'data-mongodb-1 Bound 1Gi',
       'main CrashLoopBackOff',
       'BackOff ×3',
     ]);
-    assert.deepEqual(words(childRows(keyOf(places, 'mongodb-2'), from)), ['data-mongodb-2 Missing ']);
-    assert.deepEqual(words(childRows(keyOf(places, 'retained'), from)), ['data-mongodb-9 Bound 1Gi']);
-    assert.deepEqual(words(childRows(keyOf(places, 'leftover'), from)), ['mongodb-7 terminating']);
+    assert.deepEqual(words(childRows(keyOf(members, 'mongodb-2'), from)), ['data-mongodb-2 Missing ']);
+    assert.deepEqual(words(childRows(keyOf(members, 'retained'), from)), ['data-mongodb-9 Bound 1Gi']);
+    assert.deepEqual(words(childRows(keyOf(members, 'leftover'), from)), ['mongodb-7 terminating']);
     assert.deepEqual(words(childRows(keyOf(sets, 'fluentd'), from)), [
       'n2 ready',
       'n10 missing',
@@ -140,26 +140,26 @@ describe('rows', () => {
     assert.ok(set?.kind === 'statefulset' && daemons?.kind === 'daemonset');
     assert.deepEqual([set.ready, set.replicas, set.rolling], [1, 3, false]);
     assert.deepEqual(set.unready, {
-      place: 'mongodb-1',
+      member: 'mongodb-1',
       isProblem: true,
       podUid: 'm1',
       state: 'failing',
       reason: { code: 'container', name: 'main', reason: 'CrashLoopBackOff' },
     });
     assert.deepEqual([daemons.ready, daemons.eligible, daemons.excluded], [1, 2, 1]);
-    assert.deepEqual(daemons.unready, { place: 'n10', isProblem: false, state: 'missing' });
+    assert.deepEqual(daemons.unready, { member: 'n10', isProblem: false, state: 'missing' });
   });
 
   test('mentions the worst pod of a set with podManagementPolicy Parallel', () => {
     const set = statefulSet({ spec: { replicas: 3, podManagementPolicy: 'Parallel' } });
     const pods = [pod('web-0', set, { phase: 'Pending' }), pod('web-1', set, { phase: 'Failed' })];
     const [row] = childRows('namespace/ctx/shop', rowSources({ statefulsets: [set], pods }));
-    assert.equal(row?.kind === 'statefulset' && row.unready?.place, 'web-1');
+    assert.equal(row?.kind === 'statefulset' && row.unready?.member, 'web-1');
   });
 
   test('includes the pod and ports that commands need', () => {
-    const row = rowOf('sets', `slot/ctx/${mongo.meta.uid}/1`, from, undefined);
-    assert.ok(row?.kind === 'slot');
+    const row = rowOf('sets', `ordinal/ctx/${mongo.meta.uid}/1`, from, undefined);
+    assert.ok(row?.kind === 'ordinal');
     assert.deepEqual(row.pod?.ref, { context: 'ctx', namespace: 'shop', name: 'mongodb-1', uid: 'm1' });
     const { status, ready, total, restarts, node: on, updated } = row.pod;
     assert.deepEqual(
@@ -209,8 +209,8 @@ describe('rows', () => {
   test('returns nothing for keys of deleted objects', () => {
     for (const key of [
       'set/ctx/gone',
-      'slot/ctx/gone/0',
-      `slot/ctx/${mongo.meta.uid}/99`,
+      'ordinal/ctx/gone/0',
+      `ordinal/ctx/${mongo.meta.uid}/99`,
       'nodePod/ctx/gone',
       'x',
     ]) {
@@ -220,18 +220,18 @@ describe('rows', () => {
   });
 
   test('includes the duration of the last re-creation', () => {
-    const key = `slot/ctx/${mongo.meta.uid}/0`;
+    const key = `ordinal/ctx/${mongo.meta.uid}/0`;
     const row = rowOf(
       'sets',
       key,
       { ...from, recreatedIn: (k) => (k === key ? 2500 : undefined) },
       undefined,
     );
-    assert.equal(row?.kind === 'slot' && row.recreatedIn, 2500);
+    assert.equal(row?.kind === 'ordinal' && row.recreatedIn, 2500);
   });
 
   test('recognizes updated pods of a DaemonSet by their template generation', () => {
-    const rows = everyPlaceRow(fluentd, {
+    const rows = everyMemberRow(fluentd, {
       ...from,
       view: rowSources({
         ...small,
@@ -278,6 +278,6 @@ test("a ready pod that has only resolved warnings isn't expandable", () => {
   const over = warning('w0', 'FailedScheduling', '0/1 nodes are available', 600);
   const objects = { statefulsets: [web], pods: [pod('web-0', web, { uid: 'w0' })] };
   const from = rowSources({ ...objects, statefulsetWarnings: [over] });
-  const [slot] = walk('sets', from).filter((row) => row.kind === 'slot');
-  assert.equal(slot?.expandable, false);
+  const [atOrdinal] = walk('sets', from).filter((row) => row.kind === 'ordinal');
+  assert.equal(atOrdinal?.expandable, false);
 });

@@ -89,7 +89,7 @@ describe('usage of pods', () => {
       resource: 'memory',
       used: 250,
       limit: 256,
-      place: 'web-1',
+      member: 'web-1',
     });
     assert.equal(usageOf(measured, pods.slice(2))?.near, undefined);
     assert.equal(containerUsage(measured, pods[0] ?? assert.fail()).get('main')?.near?.resource, 'cpu');

@@ -90,5 +90,5 @@ test('palette commands report missing permissions instead of an empty list', asy
   bench.fail = (response) => answerStatus(response, 403, 'Forbidden');
   await assert.rejects(bench.names(), { code: 'forbidden' });
   const web = { kind: 'StatefulSet', namespace: 'default', name: 'web' } as const;
-  await assert.rejects(bench.worker.client.request(requests.places, web), { code: 'forbidden' });
+  await assert.rejects(bench.worker.client.request(requests.members, web), { code: 'forbidden' });
 });

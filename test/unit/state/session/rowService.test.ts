@@ -148,7 +148,7 @@ describe('rows are updated with their dependencies', () => {
     const pods = [pod('web-0', web, { node: '', uid: 'waits' }), pod('web-1', web, { uid: 'runs' })];
     const screen = new Screen({ statefulsets: [web], pods });
     screen.rows('sets', `set/ctx/${web.meta.uid}`);
-    for (const ordinal of [0, 1]) screen.rows('sets', `slot/ctx/${web.meta.uid}/${ordinal}`);
+    for (const ordinal of [0, 1]) screen.rows('sets', `ordinal/ctx/${web.meta.uid}/${ordinal}`);
     screen.clock.advance(200);
     for (let i = 0; i < 2; i++) {
       screen.clock.advance(20_000);
@@ -214,7 +214,7 @@ describe('rows are updated with their dependencies', () => {
         pods: [pod('web-0', web, { claims: [name] })],
         persistentvolumeclaims: [mounted],
       });
-      assert.deepEqual(screen.rows('sets', `slot/ctx/${web.meta.uid}/0`), [`${name} Bound`]);
+      assert.deepEqual(screen.rows('sets', `ordinal/ctx/${web.meta.uid}/0`), [`${name} Bound`]);
       screen.store.apply('persistentvolumeclaims', 'persistentvolumeclaims', {
         type: 'remove',
         uid: mounted.meta.uid,
@@ -232,7 +232,7 @@ describe('warnings below a pod', () => {
   const web = statefulSet({ spec: { replicas: 1 } });
   const ready = pod('web-0', web, { readyFor: 300 });
   const { uid } = ready.meta;
-  const key = `slot/ctx/${web.meta.uid}/0`;
+  const key = `ordinal/ctx/${web.meta.uid}/0`;
 
   test('drops warnings from before the pod was Ready, even within the same second', () => {
     const screen = new Screen({ statefulsets: [web], pods: [ready] });

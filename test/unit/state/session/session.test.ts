@@ -52,7 +52,7 @@ class Bench implements AsyncDisposable {
   }
 
   states(): readonly string[] {
-    return this.pods().map((row) => (row.kind === 'slot' ? row.state : row.kind));
+    return this.pods().map((row) => (row.kind === 'ordinal' ? row.state : row.kind));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Warning } from '../../../../src/state/objects/objects.ts';
 import { trimPod } from '../../../../src/state/objects/trim.ts';
 import { Store } from '../../../../src/state/store/store.ts';
-import type { Touched } from '../../../../src/state/store/storeChange.ts';
+import type { StoreChange } from '../../../../src/state/store/storeChange.ts';
 
 const pod = trimPod({
   metadata: {
@@ -21,7 +21,7 @@ const pod = trimPod({
 
 test('distinguishes deleted pods from pods whose watch was stopped', () => {
   const store = new Store('c');
-  const changes: Touched[] = [];
+  const changes: StoreChange[] = [];
   store.onDidChange((touched) => changes.push(touched));
   store.apply('pods/*', 'pods', { type: 'put', object: pod });
   store.setWarnings('a', [{} as Warning]);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { landingItems } from '../../../../../src/features/editor/codeLens/placementItems.ts';
+import { placementItems } from '../../../../../src/features/editor/codeLens/placementItems.ts';
 
 test('lists excluded nodes with their reasons, then eligible nodes', () => {
-  const items = landingItems({
+  const items = placementItems({
     nodes: 4,
     reaches: 2,
     reached: { items: ['b', 'c'], complete: true },
@@ -41,7 +41,7 @@ test('lists failed nodes apart from excluded nodes', () => {
     nodes: { items: [name], complete: true },
     count: 1,
   });
-  const items = landingItems({
+  const items = placementItems({
     ...{ nodes: 3, reaches: 1, notReady: 1 },
     reached: { items: ['a'], complete: true },
     excluded: { items: [group('node.kubernetes.io/unreachable', 'b'), group('gpu', 'c')], complete: true },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { setVerbsAt } from '../../../../../src/features/editor/codeLens/setCommands.ts';
+import { setCommandsAt } from '../../../../../src/features/editor/codeLens/setCommands.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
 
 const manifest = `apiVersion: v1
@@ -42,8 +42,8 @@ spec:
 function verbsAt(text: string, marker: string, add = 0): readonly string[] {
   const offset = text.indexOf(marker) + add;
   assert.ok(offset >= 0, marker);
-  return setVerbsAt(parse(text), offset).map(({ verb, target: { kind, namespace, name, ordinal, port } }) =>
-    [verb, kind, namespace ?? '-', name, ordinal ?? '-', port ?? '-'].join(' '),
+  return setCommandsAt(parse(text), offset).map(({ id, target: { kind, namespace, name, ordinal, port } }) =>
+    [id, kind, namespace ?? '-', name, ordinal ?? '-', port ?? '-'].join(' '),
   );
 }
 
@@ -62,7 +62,7 @@ const ofMongodb = [
     'deletePod',
     'forceDeletePod',
     'delete',
-  ].map((verb) => `${verb} StatefulSet db mongodb - -`),
+  ].map((id) => `${id} StatefulSet db mongodb - -`),
 ];
 const ofFluentd = [
   'portForward',
@@ -74,9 +74,9 @@ const ofFluentd = [
   'deletePod',
   'forceDeletePod',
   'delete',
-].map((verb) => `${verb} DaemonSet - fluentd - -`);
+].map((id) => `${id} DaemonSet - fluentd - -`);
 
-describe('setVerbsAt', () => {
+describe('setCommandsAt', () => {
   it('returns commands on the lines with apiVersion, kind and name', () => {
     assert.deepEqual(verbsAt(manifest, 'kind: StatefulSet'), ofMongodb);
     assert.deepEqual(verbsAt(manifest, 'kind: StatefulSet', 5), ofMongodb);
@@ -104,9 +104,9 @@ describe('setVerbsAt', () => {
       'ordinals:',
       'volumeClaimTemplates: [{ metadata: { name: data } }]\n  ordinals:',
     );
-    const verbs = verbsAt(templates, 'kind: StatefulSet');
+    const commands = verbsAt(templates, 'kind: StatefulSet');
     assert.deepEqual(
-      verbs.filter((verb) => !ofMongodb.includes(verb)),
+      commands.filter((id) => !ofMongodb.includes(id)),
       ['growVolumes StatefulSet db mongodb - -'],
     );
   });
@@ -134,6 +134,6 @@ describe('setVerbsAt', () => {
     assert.deepEqual(verbsAt('apiVersion: apps/v1\nkind: StatefulSet\n', 'kind'), []);
     assert.deepEqual(verbsAt(manifest.replace('name: mongodb', 'name: {{ .Values.name }}'), 'image'), []);
     assert.deepEqual(verbsAt('not: [a\nmanifest', 'not'), []);
-    assert.deepEqual(setVerbsAt(parse(''), 0), []);
+    assert.deepEqual(setCommandsAt(parse(''), 0), []);
   });
 });

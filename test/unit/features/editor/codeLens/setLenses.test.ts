@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { landingLens, podSpecOf } from '../../../../../src/features/editor/codeLens/placementLens.ts';
+import { placementLens, podSpecOf } from '../../../../../src/features/editor/codeLens/placementLens.ts';
 import {
   fileLenses,
   lensesOf,
@@ -8,7 +8,7 @@ import {
   type SetFacts,
 } from '../../../../../src/features/editor/codeLens/setLenses.ui.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
-import type { Landing } from '../../../../../src/state/objects/lookups.ts';
+import type { PlacementPreview } from '../../../../../src/state/objects/lookups.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../../../src/state/rows/rows.ts';
 
 const manifest = `# The namespace.
@@ -42,7 +42,7 @@ const row: StatefulSetRow = {
   held: false,
   deleting: false,
   unready: {
-    place: 'mongodb-2',
+    member: 'mongodb-2',
     isProblem: true,
     state: 'pending',
     reason: { code: 'unschedulable', message: '0/6 nodes are available: 6 Insufficient cpu.' },
@@ -84,7 +84,7 @@ describe('setsIn', () => {
 describe('lensesOf', () => {
   const lenses = (index: number, facts: SetFacts = {}) =>
     lensesOf(set(index), facts).map(({ title, command, arguments: args }) => [title, command, ...args]);
-  const landing: Landing = {
+  const placementPreview: PlacementPreview = {
     nodes: 7,
     reaches: 5,
     reached: { items: ['a', 'b', 'c', 'd', 'e'], complete: true },
@@ -147,11 +147,14 @@ describe('lensesOf', () => {
   });
 
   it('shows on how many nodes a new DaemonSet will run', () => {
-    assert.deepEqual(lenses(1, { landing }), [
+    assert.deepEqual(lenses(1, { placementPreview }), [
       ...lenses(1),
-      ['Will run on 5 of 7 nodes', 'kubesets.showLanding', 'fluentd', landing],
+      ['Will run on 5 of 7 nodes', 'kubesets.showPlacement', 'fluentd', placementPreview],
     ]);
-    assert.equal(landingLens('fluentd', { ...landing, nodes: 5 }).title, 'Will run on all 5 nodes');
+    assert.equal(
+      placementLens('fluentd', { ...placementPreview, nodes: 5 }).title,
+      'Will run on all 5 nodes',
+    );
   });
 
   it('shows the nodes of an existing DaemonSet only if the manifest changes them', () => {
@@ -170,7 +173,7 @@ describe('lensesOf', () => {
     assert.ok(unready);
     const commands = ['Port Forward', 'Show Pod Logs', 'Restart'];
     const shown = (reaches: number, notReady = 0): unknown[] =>
-      titles(1, { row: healthy, landing: { ...landing, reaches, notReady } });
+      titles(1, { row: healthy, placementPreview: { ...placementPreview, reaches, notReady } });
     assert.deepEqual(shown(5), [...commands, '5/5 ready']);
     assert.deepEqual(shown(3), [...commands, '5/5 ready', 'Will run on 3 of 7 nodes']);
     assert.equal(shown(6).at(-1), 'Will run on 6 of 7 nodes');

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Emitter } from '../../../../../src/base/emitter.ts';
 import { LiveFacts } from '../../../../../src/features/editor/diagnostics/liveFacts.ui.ts';
 import type { LiveContext } from '../../../../../src/host/liveCluster.ts';
-import type { KindRef, KnownKeys, Listing } from '../../../../../src/state/objects/lookups.ts';
+import type { KindRef, ObjectKeys, Listing } from '../../../../../src/state/objects/lookups.ts';
 import { FakeClock } from '../../forward/fakeClock.ts';
 
 const live: LiveContext = { context: 'c', server: 's', namespace: 'data' };
@@ -39,7 +39,7 @@ class FakeCluster {
     );
   }
 
-  keys(kind: string, namespace: string, name: string): Promise<KnownKeys | undefined> {
+  keys(kind: string, namespace: string, name: string): Promise<ObjectKeys | undefined> {
     return this.#answer(`keys ${kind} ${namespace}/${name}`, () => ({ exists: true, keys: ['password'] }));
   }
 }

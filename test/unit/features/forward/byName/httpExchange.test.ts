@@ -28,8 +28,8 @@ beforeEach(async () => {
     localPort: 0,
     password: 'secret',
     resolve: (host, port) =>
-      Promise.resolve({ namespace: 'shop', place: new FakePlace(ready(host)), remotePort: port }),
-    reach: kubelet,
+      Promise.resolve({ namespace: 'shop', member: new FakePlace(ready(host)), remotePort: port }),
+    connector: kubelet,
     clock: systemClock,
   });
   await proxy.start();

@@ -13,7 +13,7 @@ import { absent, Client, FakePlace, ready, until } from '../support.ts';
 
 let kubelet: FakeKubelet;
 let proxy: NameProxy | undefined;
-let places: FakePlace[];
+let members: FakePlace[];
 let lookups: string[];
 
 beforeEach(async () => {
@@ -22,7 +22,7 @@ beforeEach(async () => {
     stream.data(`<${stream.port}>`);
     stream.onData((bytes) => stream.data(bytes));
   });
-  places = [];
+  members = [];
   lookups = [];
 });
 
@@ -44,7 +44,7 @@ afterEach(async () => {
 async function start(
   password?: string,
   limits?: Partial<ForwardLimits> & { readonly handshake?: number },
-  place: () => FakePlace = () => new FakePlace(),
+  member: () => FakePlace = () => new FakePlace(),
 ): Promise<NameProxy> {
   proxy = new NameProxy({
     localPort: 0,
@@ -53,11 +53,11 @@ async function start(
       lookups.push(`${host}:${port}`);
       if (host !== 'mongodb-0.mongodb')
         throw new UserError({ code: 'forbidden', message: `Unknown name ${host}` });
-      const found = place();
-      places.push(found);
-      return { namespace: 'shop', place: found, remotePort: port };
+      const found = member();
+      members.push(found);
+      return { namespace: 'shop', member: found, remotePort: port };
     },
-    reach: kubelet,
+    connector: kubelet,
     clock: systemClock,
     ...(limits ? { limits } : {}),
   });
@@ -93,7 +93,7 @@ test('connects SOCKS5 clients to a pod by name, with and without a password', as
     await until(() => Buffer.concat(received).toString() === '<27017>ping', 'an echo');
     assert.equal(proxy?.connections, 1);
     socket.resetAndDestroy();
-    await until(() => places.at(-1)?.disposed === true, 'the place is released');
+    await until(() => members.at(-1)?.disposed === true, 'the place is released');
     proxy?.dispose();
   }
 });
@@ -216,8 +216,8 @@ test("waits for the pod, and returns an error if it doesn't become ready", async
   await start(undefined, { wait: 300 }, () => new FakePlace(absent("pod mongodb-0 isn't ready")));
   const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
   const waiting = exchange(request, 16);
-  await until(() => places.length === 1, 'a waiting client');
-  places[0]?.set(ready('b'));
+  await until(() => members.length === 1, 'a waiting client');
+  members[0]?.set(ready('b'));
   assert.equal((await waiting).subarray(12).toString(), '<80>');
   assert.equal((await exchange(request))[3], 4);
   assert.match(proxy?.lastError ?? '', /pod mongodb-0 isn't ready/);
@@ -231,7 +231,7 @@ test('resets connections when their pod is replaced or the proxy is closed', asy
   const clients = [new Client(proxy?.localPort ?? 0), new Client(proxy?.localPort ?? 0)] as const;
   for (const { socket } of clients) socket.write(request);
   await until(() => clients.every(({ bytes }) => bytes === 16), 'two connections');
-  places[0]?.set(ready('b'));
+  members[0]?.set(ready('b'));
   await until(() => clients.some(({ error }) => error === 'ECONNRESET'), 'the first one ends');
   assert.equal(clients.filter(({ closed }) => closed).length, 1);
   proxy?.close('Another server');

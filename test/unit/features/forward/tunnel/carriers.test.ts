@@ -3,9 +3,9 @@ import { afterEach, beforeEach, test } from 'node:test';
 import type { UserError } from '../../../../../src/base/errors.ts';
 import type { Carrier, CarrierEvents } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
 import { Client } from '../../../../../src/kube/client.ts';
-import type { Target } from '../../../../../src/kube/auth/types.ts';
+import type { ClusterIdentity } from '../../../../../src/kube/auth/types.ts';
 import { Carriers } from '../../../../../src/features/forward/tunnel/carriers.worker.ts';
-import { reachThrough } from '../../../../../src/features/forward/tunnel/podConnector.worker.ts';
+import { podConnector } from '../../../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { FakeClock } from '../fakeClock.ts';
 import { FakeKubelet, PairStream } from '../fakeKubelet.ts';
 import { pod, until } from '../support.ts';
@@ -301,7 +301,7 @@ test('retries tunnels if the server rejected both protocols, or failed briefly',
 
 test('requests a tunnel only once from a server that is older than Kubernetes 1.31', async () => {
   kubelet.refuse = { status: 400, only: 'tunnel' };
-  const target: Target = {
+  const target: ClusterIdentity = {
     context: { name: 'c', cluster: 'c', server: kubelet.server, user: '', namespace: 'ns', current: true },
     cluster: { name: 'c', server: kubelet.server, insecure: false, disableCompression: true },
     user: { name: '' },
@@ -309,7 +309,7 @@ test('requests a tunnel only once from a server that is older than Kubernetes 1.
   for (let connection = 0; connection < 4; connection++) {
     // Refresh can create another client for the same server.
     const client = new Client(target, { env: {}, log: () => undefined });
-    const own = new Carriers(reachThrough(client), 'ns', clock);
+    const own = new Carriers(podConnector(client), 'ns', clock);
     (await own.connect(pod('a'), 27017, never)).terminate();
     client.dispose();
   }

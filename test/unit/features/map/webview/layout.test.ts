@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { arrange, groupTiles, HEADING } from '../../../../../src/features/map/webview/layout.ts';
-import { neighbor, type Target } from '../../../../../src/features/map/webview/selection.ts';
+import { neighbor, type Selectable } from '../../../../../src/features/map/webview/selection.ts';
 import type { Tile } from '../../../../../src/features/map/map.ts';
 
 const tiles = (count: number, groups: readonly string[] = []): Tile[] =>
@@ -61,11 +61,11 @@ test('an empty map has no height', () => {
 });
 
 test('the arrow keys move to the nearest tile in their direction', () => {
-  const targets = [0, 1, 2, 3, 4, 5, 6].map((i): Target => {
+  const targets = [0, 1, 2, 3, 4, 5, 6].map((i): Selectable => {
     return { id: `${i}`, name: `${i}`, x: (i % 3) * 10, y: Math.floor(i / 3) * 10, width: 10, height: 10 };
   });
   const from = (id: number, ...direction: [number, number]): string | undefined =>
-    neighbor(targets, targets[id] as Target, direction)?.id;
+    neighbor(targets, targets[id] as Selectable, direction)?.id;
   assert.deepEqual([from(4, 1, 0), from(4, -1, 0), from(4, 0, -1), from(4, 0, 1)], ['5', '3', '1', '6']);
   assert.deepEqual([from(2, 1, 0), from(0, 0, -1), from(6, 0, 1)], [undefined, undefined, undefined]);
 });

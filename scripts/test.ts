@@ -163,7 +163,7 @@ const tests = (pattern: string): string[] =>
   globSync(pattern, { cwd: root })
     .filter((file) => !file.includes('.long.'))
     .sort();
-const realNodeTests = tests('test/agreement/*ealNode.test.ts');
+const realNodeTests = tests('test/agreement/**/*ealNode.test.ts');
 
 async function agreement(stage: Stage): Promise<Outcome> {
   const started = await cluster();

@@ -1,0 +1,66 @@
+import { isBuiltin } from 'node:module';
+import { dirname, join, relative } from 'node:path';
+
+// An ESLint rule for the boundaries in src. docs/architecture.md shows the table of modules, and a test compares the two.
+
+const manifests = (...names) => names.map((name) => `manifests/${name}`);
+const lint = manifests('yaml', 'schema', 'workspace', 'lint');
+
+/** The modules that each module may import, in addition to `base`. */
+export const modules = {
+  base: [],
+  'manifests/yaml': [],
+  'manifests/schema': manifests('yaml'),
+  'manifests/workspace': manifests('yaml', 'schema'),
+  'manifests/lint': manifests('yaml', 'schema', 'workspace'),
+  'manifests/language': [...manifests('yaml', 'schema', 'workspace'), 'state'],
+  'manifests/scaffold': manifests('yaml'),
+  cli: lint,
+  kube: [],
+  state: ['kube', 'rpc', 'manifests/schema', 'features'],
+  rpc: ['kube', 'state', 'host', 'operations', 'features'],
+  host: ['kube', 'state', 'rpc', 'manifests/yaml', 'operations', 'features'],
+  operations: ['kube', 'state', 'rpc', 'host', ...manifests('yaml', 'schema'), 'features'],
+  features: ['kube', 'state', 'rpc', 'host', 'operations', ...lint, ...manifests('language', 'scaffold')],
+};
+
+const src = join(import.meta.dirname, '../../src');
+const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
+
+/** Returns the module of a path in src, or undefined for the entry points. */
+const moduleOf = (path) => Object.keys(modules).find((name) => path.startsWith(`${name}/`));
+
+/** Returns where a file runs: `ui` may import VS Code, `worker` may import Node's modules, and `shared` neither. */
+function sideOf(path) {
+  if (/^host\/|\.ui\.ts$/.test(path)) return 'ui';
+  return /^(?:kube|cli|state\/(?:session|store))\/|\.worker\.ts$|^rpc\/(?:connection|thread)\.ts$/.test(path)
+    ? 'worker'
+    : 'shared';
+}
+
+function problemOf(file, source, isType) {
+  const [module, side] = [moduleOf(inSrc(file)), sideOf(inSrc(file))];
+  if (module === undefined || source.endsWith('/commands.ts')) return undefined;
+  if (source === 'vscode')
+    return side === 'ui' ? undefined : 'Only host and .ui.ts files may import VS Code.';
+  if (isBuiltin(source))
+    return side === 'worker' ? undefined : "Only the worker's files may import Node's modules.";
+  const path = source.startsWith('.') ? inSrc(join(dirname(file), source)) : '..';
+  if (path.startsWith('..')) return undefined;
+  const other = moduleOf(path);
+  if (other !== module && other !== 'base' && !modules[module].includes(other))
+    return `${module} may not import ${other ?? path}. See the table in docs/architecture.md.`;
+  if (isType || sideOf(path) === 'shared' || sideOf(path) === side) return undefined;
+  return `${side} code may import only types from ${sideOf(path)} code.`;
+}
+
+export const boundaries = {
+  create(context) {
+    const check = ({ source, importKind, exportKind }) => {
+      if (typeof source?.value !== 'string') return;
+      const message = problemOf(context.filename, source.value, (importKind ?? exportKind) === 'type');
+      if (message) context.report({ node: source, message });
+    };
+    return { ImportDeclaration: check, ImportExpression: check, ExportNamedDeclaration: check };
+  },
+};

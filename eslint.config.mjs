@@ -1,4 +1,3 @@
-import redos from 'eslint-plugin-redos';
 import tseslint from 'typescript-eslint';
 import { boundaries } from './scripts/lib/boundaries.mjs';
 
@@ -42,11 +41,8 @@ export default tseslint.config(
   },
   {
     files: ['src/**/*.ts'],
-    plugins: { redos },
     rules: {
-      // Most text that expressions match is untrusted: manifests, server responses and logs. test/unit/expressions.test.ts measures
-      // the expressions that this rule can't check. If the timeout is too short, the rule silently accepts an expression.
-      'redos/no-vulnerable': ['error', { checker: 'automaton', timeout: 120_000 }],
+      // `npm run test:long` checks that regular expressions take linear time.
       'no-restricted-globals': [
         'error',
         { name: 'RegExp', message: 'Only literals are checked. See wholeWord in base/text.ts.' },

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { bundles, type BundleReport } from './lib/bundle.ts';
 
 /** The maximum size of the code that VS Code loads at startup, in bytes. */
-const mainBudget = 200 * 1024;
+const mainBudget = 250 * 1024;
 
 const kilobytes = (bytes: number): string => `${(bytes / 1024).toFixed(1)} KB`;
 

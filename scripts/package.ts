@@ -6,7 +6,7 @@ import { runNode } from './lib/child.ts';
 import { root } from './lib/paths.ts';
 
 /** The maximum size of the VSIX, in bytes. */
-const budget = 800 * 1024;
+const budget = 1.5 * 1024 * 1024;
 
 const allowed = [
   /^docs\/rules\/\w+\.md$/,

@@ -1,188 +1,201 @@
-import { existsSync, globSync } from 'node:fs';
+import { randomInt } from 'node:crypto';
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import releases from '../src/manifests/schema/releases.json' with { type: 'json' };
 import type { Cluster } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
 import { endChildren, runNode } from './lib/child.ts';
 import { atEnd, end, endOnSignals } from './lib/endings.ts';
-import { nodeTests } from './lib/nodeTests.ts';
+import { Jobs } from './lib/jobs.ts';
+import { nodeTests, type NodeTestOptions } from './lib/nodeTests.ts';
 import { check, type LayerResult, type Outcome, skip, sum, summary } from './lib/outcome.ts';
-import { BufferedOutput, type Output, screen } from './lib/output.ts';
+import { BufferedOutput, screen } from './lib/output.ts';
 import { cache, root } from './lib/paths.ts';
 import {
   begin,
-  type Need,
   prepareBinaries,
-  prepareCluster,
   prepareDatabases,
   prepareHost,
   prepareWindow,
+  startTestCluster,
 } from './lib/prepare.ts';
 import { ensurePackages } from './lib/systemPackages.ts';
 
-// `npm test [-- layer…] [-- --grep text]`: runs all or some layers, and prepares what they need. Layers run in parallel, because most
-// tests wait for a cluster or a window.
+// Runs all or some layers of tests, and prepares what they need. See docs/contributing.md for the options.
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { grep: { type: 'string' } },
+  options: {
+    grep: { type: 'string' },
+    long: { type: 'boolean', default: false },
+    coverage: { type: 'boolean', default: false },
+    // Tests often wait for a cluster or a window, so there is one more job than there are cores.
+    jobs: { type: 'string', default: String(availableParallelism() + 1) },
+  },
 });
-const { grep } = values;
+const { grep, long, coverage } = values;
 
-const names = [
-  'lint',
-  'types',
-  'package',
-  'unit',
-  'agreement',
-  'real-node',
-  'integration',
-  'journeys',
-] as const;
-type LayerName = (typeof names)[number];
-
-/** The start order. Layers that others depend on come first, followed by the slowest layers. */
-const order: readonly LayerName[] = [
-  ...(['package', 'journeys', 'agreement', 'lint', 'real-node', 'integration', 'unit', 'types'] as const),
+const usualLayers = [
+  ...(['lint', 'types', 'package', 'unit', 'agreement', 'real-node', 'integration', 'journeys'] as const),
 ];
+const longLayers = ['expressions', 'unit', 'agreement', 'real-node', 'journeys'] as const;
+type LayerName = (typeof usualLayers | typeof longLayers)[number];
+const names: readonly LayerName[] = long ? longLayers : usualLayers;
 
-/** The number of layers that run in parallel. Each runs up to two test files at once. More would disturb timing-sensitive tests. */
-const atOnce = Math.min(3, availableParallelism());
+/** The order in which layers get a job. The slowest come first, so that the run ends sooner. */
+const priority: readonly LayerName[] = ['journeys', 'real-node', 'agreement', 'integration', 'unit'];
 
-const unknown = positionals.filter((name) => !names.includes(name as LayerName));
-if (unknown.length > 0) {
-  console.error(`Unknown layer: ${unknown.join(', ')}. Use ${names.join(', ')}.`);
+function usage(message: string): never {
+  console.error(message);
   process.exit(2);
 }
+
+const unknown = positionals.filter((name) => !names.includes(name as LayerName));
+if (unknown.length > 0) usage(`Unknown layer: ${unknown.join(', ')}. Use ${names.join(', ')}.`);
+if (!/^[1-9]\d*$/.test(values.jobs)) usage('--jobs must be a positive integer.');
 const wanted = names.filter((name) => positionals.length === 0 || positionals.includes(name));
 const wants = (...some: readonly LayerName[]): boolean => some.some((name) => wanted.includes(name));
+const jobs = new Jobs(Number(values.jobs));
 
 endOnSignals(endChildren);
 
-// Share compiled code between all processes of a run.
-process.env['NODE_COMPILE_CACHE'] ??= join(cache, 'compiled');
+const { env } = process;
+const coverageData = join(cache, 'coverage');
+if (coverage) {
+  rmSync(coverageData, { recursive: true, force: true });
+  env['NODE_V8_COVERAGE'] = coverageData;
+  // Coverage is imprecise for code from the compile cache.
+  delete env['NODE_COMPILE_CACHE'];
+} else env['NODE_COMPILE_CACHE'] ??= join(cache, 'compiled');
 
-// Start the slowest preparations immediately. Layers that don't need them run in the meantime.
+if (long) {
+  env['KUBESETS_LONG'] = '1';
+  env['KUBESETS_SEED'] ||= String(randomInt(1e9));
+  env['KUBERNETES_VERSION'] ||= releases.at(-1)?.split('.', 2).join('.');
+}
+const variables = ['KUBESETS_LONG', 'KUBESETS_SEED', 'KUBERNETES_VERSION'].filter((name) => env[name]);
+const repeat = `To repeat this run, set ${variables.map((name) => `${name}=${env[name]}`).join(' ')}`;
+if (long) console.error(repeat);
+
+// All preparations start now. Each layer waits only for those that it needs.
 const log = (line: string): void => console.error(`[setup] ${line}`);
-const nothing = <T>(): Promise<Need<T>> =>
-  Promise.resolve({ is: 'missing', why: 'not requested', remedy: '' });
-const cluster = begin<Need<Cluster>>(async () => {
-  if (!wants('agreement')) return nothing();
-  // Build the kubelet now, so that nothing is built while tests run.
-  if (wants('real-node')) await prepareBinaries(log);
-  return prepareCluster(log);
-});
-const databases = begin<Need<unknown>>(async () => {
-  if (!wants('real-node', 'journeys')) return nothing();
+const prepareFor = <T>(layers: readonly LayerName[], make: () => Promise<T>): (() => Promise<T>) =>
+  wants(...layers) ? begin(make) : make;
+
+const binaries = prepareFor(['agreement', 'real-node', 'journeys'], () =>
+  prepareBinaries(log, { kubelet: wants('real-node', 'journeys'), metricsServer: long }),
+);
+const databases = prepareFor(['real-node', 'journeys'], async () => {
   if (process.platform === 'linux') await ensurePackages(realNodePackages);
   return prepareDatabases(log);
 });
-const host = begin(() =>
-  wants('integration') ? prepareHost(log) : nothing<{ executable: string; restricts: boolean }>(),
-);
-
-// Each window has its own cluster. Otherwise, other tests would move the rows under the mouse. Start the clusters one after the other,
-// because the first one may have to build Kubernetes.
-const windowClusters = begin<Need<readonly Cluster[]>>(async () => {
-  if (!wants('journeys')) return nothing();
-  await cluster();
-  const started: Cluster[] = [];
-  while (started.length < 2) {
-    const one = await prepareCluster(log, { databases: false });
-    if (one.is === 'missing') return one;
-    started.push(one.value);
-  }
-  return { is: 'there', value: started };
+const host = prepareFor(['integration'], () => prepareHost(log));
+const window = prepareFor(['journeys'], () => prepareWindow(log));
+// Integration tests and journeys reuse the production build of the package layer.
+const build = prepareFor(['package', 'integration', 'journeys'], async () => {
+  const output = new BufferedOutput();
+  const script = join(root, wants('package') ? 'scripts/package.ts' : 'scripts/build.ts');
+  return { passed: (await runNode([script], { cwd: root, output })) === 0, output };
 });
 
-const environmentFor = ({ stateFile }: Cluster): NodeJS.ProcessEnv => ({ KUBESETS_CLUSTER: stateFile });
-
-type Say = (line: string) => void;
-
-interface Stage {
-  readonly output: Output;
-  readonly progress: Say;
-}
+/** What the runner provides to a layer. */
+type Stage = Pick<NodeTestOptions, 'grep' | 'output' | 'progress' | 'job'>;
 
 const begun = performance.now();
-const report: Say = (line) => {
+function report(line: string): void {
   const seconds = Math.round((performance.now() - begun) / 1000);
   console.error(`[${String(seconds).padStart(3)} s] ${line}`);
-};
-
-async function script(output: Output, file: string, ...args: readonly string[]): Promise<boolean> {
-  return (await runNode([join(root, file), ...args], { cwd: root, output })) === 0;
 }
 
-async function tool(output: Output, file: string, ...args: readonly string[]): Promise<boolean> {
-  return (
-    (await runNode([join(root, 'node_modules', file), ...args], { cwd: root, output, patient: true })) === 0
-  );
+/** Runs tools from node_modules, one after the other. They need no job, because they have a low priority and fill the pauses of tests. */
+async function tools({ output }: Stage, ...commands: readonly (readonly string[])[]): Promise<Outcome> {
+  let passed = true;
+  for (const [file = '', ...args] of commands) {
+    const options = { cwd: root, output, patient: true };
+    if ((await runNode([join(root, 'node_modules', file), ...args], options)) !== 0) passed = false;
+  }
+  return check(passed);
 }
 
-// Except in CI, skip files that haven't changed since the last run.
-const remembers = process.env['CI'] !== 'true';
-const cached = (name: string): string => join(root, '.cache/checks', name);
+/** Returns the options that make a tool skip unchanged files, except in CI. The last option takes the path of the cache. */
+const cached = (name: string, ...options: readonly string[]): readonly string[] =>
+  env['CI'] === 'true' ? [] : [...options, join(cache, 'checks', name)];
 
-async function lint({ output }: Stage): Promise<Outcome> {
-  const eslint = remembers
-    ? ['--cache', '--cache-strategy', 'content', '--cache-location', cached('eslint.json')]
-    : [];
-  const prettier = remembers ? ['--cache', '--cache-location', cached('prettier.json')] : [];
-  const all = [
-    await tool(output, 'eslint/bin/eslint.js', '.', ...eslint),
-    await tool(output, 'prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.', ...prettier),
-    await tool(output, 'knip/bin/knip.js'),
-    await script(output, 'scripts/wording.mjs'),
-  ];
-  return check(all.every(Boolean));
-}
+const eslint = (name: string, ...args: readonly string[]): readonly string[] => [
+  ...['eslint/bin/eslint.js', ...args],
+  ...cached(`${name}.json`, '--cache', '--cache-strategy=content', '--cache-location'),
+];
 
-// Integration tests and journeys use the production build. If the package layer is selected, they reuse its build.
-const builds = begin(() => {
-  const output = new BufferedOutput();
-  const run = wants('package')
-    ? script(output, 'scripts/package.ts')
-    : wants('integration', 'journeys')
-      ? script(output, 'scripts/build.ts')
-      : Promise.resolve(true);
-  return run.then((built) => ({ built, output }));
-});
+const tsc = (project: string): readonly string[] => [
+  ...['typescript-7/bin/tsc', '-p', project],
+  ...cached(`types-${project.replaceAll('/', '-')}.json`, '--incremental', '--tsBuildInfoFile'),
+];
 
 /** Returns whether a build exists. A build that exceeds the size budget still counts. */
-async function built({ output }: Stage): Promise<boolean> {
-  await builds();
-  const there = existsSync(join(root, 'dist/extension.cjs'));
-  if (!there) output.write('The build failed.\n');
-  return there;
+async function built(stage: Stage): Promise<boolean> {
+  const { output } = await build();
+  if (existsSync(join(root, 'dist/extension.cjs'))) return true;
+  output.moveTo(stage.output);
+  stage.output.write('The build failed.\n');
+  return false;
 }
 
-const tests = (pattern: string): string[] =>
-  globSync(pattern, { cwd: root })
-    .filter((file) => !file.includes('.long.'))
+const isLong = (file: string): boolean => file.includes('.long.');
+const isRandom = (file: string): boolean =>
+  /\/support\/(?:seed|fastCheck)\.ts'/.test(readFileSync(join(root, file), 'utf8'));
+const needsRealNode = (file: string): boolean => /ealNode\.(?:long\.)?test\.ts$/.test(file);
+
+/** Returns the test files of this run in alphabetical order. A long run adds the long files, and keeps those for which `repeats` is true. */
+function testFiles(pattern: string, repeats: (file: string) => boolean): string[] {
+  return globSync(pattern, { cwd: root })
+    .filter((file) => (long ? isLong(file) || repeats(file) : !isLong(file)))
     .sort();
-const realNodeTests = tests('test/agreement/**/*ealNode.test.ts');
+}
+
+/** A long run repeats all agreement tests, because it has another version of Kubernetes. */
+const agreementFiles = testFiles('test/agreement/**/*.test.ts', () => true);
+
+const noCluster = (): Promise<NodeJS.ProcessEnv> => Promise.resolve({});
+
+/** Runs test files in two lanes. Starts their clusters when they are first needed, and stops them afterwards. */
+async function withClusters(
+  files: readonly string[],
+  stage: Stage,
+  use: 'shared' | 'one per lane',
+): Promise<Outcome> {
+  const clusters: Cluster[] = [];
+  const start = async (): Promise<NodeJS.ProcessEnv> => {
+    const cluster = await startTestCluster(log, use === 'shared');
+    clusters.push(cluster);
+    return { KUBESETS_CLUSTER: cluster.stateFile };
+  };
+  let shared: Promise<NodeJS.ProcessEnv> | undefined;
+  const lane = use === 'shared' ? () => (shared ??= start()) : start;
+  try {
+    return await nodeTests(files, { lanes: [lane, lane], ...stage });
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
+  }
+}
 
 async function agreement(stage: Stage): Promise<Outcome> {
-  const started = await cluster();
-  if (started.is === 'missing') return skip(started.why, started.remedy);
-  const files = tests('test/agreement/**/*.test.ts').filter((file) => !realNodeTests.includes(file));
-  const env = environmentFor(started.value);
-  return nodeTests(files, { grep, slots: [env, env], ...stage });
+  const found = await binaries();
+  if (found.is === 'missing') return skip(found.why, found.remedy);
+  const files = agreementFiles.filter((file) => !needsRealNode(file));
+  return withClusters(files, stage, 'shared');
 }
 
-/** Runs tests with a real kubelet, in a cluster of their own. */
+/** Runs tests with a real kubelet. Each file starts its own cluster. */
 async function realNode(stage: Stage): Promise<Outcome> {
   const prepared = await databases();
   const support = await realNodeSupport();
   if (!support.ok) return skip(`${support.why}.`, support.remedy);
-  if (prepared.is === 'missing') return skip(prepared.why, prepared.remedy);
-  await cluster();
-  const binaries = await prepareBinaries(log);
-  if (binaries.is === 'missing') return skip(binaries.why, binaries.remedy);
-  return nodeTests(realNodeTests, { grep, slots: [{}, {}], ...stage });
+  for (const need of [prepared, await binaries()])
+    if (need.is === 'missing') return skip(need.why, need.remedy);
+  return nodeTests(agreementFiles.filter(needsRealNode), { lanes: [noCluster, noCluster], ...stage });
 }
 
 async function integration(stage: Stage): Promise<Outcome> {
@@ -191,43 +204,52 @@ async function integration(stage: Stage): Promise<Outcome> {
   if (!(await built(stage))) return check(false);
   const { executable, restricts } = found.value;
   const say = (text: string): void => stage.output.write(text);
-  const trusted = await runIntegration({ executable, restricted: false, grep, env: {}, say });
+  const run = (restricted: boolean) =>
+    stage.job(() => runIntegration({ executable, restricted, grep, env: {}, say }));
+  const trusted = await run(false);
   if (!restricts) {
     say('Skipped Restricted Mode: test-electron trusts every folder.\n');
     return { is: 'ran', counts: sum([trusted, { passed: 0, failed: 0, skipped: 1 }]) };
   }
-  const restricted = await runIntegration({ executable, restricted: true, grep, env: {}, say });
+  const restricted = await run(true);
   return { is: 'ran', counts: sum([trusted, restricted]) };
 }
 
 async function journeys(stage: Stage): Promise<Outcome> {
-  const started = await windowClusters();
-  if (started.is === 'missing') return skip(started.why, started.remedy);
-  const window = await prepareWindow(log);
-  if (window.is === 'missing') return skip(window.why, window.remedy);
+  for (const need of [await binaries(), await window()])
+    if (need.is === 'missing') return skip(need.why, need.remedy);
   await databases();
   if (!(await built(stage))) return check(false);
-  const files = tests('test/journeys/**/*.journey.ts');
-  return nodeTests(files, { grep, slots: started.value.map(environmentFor), ...stage });
+  // Windows don't share a cluster, because other tests would move the rows under the mouse.
+  return withClusters(testFiles('test/journeys/**/*.journey.ts', isRandom), stage, 'one per lane');
 }
 
 const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = {
-  lint,
-  types: async ({ output }) => {
-    const incremental = remembers ? ['--incremental', '--tsBuildInfoFile', cached('types.json')] : [];
-    const results = [
-      await tool(output, 'typescript-7/bin/tsc', '-p', '.', ...incremental),
-      await tool(output, 'typescript-7/bin/tsc', '-p', 'src/features/map/webview'),
-      await tool(output, 'typescript-7/bin/tsc', '-p', 'test/unit/features/map/webview'),
-    ];
-    return check(results.every(Boolean));
+  lint: (stage) =>
+    tools(
+      stage,
+      eslint('eslint', '.'),
+      [
+        ...['prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'],
+        ...cached('prettier.json', '--cache', '--cache-location'),
+      ],
+      ['knip/bin/knip.js'],
+    ),
+  expressions: (stage) =>
+    tools(stage, eslint('redos', '--config=scripts/redos.config.mjs', '--no-inline-config', 'src')),
+  types: (stage) =>
+    tools(stage, tsc('.'), tsc('src/features/map/webview'), tsc('test/unit/features/map/webview')),
+  package: async (stage) => {
+    const { passed, output } = await build();
+    output.moveTo(stage.output);
+    return check(passed);
   },
-  package: async ({ output }) => {
-    const made = await builds();
-    made.output.moveTo(output);
-    return check(made.built);
-  },
-  unit: ({ output }) => nodeTests(tests('test/unit/**/*.test.ts'), { grep, slots: 'one process', output }),
+  unit: (stage) =>
+    nodeTests(testFiles('test/unit/**/*.test.ts', isRandom), {
+      lanes: [noCluster, noCluster, noCluster],
+      shareProcess: true,
+      ...stage,
+    }),
   agreement,
   'real-node': realNode,
   integration,
@@ -253,34 +275,41 @@ async function runLayer(name: LayerName): Promise<void> {
     kept.moveTo(screen);
   };
   if (alone) screen.write(title);
-  else {
-    unseen.add(show);
-    report(`${name} started`);
-  }
-  const began = performance.now();
+  else unseen.add(show);
   let outcome: Outcome;
   try {
-    outcome = await layers[name]({ output, progress: (line) => report(`${name}: ${line}`) });
+    outcome = await layers[name]({
+      grep,
+      output,
+      progress: (line) => report(`${name}: ${line}`),
+      job: (run) => jobs.run(priority.indexOf(name), run),
+    });
   } catch (error) {
     output.write(`${error instanceof Error ? error.stack : String(error)}\n`);
     outcome = check(false);
   }
   if (outcome.is === 'skipped') output.write(`skipped: ${outcome.why} ${outcome.remedy}\n`);
-  const seconds = (performance.now() - began) / 1000;
+  const seconds = (performance.now() - begun) / 1000;
   results.set(name, { name, outcome, seconds });
   if (alone) return;
   show();
-  report(`${name} finished in ${Math.round(seconds)} s`);
+  report(`${name} finished`);
 }
 
-const waiting = order.filter((name) => wanted.includes(name));
-await Promise.all(
-  Array.from({ length: atOnce }, async () => {
-    for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) await runLayer(name);
-  }),
-);
+await Promise.all(wanted.map(runLayer));
+
+if (coverage) {
+  delete env['NODE_V8_COVERAGE'];
+  const options = ['--all', '--src=src', '--include=src/**/*.ts', '--reporter=html', '--reporter=text'];
+  const folders = [`--temp-directory=${coverageData}`, '--reports-dir=test/artifacts/coverage'];
+  const c8 = join(root, 'node_modules/c8/bin/c8.js');
+  if ((await runNode([c8, 'report', '--merge-async', ...options, ...folders], { cwd: root })) !== 0)
+    await end(1);
+  console.log('Coverage report: test/artifacts/coverage/index.html');
+}
 
 const inOrder = wanted.flatMap((name) => results.get(name) ?? []);
-const { text, code } = summary(inOrder, process.env['CI'] === 'true');
+const { text, code } = summary(inOrder, env['CI'] === 'true');
+if (long) console.log(`\n${repeat}`);
 console.log(`\n${text}`);
 await end(code);

@@ -13,7 +13,7 @@ import { removeOnExit } from './unfinished.ts';
 
 const run = promisify(execFile);
 
-/** The Kubernetes release that go.mod specifies. This release is built by default. */
+/** The Kubernetes release that go.mod specifies. It is the default where Kubernetes can't be installed. */
 const ownRelease =
   /k8s\.io\/kubernetes v(\S+)/.exec(readFileSync(join(clusterSource, 'go.mod'), 'utf8'))?.[1] ?? '';
 
@@ -42,9 +42,6 @@ const files: Readonly<Record<keyof Binaries, string>> = {
   kwok: 'kwok',
   kubelet: 'kubelet',
 };
-
-const names = Object.keys(files) as (keyof Binaries)[];
-const withoutKubelet = names.filter((name) => name !== 'kubelet');
 
 const packages: Readonly<Record<keyof Binaries, string>> = {
   etcd: 'go.etcd.io/etcd/server/v3',
@@ -230,23 +227,20 @@ async function build(folder: string, missing: readonly (keyof Binaries)[], log: 
 const controlPlane = ['apiServer', 'controllerManager', 'scheduler'] as const;
 
 /** The Kubernetes version that conda-forge has for Linux. Installing it takes seconds, while other versions must be built. */
-const readyVersion = '1.34';
-/** The programs that must be built even when Kubernetes comes from conda-forge. */
-const notReady = ['etcd', 'kwok'] as const;
+const prebuiltVersion = '1.34';
+/** The programs that are built from go.mod for every version of Kubernetes. */
+const helpers = ['etcd', 'kwok'] as const;
 
-/** Returns a prebuilt Kubernetes version if using it avoids a long build. Otherwise, returns undefined. */
-export async function quickVersion(): Promise<string | undefined> {
-  if (process.env['KUBERNETES_VERSION']) return undefined;
-  return (await needsBuild()) && (await isReady()) ? readyVersion : undefined;
+/** The version of Kubernetes that the user has chosen, such as `1.37`. */
+const chosenVersion = (): string | undefined => process.env['KUBERNETES_VERSION'] || undefined;
+
+async function isPrebuilt(version = prebuiltVersion): Promise<boolean> {
+  return version === prebuiltVersion && process.platform === 'linux' && (await findInstaller()) !== undefined;
 }
 
-async function isReady(): Promise<boolean> {
-  return process.platform === 'linux' && (await findInstaller()) !== undefined;
-}
-
-async function readyBinaries(log: Log): Promise<Omit<Binaries, 'etcd' | 'kwok'>> {
-  const server = await condaForge('kubernetes-server', readyVersion, log);
-  const client = await condaForge('kubernetes-client', readyVersion, log);
+async function prebuiltBinaries(log: Log): Promise<Omit<Binaries, 'etcd' | 'kwok'>> {
+  const server = await condaForge('kubernetes-server', prebuiltVersion, log);
+  const client = await condaForge('kubernetes-client', prebuiltVersion, log);
   const program = (folder: string, name: keyof Binaries): string => join(folder, 'bin', files[name]);
   return {
     apiServer: program(server, 'apiServer'),
@@ -257,22 +251,33 @@ async function readyBinaries(log: Log): Promise<Omit<Binaries, 'etcd' | 'kwok'>>
   };
 }
 
-/** Builds the control plane of another release. The first build takes about 5 minutes. etcd, kubectl and KWOK still come from go.mod. */
-async function otherRelease(release: string, log: Log): Promise<Partial<Binaries>> {
+/** Builds programs of a release other than the one in go.mod. */
+async function otherRelease(
+  release: string,
+  needed: readonly (keyof Binaries)[],
+  log: Log,
+): Promise<Partial<Binaries>> {
   const folder = join(cacheFolder, 'cluster', `v${release}`);
-  const paths = controlPlane.map((name) => join(folder, files[name] + executable));
+  const paths = needed.map((name) => join(folder, files[name] + executable));
   if (!(await Promise.all(paths.map(isExecutable))).every(Boolean)) {
-    log(`Building Kubernetes ${release} (about 5 minutes on two cores)…`);
+    log(`Building Kubernetes ${release} (6 to 10 minutes on two cores)…`);
     await mkdir(folder, { recursive: true });
     await writeFile(join(folder, 'go.mod'), await moduleOf(release));
     await goBuild({
       folder,
-      args: ['-mod=mod', '-ldflags', linkerFlags(release), '-o', folder + sep, 'tool'],
+      args: [
+        '-mod=mod',
+        '-ldflags',
+        linkerFlags(release),
+        '-o',
+        folder + sep,
+        ...needed.map((name) => packages[name]),
+      ],
       what: `Kubernetes ${release}`,
       log,
     });
   }
-  return Object.fromEntries(controlPlane.map((name, i) => [name, paths[i]]));
+  return Object.fromEntries(needed.map((name, i) => [name, paths[i]]));
 }
 
 /**
@@ -304,17 +309,27 @@ export function releaseOf(version: string): string {
   });
 }
 
-/** Returns the binaries for a Kubernetes version such as `1.34`. Defaults to the version in go.mod. Only a real node needs the kubelet. */
-export async function ensureBinaries(log: Log, kubelet = false, version?: string): Promise<Binaries> {
-  if (version === readyVersion && (await isReady())) {
-    const [ready, own] = [readyBinaries(log), ownBinaries(log, notReady)];
+/**
+ * Returns the binaries for a Kubernetes version such as `1.34`. The default is `KUBERNETES_VERSION`, or else the prebuilt version if it can
+ * be installed, or else the version in go.mod. Only a real node needs the kubelet.
+ */
+export async function ensureBinaries(
+  log: Log,
+  kubelet = false,
+  version = chosenVersion(),
+): Promise<Binaries> {
+  if (await isPrebuilt(version)) {
     // Let the build finish even if the installation fails, because every Kubernetes version needs etcd and KWOK.
-    await Promise.allSettled([ready, own]);
-    return { ...(await own), ...(await ready) };
+    const [prebuilt, own] = await Promise.allSettled([prebuiltBinaries(log), ownBinaries(log, helpers)]);
+    if (own.status === 'rejected') throw own.reason as Error;
+    if (prebuilt.status === 'fulfilled') return { ...own.value, ...prebuilt.value };
+    if (!(prebuilt.reason instanceof UserError)) throw prebuilt.reason as Error;
+    log(prebuilt.reason.message);
   }
-  const own = await ownBinaries(log, kubelet ? names : withoutKubelet);
+  const needed = [...controlPlane, 'kubectl', ...(kubelet ? (['kubelet'] as const) : [])] as const;
   const release = version === undefined ? ownRelease : releaseOf(version);
-  return release === ownRelease ? own : { ...own, ...(await otherRelease(release, log)) };
+  if (release === ownRelease) return ownBinaries(log, [...helpers, ...needed]);
+  return { ...(await ownBinaries(log, helpers)), ...(await otherRelease(release, needed, log)) };
 }
 
 /**
@@ -327,9 +342,9 @@ async function ownBinaries(log: Log, needed: readonly (keyof Binaries)[]): Promi
   return found;
 }
 
-/** Returns whether something must be built before a cluster with this version can start. */
-export async function needsBuild(version?: string): Promise<boolean> {
-  const needed = version === readyVersion && (await isReady()) ? notReady : withoutKubelet;
+/** Returns whether programs in go.mod must be built before a cluster can start. */
+export async function needsBuild(): Promise<boolean> {
+  const needed = (await isPrebuilt(chosenVersion())) ? helpers : ([...helpers, ...controlPlane] as const);
   return (await findBinaries(needed)).missing.length > 0;
 }
 

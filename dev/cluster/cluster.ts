@@ -37,7 +37,7 @@ export interface ClusterOptions {
   readonly databases?: boolean;
   /** Whether to add a node `real-1` that runs real containers. Requires root on Linux: see `realNodeSupport`. */
   readonly realNode?: boolean;
-  /** The Kubernetes version, such as `1.34`. Defaults to `KUBERNETES_VERSION` or the version in go.mod. */
+  /** The Kubernetes version, such as `1.34`. For the default, see `ensureBinaries`. */
   readonly kubernetes?: string;
   readonly apiServerFlags?: readonly string[];
   /** Receives progress messages. By default, they are written to standard error. */
@@ -322,8 +322,7 @@ async function launch(
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const log = options.log ?? toStandardError;
-  const { kubernetes = process.env['KUBERNETES_VERSION'] } = options;
-  const binaries = await ensureBinaries(log, options.realNode, kubernetes);
+  const binaries = await ensureBinaries(log, options.realNode, options.kubernetes);
   const realNode = options.realNode ? { realNode: await prepareRealNode(log) } : {};
   const mongo = options.databases ? { mongo: await ensureMongo(log) } : {};
   for (const dir of await cleanUp()) log(`Removed files of an earlier run: ${dir}`);

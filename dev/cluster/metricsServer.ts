@@ -8,8 +8,8 @@ import type { Cluster } from './cluster.ts';
 import { buildKey, cacheFolder, clusterSource } from './paths.ts';
 import { freePorts } from './processes.ts';
 
-/** Returns the path of metrics-server. Builds it on first use, mostly from packages that are already compiled for the control plane. */
-async function ensureMetricsServer(log: Log): Promise<string> {
+/** Returns the path of metrics-server. Builds it on first use, which takes about 3 minutes. */
+export async function ensureMetricsServer(log: Log): Promise<string> {
   const source = join(clusterSource, 'metrics-server');
   // CI caches this folder.
   const folder = join(

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { UserError } from '../../src/base/errors.ts';
-import { ensureBinaries, quickVersion, type Log } from '../cluster/binaries.ts';
+import { ensureBinaries } from '../cluster/binaries.ts';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import { hasMongo } from '../cluster/mongo.ts';
@@ -43,9 +43,9 @@ export async function startDemoCluster(
   };
   const ready = begin
     .then(async () => {
-      const [version, databases] = await Promise.all([prepareKubernetes(log), hasMongo(log)]);
+      const [databases] = await Promise.all([hasMongo(log), ensureBinaries(log, options.realNode)]);
       log('Starting the demo cluster…');
-      return startCluster({ ...options, ...version, databases, log });
+      return startCluster({ ...options, databases, log });
     })
     .then(
       async (cluster) => {
@@ -66,20 +66,6 @@ export async function startDemoCluster(
   // Prevents an unhandled rejection if the start fails before the caller waits for the cluster.
   ready.catch(() => undefined);
   return { kubeconfig, ready };
-}
-
-/** Installs Kubernetes from conda-forge if that saves time. Returns the installed version, or `{}` to use the default version. */
-async function prepareKubernetes(log: Log): Promise<Pick<ClusterOptions, 'kubernetes'>> {
-  const kubernetes = await quickVersion();
-  if (kubernetes === undefined) return {};
-  try {
-    await ensureBinaries(log, false, kubernetes);
-    return { kubernetes };
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    log(error.message);
-    return {};
-  }
 }
 
 function kubeconfigFor(server: string): object {

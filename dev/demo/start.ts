@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { UserError } from '../../src/base/errors.ts';
-import { needsBuild, quickVersion } from '../cluster/binaries.ts';
+import { needsBuild } from '../cluster/binaries.ts';
 import { realNodePackages } from '../cluster/realNode/support.ts';
 import { hostSupport, installHost, linkExtension, profile, startServer } from '../vscode/host.ts';
 import { endChildren, runChild, runNode } from '../../scripts/lib/child.ts';
@@ -37,7 +37,7 @@ async function startDemo(temp: string, opened: Promise<unknown>): Promise<DemoCl
   const realNode = values['real-node'];
   if (realNode && process.platform === 'linux') await ensurePackages(realNodePackages);
   const options = { nodes: Number(values.nodes), realNode };
-  if (!(await needsBuild(await quickVersion()))) return startDemoCluster(temp, options);
+  if (!(await needsBuild())) return startDemoCluster(temp, options);
   fasterCluster().forEach(say);
   // Open the window first, because a build would delay it.
   return startDemoCluster(temp, options, opened);

@@ -3,57 +3,67 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { runNode } from './child.ts';
 import type { Counted } from './countReporter.ts';
-import { slowestFirst, tookSeconds } from './durations.ts';
-import { type Counts, type Outcome, skip, sum } from './outcome.ts';
+import { type Counts, type Outcome, sum } from './outcome.ts';
 import type { Output } from './output.ts';
 import { root } from './paths.ts';
 
-/** The time limit for a test file, in ms. A file that exceeds it counts as failed. */
-const limit = 8 * 60_000;
+/** The time limit for a test, in ms. */
+const testLimit = (process.env['KUBESETS_LONG'] ? 12 : 6) * 60_000;
 
-/** The default time limit for a test, in ms. */
-const testLimit = 6 * 60_000;
+/** The time limit for a process, in ms. A process that exceeds it counts as failed. */
+const limit = testLimit + 2 * 60_000;
 
 export interface NodeTestOptions {
   readonly grep?: string | undefined;
-  /**
-   * One environment for each parallel process. Each process runs one file at a time. With `one process`, a single process runs all files,
-   * which is faster for short tests.
-   */
-  readonly slots: readonly NodeJS.ProcessEnv[] | 'one process';
+  /** One function for each process that may run in parallel. It is called once, before the first file, and returns the environment. */
+  readonly lanes: readonly (() => Promise<NodeJS.ProcessEnv>)[];
+  /** If true, each lane runs a fixed share of the files in one process, which is faster for short tests. */
+  readonly shareProcess?: boolean;
+  /** Runs a process when the machine has room for it. */
+  readonly job: <T>(run: () => Promise<T>) => Promise<T>;
   readonly output: Output;
-  /** Receives a line for each completed file. */
-  readonly progress?: (line: string) => void;
+  /** Receives a line for each completed process. */
+  readonly progress: (line: string) => void;
 }
 
-/** Runs test files. Paths are relative to the repository root. */
+/** Runs test files in the given order. Paths are relative to the repository root. */
 export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Outcome> {
-  if (files.length === 0) return skip('it has no tests.', 'Write one.');
-  const { slots } = options;
-  if (slots === 'one process') {
-    return { is: 'ran', counts: await runFiles(['--test', '--test-isolation=none', ...files], {}, options) };
-  }
-  const waiting = slowestFirst(files);
+  const { lanes, job, progress } = options;
+  const waiting = options.shareProcess
+    ? lanes.map((_, lane) => ({
+        name: `part ${lane + 1}`,
+        args: [
+          join(import.meta.dirname, 'oneProcess.ts'),
+          ...files.filter((_, i) => i % lanes.length === lane),
+        ],
+      }))
+    : files.map((file) => ({ name: basename(file), args: [file] }));
+  const total = waiting.length;
   const counts: Counts[] = [];
-  const work = async (env: NodeJS.ProcessEnv): Promise<void> => {
-    for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
+  const work = async (prepare: () => Promise<NodeJS.ProcessEnv>): Promise<void> => {
+    let env: NodeJS.ProcessEnv | undefined;
+    const runNext = async (): Promise<void> => {
+      const next = waiting.shift();
+      if (!next) return;
+      env ??= await prepare();
       const began = performance.now();
-      const made = await runFiles([file], env, options);
+      const made = await runProcess(next.name, next.args, env, options);
       counts.push(made);
-      const seconds = (performance.now() - began) / 1000;
-      if (made.failed === 0 && !options.grep) tookSeconds(file, seconds);
+      const seconds = ((performance.now() - began) / 1000).toFixed(1);
       const result = made.failed > 0 ? `${made.failed} FAILED` : `${made.passed} passed`;
-      options.progress?.(
-        `${basename(file)}: ${result}, ${seconds.toFixed(1)} s (file ${counts.length} of ${files.length})`,
-      );
-    }
+      progress(`${next.name}: ${result}, ${seconds} s (${counts.length} of ${total})`);
+    };
+    while (waiting.length > 0) await job(runNext);
   };
-  await Promise.all(slots.map(work));
+  // Wait for all lanes, even if one of them can't be prepared.
+  for (const lane of await Promise.allSettled(lanes.map(work)))
+    if (lane.status === 'rejected') throw lane.reason as Error;
   return { is: 'ran', counts: sum(counts) };
 }
 
-/** Runs test files in one process. Omit `--test` for a single file, so that the output is complete when the process exits. */
-async function runFiles(
+/** Runs a script with tests. Omits `--test`, so that the output is complete when the process exits. */
+async function runProcess(
+  name: string,
   what: readonly string[],
   env: NodeJS.ProcessEnv,
   options: NodeTestOptions,
@@ -71,8 +81,7 @@ async function runFiles(
       ...(options.grep ? [`--test-name-pattern=${options.grep}`] : []),
       ...what,
     ],
-    // A single process runs all unit tests, so it needs more time.
-    { cwd: root, env, limit: options.slots === 'one process' ? 4 * limit : limit, output: options.output },
+    { cwd: root, env, limit, output: options.output },
   );
   const text = await readFile(counts, 'utf8').catch(() => '');
   await rm(temp, { recursive: true, force: true });
@@ -82,7 +91,7 @@ async function runFiles(
       .filter(Boolean)
       .map((line) => JSON.parse(line) as Counted),
     code,
-    what.at(-1) ?? '',
+    name,
     options.output,
   );
 }

@@ -27,6 +27,7 @@ export type Outcome =
 export interface LayerResult {
   readonly name: string;
   readonly outcome: Outcome;
+  /** The time from the start of the run to the end of the layer. */
   readonly seconds: number;
 }
 
@@ -52,7 +53,7 @@ export function summary(
   results: readonly LayerResult[],
   mandatory: boolean,
 ): { readonly text: string; readonly code: number } {
-  const rows = [['layer', 'passed', 'failed', 'skipped', 'time'], ...results.map(cells)];
+  const rows = [['layer', 'passed', 'failed', 'skipped', 'done after'], ...results.map(cells)];
   const widths = rows[0]?.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0))) ?? [];
   const table = rows.map((row) =>
     row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0))).join('  '),

@@ -1,6 +1,7 @@
 import { UserError } from '../../src/base/errors.ts';
 import { type Cluster, prepareRealNode, startCluster } from '../../dev/cluster/cluster.ts';
 import { ensureBinaries } from '../../dev/cluster/binaries.ts';
+import { ensureMetricsServer } from '../../dev/cluster/metricsServer.ts';
 import { hasMongo } from '../../dev/cluster/mongo.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { findHost } from '../../test/integration/run.ts';
@@ -35,9 +36,19 @@ export function begin<T>(make: () => Promise<T>): () => Promise<T> {
   };
 }
 
-/** Builds the control plane and the kubelet in advance. Otherwise, tests would time out while they wait for the build. */
-export function prepareBinaries(log: (line: string) => void): Promise<Need<unknown>> {
-  return need(() => ensureBinaries(log, true));
+/** Installs or builds Kubernetes in advance. Otherwise, tests would time out while they wait for it. */
+export function prepareBinaries(
+  log: (line: string) => void,
+  extras: { readonly kubelet: boolean; readonly metricsServer: boolean },
+): Promise<Need<void>> {
+  if (process.platform === 'win32') {
+    const why = "The Kubernetes API server doesn't run on Windows.";
+    return Promise.resolve({ is: 'missing', why, remedy: 'Run this layer on Linux or macOS, or in WSL.' });
+  }
+  return need(async () => {
+    await ensureBinaries(log, extras.kubelet);
+    if (extras.metricsServer) await ensureMetricsServer(log);
+  });
 }
 
 /** Builds the database images for the real node. If this machine can't run a real node, installs MongoDB instead. */
@@ -45,20 +56,11 @@ export function prepareDatabases(log: (line: string) => void): Promise<Need<unkn
   return need(async () => ((await realNodeSupport()).ok ? prepareRealNode(log) : hasMongo(log)));
 }
 
-/** Starts a cluster that stops with this process. Builds missing binaries first. */
-export function prepareCluster(
-  log: (line: string) => void,
-  { nodes = 4, databases = true }: { readonly nodes?: number; readonly databases?: boolean } = {},
-): Promise<Need<Cluster>> {
-  if (process.platform === 'win32') {
-    const why = "The Kubernetes API server doesn't run on Windows.";
-    return Promise.resolve({ is: 'missing', why, remedy: 'Run this layer on Linux or macOS, or in WSL.' });
-  }
-  return need(async () => {
-    const cluster = await startCluster({ nodes, databases: databases && (await hasMongo(log)), log });
-    atEnd(() => cluster.stop());
-    return cluster;
-  });
+/** Starts a cluster that stops with this process at the latest. */
+export async function startTestCluster(log: (line: string) => void, databases: boolean): Promise<Cluster> {
+  const cluster = await startCluster({ databases: databases && (await hasMongo(log)), log });
+  atEnd(() => cluster.stop());
+  return cluster;
 }
 
 /** Finds a browser, or tries to install Chromium. The installation works only as root on Debian or Ubuntu. */

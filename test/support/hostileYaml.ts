@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { type Arbitrary, fc } from './fastCheck.ts';
 
 // Inputs that slow down code that uses backtracking regular expressions or repeated searches. `n` is the input length.
 
@@ -53,7 +53,7 @@ export interface Hostile {
 }
 
 /** Short texts to repeat in a manifest. */
-export const hostile: fc.Arbitrary<Hostile> = fc.record({
+export const hostile: Arbitrary<Hostile> = fc.record({
   place: fc.constantFrom(...Object.keys(places)),
   piece: fc
     .array(fc.constantFrom(...pieces, '\n  '), { minLength: 1, maxLength: 3 })

@@ -1,5 +1,6 @@
-import fc from 'fast-check';
 import { applyEdits, type TextEdit } from '../../src/base/text.ts';
+import { type Arbitrary, fc } from './fastCheck.ts';
+import { rounds } from './seed.ts';
 
 // Generates random YAML files (manifests and jumbled syntax) and random edits to those files.
 
@@ -56,7 +57,7 @@ const piece = fc.oneof(
 const separator = fc.constantFrom('---\n', '---\r\n', '\n---\n', '--- # c\n', '...\n---\n', '# c\n---\n', '');
 
 /** Returns a file with a few documents, most of them manifests. */
-export const yamlText: fc.Arbitrary<string> = fc
+export const yamlText: Arbitrary<string> = fc
   .array(
     fc.tuple(
       fc.oneof(
@@ -78,7 +79,7 @@ export interface RandomEdit {
   readonly undone: boolean;
 }
 
-export const yamlEdit: fc.Arbitrary<RandomEdit> = fc.record({
+export const yamlEdit: Arbitrary<RandomEdit> = fc.record({
   at: fc.double({ min: 0, max: 1, noNaN: true }),
   length: fc.oneof(
     { weight: 6, arbitrary: fc.constantFrom(0, 0, 1, 2) },
@@ -115,12 +116,11 @@ export function* versions(start: string, edits: readonly RandomEdit[]): Generato
 }
 
 /**
- * Returns the number of runs for a property test, and the edits per run (`each`). The total is 100,000 edits in CI and 5,000 elsewhere,
- * unless `KUBESETS_EDITS` is set. Expensive tests pass `share` to run a fraction of the total.
+ * Returns the number of runs for a property test, and the edits per run (`each`). The total is 5,000 edits, or 100,000 in a long run.
+ * Expensive tests pass `share` to run a fraction of the total.
  */
 export function amount(share = 1): { readonly numRuns: number; readonly each: number } {
   const each = 50;
-  const usual = process.env['CI'] === 'true' ? 100_000 : 5_000;
-  const edits = Number(process.env['KUBESETS_EDITS'] ?? usual);
+  const edits = rounds(5_000, 100_000);
   return { numRuns: Math.max(1, Math.round((edits * share) / each)), each };
 }

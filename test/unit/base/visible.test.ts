@@ -20,12 +20,6 @@ test('replaces control and bidirectional characters, and joins lines', () => {
   assert.equal(visible('  indented'), '  indented');
 });
 
-test('takes linear time for a long run of spaces', () => {
-  const began = performance.now();
-  visible(' '.repeat(1_000_000));
-  assert.ok(performance.now() - began < 500);
-});
-
 test('shortens text that is too long for a dialog', () => {
   assert.equal(visibleLine('x'.repeat(1_000)), 'x'.repeat(1_000));
   assert.equal(visibleLine('x'.repeat(100_000)), `${'x'.repeat(1_000)}…`);

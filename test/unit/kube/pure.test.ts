@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { UserError } from '../../../src/base/errors.ts';
 import { applyCauses, isDecodingFailure } from '../../../src/operations/apply/applyCauses.worker.ts';
 import { deleteOrder } from '../../../src/operations/delete/deleteOrder.ts';
@@ -8,6 +7,7 @@ import { LineSplitter } from '../../../src/kube/api/lines.ts';
 import { oidcToken } from '../../../src/kube/auth/oidc.ts';
 import { proxyFor } from '../../../src/kube/http/proxy.ts';
 import { fromResponse } from '../../../src/kube/http/serverErrors.ts';
+import { fc } from '../../support/fastCheck.ts';
 
 test('splits lines correctly wherever a chunk ends', () => {
   fc.assert(

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakePlace, leaving, pod, ready, until } from './support.ts';
+import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 // Tests a port forward with random sequences of events. Pods are deleted, are replaced or become unready. Clients connect and disconnect.
 // The API server rejects requests. The sockets are real, but the clock is fake.
@@ -30,7 +31,7 @@ type Step =
   | { readonly do: 'hangUp' | 'reset' | 'cut'; readonly which: number }
   | { readonly do: 'pass'; readonly ms: number };
 
-const steps: fc.Arbitrary<Step[]> = fc.array(
+const steps: Arbitrary<Step[]> = fc.array(
   fc.oneof(
     { weight: 4, arbitrary: fc.record({ do: fc.constantFrom('leave', 'go', 'come', 'swap', 'unready') }) },
     { weight: 5, arbitrary: fc.record({ do: fc.constantFrom('connect', 'speak') }) },
@@ -174,8 +175,7 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
       }
     }),
     {
-      numRuns: Number(process.env['FORWARD_RUNS'] ?? 60),
-      seed: Number(process.env['FORWARD_SEED'] ?? 20261123),
+      numRuns: rounds(60),
     },
   );
 });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { UserError } from '../../../../src/base/errors.ts';
 import { followLog, type LogOptions } from '../../../../src/features/logs/followLog.worker.ts';
@@ -9,6 +8,8 @@ import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.
 import { FakeClock } from '../forward/fakeClock.ts';
 import { FakeLog } from './fakeLog.ts';
 import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 const pod = { context: '', namespace: 'n', name: 'web-0', uid: 'u' };
 
@@ -92,7 +93,7 @@ test('never loses or repeats a line after a broken connection', async () => {
       await until('the end is shown', () => followed.lines().at(-1) === 'the end');
       assert.deepEqual(followed.lines(), log.texts);
     }),
-    { numRuns: 50 },
+    { numRuns: rounds(50) },
   );
 });
 

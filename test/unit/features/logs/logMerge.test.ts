@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { LogLine } from '../../../../src/features/logs/logLines.ts';
 import { LogMerge, type MergeSource } from '../../../../src/features/logs/logMerge.worker.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 function merge(deliver: () => Promise<void> = () => Promise.resolve()) {
   const clock = new FakeClock();
@@ -124,7 +125,7 @@ test('delivers each line once and keeps the order of each log', async () => {
         assert.deepEqual(of(texts()), of(steps.map((one, i) => `${one.source}:${i}`)));
       }
     }),
-    { numRuns: 30 },
+    { numRuns: rounds(30) },
   );
 });
 

@@ -38,7 +38,7 @@ class Cluster {
   }
 
   put(resource: ResourceName, object: WatchedObject): void {
-    const meta = { ...object.meta, resourceVersion: String(Math.random()) };
+    const meta = { ...object.meta, resourceVersion: crypto.randomUUID() };
     this.store.apply(resource, resource, { type: 'put', object: { ...object, meta } });
   }
 
@@ -49,7 +49,7 @@ class Cluster {
 
 const ZONE = 'topology.kubernetes.io/zone';
 const zone = (name: string): { labels: Record<string, string> } => ({
-  labels: { [ZONE]: name, 'kubernetes.io/hostname': Math.random().toString() },
+  labels: { [ZONE]: name, 'kubernetes.io/hostname': crypto.randomUUID() },
 });
 const shown = (tiles: readonly Tile[] = []): string[] =>
   tiles.map((tile) => `${tile.group ?? '-'}/${tile.name}: ${tile.state}, ${tileText(tile)}`);

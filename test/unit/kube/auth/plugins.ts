@@ -1,15 +1,15 @@
-import { existsSync } from 'node:fs';
-import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { existsSync, rmSync } from 'node:fs';
+import { chmod, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after } from 'node:test';
 import type { ExecEntry } from '../../../../src/kube/auth/types.ts';
 
 // Test plugins are shell scripts.
 export const posix = { skip: process.platform === 'win32' ? 'needs a POSIX shell' : false };
 
 export const folder = await mkdtemp(join(tmpdir(), 'kubesets-credentials-'));
-after(() => rm(folder, { recursive: true }));
+// Several test files in one process can share this folder.
+process.once('exit', () => rmSync(folder, { recursive: true }));
 
 let count = 0;
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import type { TextRange } from '../../../../src/base/text.ts';
 import type { Completion } from '../../../../src/manifests/language/completion.ts';
 import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
@@ -10,6 +9,8 @@ import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
 import { enums } from '../../../../src/manifests/schema/enums.ts';
 import { typedOf } from '../../../../src/manifests/schema/typed.ts';
 import { accepted, completeAt, parsed, scaffolds } from './support.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 const all = scaffolds();
 
@@ -130,7 +131,7 @@ test('never throws in incomplete documents', async () => {
       const hover = hoverAt(parsed(text), offset, docs);
       if (hover) assert.ok(hover.range.start >= 0 && hover.range.end <= text.length);
     }),
-    { numRuns: 1500 },
+    { numRuns: rounds(500, 5000) },
   );
 });
 

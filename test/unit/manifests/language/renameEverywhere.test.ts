@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { UserError } from '../../../../src/base/errors.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import { rename } from '../../../../src/manifests/language/rename.ts';
@@ -12,6 +11,8 @@ import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import { Names } from '../../../../src/manifests/workspace/names.ts';
 import { placeOf } from '../../../../src/manifests/workspace/occurrence.ts';
 import { allAnswers } from '../../../support/answers.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 const uri = 'file:///shop/set.yaml';
 const fixtures = new URL('../../../fixtures/manifests/', import.meta.url);
@@ -73,7 +74,7 @@ describe('names in scaffolds and invalid manifests', () => {
           if (!occurrence.kind.endsWith('Key'))
             assert.deepEqual(codesOf(after), codesOf(text), `${occurrence.kind} ${occurrence.name}`);
         }),
-        { numRuns: 6 },
+        { numRuns: rounds(1, 12) },
       );
     });
   }

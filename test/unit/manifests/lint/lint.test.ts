@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { readRuleDocs } from '../../../../scripts/lib/ruleDocs.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import type { LintOptions } from '../../../../src/manifests/lint/lint.ts';
 import type { Finding } from '../../../../src/manifests/lint/rule.ts';
 import { serviceExample, setExample } from '../../../support/examples.ts';
 import { find as findAll, fixesOf } from './support.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 const ruleDocs = readRuleDocs();
 
@@ -242,7 +243,6 @@ test("doesn't throw for incomplete manifests, or offer fixes that cause syntax e
         }
       }
     }),
-    // The seed is fixed to make the test reproducible. KUBESETS_SEED sets another one.
-    { numRuns: 700, seed: Number(process.env['KUBESETS_SEED'] ?? 20_261_123) },
+    { numRuns: rounds(200, 3000) },
   );
 });

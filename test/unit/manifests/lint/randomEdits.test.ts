@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
 import { lint } from '../../../../src/manifests/lint/lint.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import { LintCache } from '../../../../src/manifests/lint/cache.ts';
 import type { Finding } from '../../../../src/manifests/lint/rule.ts';
 import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
 import { amount, versions, yamlEdit, yamlText } from '../../../support/randomYaml.ts';
+import { fc } from '../../../support/fastCheck.ts';
 
 // Running all rules is slow, so use fewer rounds than the parser tests do.
 const { numRuns, each } = amount(0.3);

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { applyEdits } from '../../../../src/base/text.ts';
 import { spacesForTabs } from '../../../../src/manifests/lint/tabs.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { find, fixed, fixesOf } from './support.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 function converted(text: string): string | undefined {
   const edits = spacesForTabs(text, { start: 0, end: text.length });
@@ -63,7 +64,7 @@ describe('spacesForTabs', () => {
         assert.ok(after !== undefined);
         assert.deepEqual(parse(after).documents[0]?.root && js(after), js(text));
       }),
-      { numRuns: 200 },
+      { numRuns: rounds(200) },
     );
   });
 });

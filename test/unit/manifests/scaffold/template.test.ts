@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import {
   documents,
   pieces,
@@ -10,6 +9,7 @@ import {
   type Piece,
 } from '../../../../src/manifests/scaffold/template.ts';
 import { expandSnippet } from '../../../support/expandSnippet.ts';
+import { fc } from '../../../support/fastCheck.ts';
 
 describe('template', () => {
   it('creates a text and a snippet', () => {

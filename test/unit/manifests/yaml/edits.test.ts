@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { applyEdits, type TextEdit } from '../../../../src/base/text.ts';
 import * as edits from '../../../../src/manifests/yaml/edits.ts';
 import {
@@ -13,6 +12,8 @@ import {
   type MapNode,
 } from '../../../../src/manifests/yaml/nodes.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
+import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 function root(text: string): MapNode {
   const node = parse(text).documents[0]?.root;
@@ -224,7 +225,7 @@ const word = fc.oneof(
   ),
   fc.string({ maxLength: 6 }),
 );
-const json: fc.Arbitrary<Json> = fc.letrec<{ any: Json; map: Json; list: Json }>((tie) => ({
+const json: Arbitrary<Json> = fc.letrec<{ any: Json; map: Json; list: Json }>((tie) => ({
   any: fc.oneof({ depthSize: 'small' }, word, fc.integer(), fc.boolean(), tie('map'), tie('list')),
   map: fc.dictionary(fc.constantFrom('k', 'l', 'm', 'name', 'a.b/c'), tie('any'), {
     maxKeys: 3,
@@ -264,7 +265,7 @@ test('inserts a value that can be read back, and changes nothing else', () => {
       const expected = toJs(root(text)) as Record<string, Record<string, Json> | null>;
       assert.deepEqual(toJs(root(after)), { ...expected, [key]: { ...expected[key], new: value } }, after);
     }),
-    { numRuns: 2000 },
+    { numRuns: rounds(2000) },
   );
 });
 
@@ -288,7 +289,7 @@ test('sets a scalar that can be read back', () => {
       const found = scalarAt(read, 'a') ?? scalarAt(read, 'a', 'b') ?? scalarAt(read, 'a', 0);
       assert.deepEqual(found?.value, value, after);
     }),
-    { numRuns: 2000 },
+    { numRuns: rounds(2000) },
   );
 });
 
@@ -314,6 +315,6 @@ test('removes a key and nothing else', () => {
         assert.deepEqual(toJs(at(root(after), ...path) as never), rest, after);
       },
     ),
-    { numRuns: 1000 },
+    { numRuns: rounds(1000) },
   );
 });

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { at, pathOf, toJs, walk } from '../../../../src/manifests/yaml/nodes.ts';
 import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 const js = (manifest: Manifest): unknown[] => manifest.documents.map((d) => d.root && toJs(d.root));
 
@@ -255,7 +256,7 @@ test('never throws, and returns only ranges in the document', () => {
         if (document.root) toJs(document.root);
       }
     }),
-    { numRuns: 1000 },
+    { numRuns: rounds(1000) },
   );
 });
 
@@ -271,6 +272,6 @@ test('returns nested ranges for nested nodes', () => {
         }
       }
     }),
-    { numRuns: 1000 },
+    { numRuns: rounds(1000) },
   );
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import fc from 'fast-check';
 import type { TextRange } from '../../../../src/base/text.ts';
 import { walk, type YamlNode } from '../../../../src/manifests/yaml/nodes.ts';
 import { parse, type Manifest, type ManifestDocument } from '../../../../src/manifests/yaml/parse.ts';
 import { amount, edited, versions, yamlEdit, yamlText } from '../../../support/randomYaml.ts';
+import { fc } from '../../../support/fastCheck.ts';
 
 const { numRuns, each } = amount();
 

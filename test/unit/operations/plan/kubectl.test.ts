@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { homedir } from 'node:os';
-import { beforeEach, test } from 'node:test';
+import { afterEach, test } from 'node:test';
 import { env } from '../../../support/fakeVscode.ts';
 
 const { kubectlText, quoteForPosix, quoteForPowerShell } =
@@ -9,7 +9,7 @@ const { kubectlText, quoteForPosix, quoteForPowerShell } =
 
 const hostile = ["it's", '$(id)', '`id`', 'a b', '"', '\\', '*', '~', '', 'ü;|&<>', 'a\nb', '‘x’', '!!'];
 
-beforeEach(() => {
+afterEach(() => {
   env.shell = '/bin/bash';
 });
 

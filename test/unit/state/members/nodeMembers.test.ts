@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
 import { MEMBER_ORDER, nodeMembers, type NodeMembers } from '../../../../src/state/members/nodeMembers.ts';
 import type { DaemonSet, Node, Pod, Warning } from '../../../../src/state/objects/objects.ts';
 import { placementOn } from '../../../../src/state/members/placement.ts';
 import { NOW, daemonSet, node, pod, warning, warningsOf } from '../support.ts';
+import { fc } from '../../../support/fastCheck.ts';
 
 function read(
   set: DaemonSet,
@@ -148,7 +148,6 @@ describe('coverage', () => {
           assert.equal(p.pod === undefined, p.state === 'excluded' || p.state === 'missing');
         }
       }),
-      { seed: 2 },
     );
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
 import { claimName, parseOrdinal, podName } from '../../../../src/state/objects/names.ts';
 import type { Claim, Pod, StatefulSet, Warning } from '../../../../src/state/objects/objects.ts';
 import { ordinalMembers, type OrdinalMembers } from '../../../../src/state/members/ordinalMembers.ts';
 import { causeText } from '../../../../src/state/causes/causeText.ts';
 import { NOW, ago, claim, node, pod, statefulSet, warning, warningsOf } from '../support.ts';
+import { fc } from '../../../support/fastCheck.ts';
 
 const TEMPLATES = { volumeClaimTemplates: [{ metadata: { name: 'data' } }] };
 
@@ -269,7 +269,6 @@ describe('slots', () => {
           }
         },
       ),
-      { seed: 1 },
     );
   });
 });

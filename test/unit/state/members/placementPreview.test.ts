@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { placementPreview, typedPlacement } from '../../../../src/state/members/placementPreview.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
+import { fc } from '../../../support/fastCheck.ts';
 
 const node = (i: number, labels: Record<string, string> = {}): ReturnType<typeof trimNode> =>
   trimNode({ metadata: { name: `n${i}`, uid: `u${i}`, labels: { hostname: `n${i}`, ...labels } }, spec: {} });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { compareNames } from '../../../../src/state/objects/names.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds } from '../../../support/seed.ts';
 
 const names = fc.stringMatching(/^[ab019.-]{0,6}$/);
 
@@ -13,7 +14,7 @@ test('sorts names without leading zeros like a numeric collator', () => {
       const pair = [`${prefix}x${a}`, `${prefix}x${b}`] as const;
       assert.equal(Math.sign(compareNames(...pair)), collator.compare(...pair));
     }),
-    { numRuns: 2_000 },
+    { numRuns: rounds(2_000) },
   );
 });
 

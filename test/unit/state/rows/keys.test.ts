@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { formatKey, parseKey, type RowKey } from '../../../../src/state/rows/keys.ts';
 import { WORST_FIRST } from '../../../../src/state/rows/rows.ts';
+import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
 
 const text = fc.oneof(fc.string(), fc.constantFrom('a/b', '', '%2F', 'kind@cluster', 'Ünïcode ☃'));
 
-const anyKey: fc.Arbitrary<RowKey> = fc.oneof(
+const anyKey: Arbitrary<RowKey> = fc.oneof(
   fc.record({
     kind: fc.constantFrom('namespace' as const, 'retained' as const, 'node' as const),
     context: text,
@@ -35,10 +35,7 @@ const anyKey: fc.Arbitrary<RowKey> = fc.oneof(
 );
 
 test('formatted keys can be parsed, whatever names they contain', () => {
-  fc.assert(
-    fc.property(anyKey, (key) => assert.deepEqual(parseKey(formatKey(key)), { ...key })),
-    { seed: 3 },
-  );
+  fc.assert(fc.property(anyKey, (key) => assert.deepEqual(parseKey(formatKey(key)), { ...key })));
 });
 
 test('formats different keys differently', () => {
@@ -47,7 +44,6 @@ test('formats different keys differently', () => {
       fc.pre(JSON.stringify(a) !== JSON.stringify(b));
       assert.notEqual(formatKey(a), formatKey(b));
     }),
-    { seed: 4 },
   );
 });
 

@@ -72,7 +72,7 @@ class Screen {
   put(resource: ResourceName, object: WatchedObject): void {
     this.store.apply(resource, resource, {
       type: 'put',
-      object: { ...object, meta: { ...object.meta, resourceVersion: String(Math.random()) } },
+      object: { ...object, meta: { ...object.meta, resourceVersion: crypto.randomUUID() } },
     });
   }
 

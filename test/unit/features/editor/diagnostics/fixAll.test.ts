@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
 import { applyEdits, type TextEdit } from '../../../../../src/base/text.ts';
 import { fixAll, preferredEdits } from '../../../../../src/features/editor/diagnostics/fixAll.ts';
 import type { Finding } from '../../../../../src/manifests/lint/rule.ts';
+import { fc } from '../../../../support/fastCheck.ts';
 
 /** A fake linter that replaces every `x` with a `y`, one at a time. */
 function nextFix(text: string): readonly TextEdit[] | undefined {

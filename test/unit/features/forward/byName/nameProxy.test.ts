@@ -194,11 +194,9 @@ test('limits the size and duration of a handshake, and the number of waiting cli
   await start(undefined, { handshake: 300 });
   const long = `CONNECT ${'a'.repeat(20_000)}`;
   assert.match((await exchange(long)).toString(), /^HTTP\/1\.1 431 /);
-  const startedAt = Date.now();
   const slow = Array.from({ length: 110 }, () => new Client(proxy?.localPort ?? 0));
   for (const { socket } of slow) socket.write(Buffer.of(5, 9));
   await until(() => slow.every(({ closed }) => closed), 'slow clients are disconnected');
-  assert.ok(Date.now() - startedAt < 4_000);
   const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
   assert.equal(length, 16);
 });

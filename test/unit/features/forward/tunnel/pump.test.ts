@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { systemClock } from '../../../../../src/base/timers.ts';
 import type { Carrier } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
@@ -6,6 +7,7 @@ import { Carriers } from '../../../../../src/features/forward/tunnel/carriers.wo
 import { ChannelCarrier } from '../../../../../src/features/forward/tunnel/channelCarrier.worker.ts';
 import { countingClock, type CountingClock } from '../../../../../src/features/forward/counting.worker.ts';
 import { Pump, type PumpOptions } from '../../../../../src/features/forward/tunnel/pump.worker.ts';
+import { FakeClock } from '../fakeClock.ts';
 import { FakeKubelet, type FakeStream, type Protocol } from '../fakeKubelet.ts';
 import { pod, socketPair, until, type Client } from '../support.ts';
 
@@ -142,16 +144,22 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
     if (protocol === 'channel')
       test('closes a half-closed connection if the pod is silent for too long', async () => {
         let halfClosed = 0;
+        const time = new FakeClock();
         const { pump, client, stream } = await start(undefined, {
+          clock: time,
           silence: 120,
           onHalfClose: () => halfClosed++,
         });
         client.socket.end();
         await until(() => halfClosed === 1, 'FIN seen');
-        const startedAt = Date.now();
-        setTimeout(() => stream.data('still here'), 80);
+        for (const expected of ['.', '..', '...']) {
+          time.advance(119);
+          stream.data('.');
+          await until(() => client.text === expected, "the pod's data restarts the limit");
+        }
+        time.advance(120);
         assert.deepEqual(await pump.done, { by: 'client' });
-        assert.ok(Date.now() - startedAt >= 190, "the pod's data restarts the limit");
+        assert.equal(time.pending, 0);
         await assertNothingLeft(pump, client);
       });
 
@@ -170,19 +178,25 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
     if (protocol === 'tunnel')
       test("forwards the client's FIN immediately, or after the silence limit if a response is pending", async () => {
         for (const responsePending of [false, true]) {
+          let halfClosed = false;
+          const time = new FakeClock();
           const { pump, client, stream } = await start(
             (opened) => opened.onData(() => responsePending || opened.data('!')),
-            {
-              silence: 150,
-            },
+            { clock: time, silence: 150, onHalfClose: () => (halfClosed = true) },
           );
           client.socket.write('?');
           await until(() => stream.received === 1 && (responsePending || client.bytes === 1), 'request');
-          const startedAt = performance.now();
           client.socket.end();
+          await until(() => halfClosed, 'FIN seen');
+          if (responsePending) {
+            time.advance(149);
+            // The tunnel keeps the order, so a FIN that was sent would arrive before the pong.
+            stream.ws.ping();
+            await once(stream.ws, 'pong');
+            assert.ok(!stream.fin, 'FIN is held back');
+            time.advance(1);
+          }
           await until(() => stream.fin, 'FIN');
-          const elapsed = performance.now() - startedAt;
-          assert.ok(responsePending === elapsed >= 140, `FIN after ${elapsed} ms`);
           stream.end();
           assert.deepEqual(await pump.done, { by: 'pod' });
           client.socket.destroy();
@@ -232,10 +246,8 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         opened.error('broken');
         if (opened.protocol === 'channel') opened.end();
       });
-      const before = performance.now();
+      await until(() => client.closed, 'reset, without waiting for silence');
       assert.equal((await pump.done).by, 'error');
-      await until(() => client.closed, 'reset');
-      assert.ok(performance.now() - before < 5_000, 'without waiting for silence');
       assert.equal(client.error, 'ECONNRESET');
       await assertNothingLeft(pump, client);
     });

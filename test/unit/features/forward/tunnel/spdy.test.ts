@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   dataFrame,
   finFrame,
@@ -8,6 +7,8 @@ import {
   resetFrame,
   SpdyReader,
 } from '../../../../../src/features/forward/tunnel/spdy.worker.ts';
+import { fc } from '../../../../support/fastCheck.ts';
+import { rounds } from '../../../../support/seed.ts';
 
 /** Splits `bytes` at the offsets in `cuts`, parses the chunks, and returns the events. Merges a stream's consecutive data events. */
 function read(bytes: Buffer, cuts: readonly number[]): { events: string[]; ok: boolean } {
@@ -86,7 +87,7 @@ test('parses frames correctly wherever a chunk ends', () => {
         assert.deepEqual(read(bytes, cuts), { events: expected, ok: true });
       },
     ),
-    { seed: 20261123, numRuns: 500 },
+    { numRuns: rounds(500) },
   );
 });
 

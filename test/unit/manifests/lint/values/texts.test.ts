@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import {
   addressOf,
   isWithin,
@@ -17,6 +16,7 @@ import {
 } from '../../../../../src/manifests/schema/formats/base64.ts';
 import { cronFault } from '../../../../../src/manifests/schema/formats/cron.ts';
 import { isTimeZone, meantTimeZone } from '../../../../../src/manifests/schema/formats/timeZone.ts';
+import { fc } from '../../../../support/fastCheck.ts';
 
 test('accepts the same base64 as Go', () => {
   const read = ['', 'YQ==', 'YWI=', 'YWJj', 'YQ==\n', 'Y\nQ\r=\n=\n', 'YR=='];

@@ -1,5 +1,5 @@
 import { after, before, describe, test } from 'node:test';
-import fc from 'fast-check';
+import { visible } from '../../../src/base/visible.ts';
 import { complete } from '../../../src/manifests/language/complete.ts';
 import docs from '../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
 import { hoverAt } from '../../../src/manifests/language/hover.ts';
@@ -10,6 +10,7 @@ import { Scope } from '../../../src/manifests/workspace/scope.ts';
 import { growsLinearly } from '../../support/growth.ts';
 import { hostile, hostileStructures, hostileText } from '../../support/hostileYaml.ts';
 import { amount } from '../../support/randomYaml.ts';
+import { fc } from '../../support/fastCheck.ts';
 
 const uri = 'file:///work/a.yaml';
 
@@ -84,3 +85,6 @@ describe('takes linear time for hostile manifests', () => {
     await fc.assert(property, { numRuns: amount(0.4).numRuns, endOnFailure: true });
   });
 });
+
+test('takes linear time to show a long run of spaces', () =>
+  growsLinearly('spaces', (times) => visible(' '.repeat(50_000 * times))));

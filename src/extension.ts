@@ -1,16 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { systemClock } from './base/timers.ts';
-import { registerCommands } from './host/registerCommands.ts';
 import { registerEditor } from './features/editor/register.ui.ts';
+import { Views } from './features/tree/views.ui.ts';
 import { Choices } from './host/choices.ts';
 import { LiveCluster } from './host/liveCluster.ts';
-import { Replacements } from './operations/volumes/replacements.ui.ts';
+import { registerCommands } from './host/registerCommands.ts';
 import { Settings } from './host/settings.ts';
 import { requireTrust } from './host/trust.ts';
-import { WorkerClient, type WorkerThread } from './host/workerClient.ts';
-import { startThread } from './rpc/thread.ts';
-import { Views } from './features/tree/views.ui.ts';
+import { WorkerClient } from './host/workerClient.ts';
+import { Replacements } from './operations/volumes/replacements.ui.ts';
+import { type WorkerThread, startThread } from './rpc/thread.ts';
+import { ForwardClient } from './features/forward/forwardClient.ts';
 
 /** For tests and benchmarks. */
 export interface Internals {
@@ -42,6 +43,7 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
       log: (level, message) => log[level](message),
     }),
   );
+  const forwards = new ForwardClient(worker, (level, message) => log[level](message));
   const cluster = register(
     new LiveCluster({ worker, clock: systemClock, log: (message) => log.error(message) }),
   );
@@ -51,10 +53,11 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   const editor = register(
     registerEditor({ extensionUri: context.extensionUri, worker, log, cluster, settings }),
   );
-  const views = register(new Views({ worker, log }));
+  const views = register(new Views({ worker, forwards, log }));
   register(
     registerCommands({
       worker,
+      forwards,
       cluster,
       settings,
       choices,

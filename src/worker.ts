@@ -2,7 +2,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import * as l10n from '@vscode/l10n';
 import { systemClock } from './base/timers.ts';
 import { connectTo } from './rpc/connection.ts';
-import { notifications } from './rpc/protocol.ts';
+import { exit } from './rpc/messages.ts';
+import { RequestRouter } from './rpc/requestRouter.ts';
 import { serve } from './serve.ts';
 
 // The entry point of the worker thread.
@@ -11,15 +12,15 @@ if (!parentPort) throw new Error('This is a worker');
 const { texts } = (workerData ?? {}) as { readonly texts?: Readonly<Record<string, string>> };
 if (texts) l10n.config({ contents: texts });
 const connection = connectTo(parentPort);
-const served = serve(connection, { env: process.env, clock: systemClock });
+const router = new RequestRouter(connection);
+const served = serve(router, process.env, systemClock);
 // Reset the connections of port forwards. Otherwise, the system would close them normally, and interrupted transfers would look complete.
 process.once('exit', () => served.dispose());
 // undici reports a broken HTTP/2 connection to its readers, and sometimes also as an uncaught exception (nodejs/undici#5936). Only log the
 // exception, because the readers handle the error.
 process.on('uncaughtException', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'UND_ERR_SOCKET') throw error;
-  const message = `A connection broke: ${error.stack ?? error.message}`;
-  void connection.sendNotification(notifications.log.method, { level: 'warn', message });
+  router.log('warn', `A connection broke: ${error.stack ?? error.message}`);
 });
-connection.onNotification(notifications.exit.method, () => process.exit());
+router.onNotification(exit, () => process.exit());
 connection.listen();

@@ -4,7 +4,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../src/rpc/protocol.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { openWindow } from '../../test/journeys/window.ts';
@@ -13,6 +12,7 @@ import { eventually, TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 import type { SetRef } from '../../src/state/objects/refs.ts';
+import { logRequests, logData } from '../../src/features/logs/protocol.ts';
 
 const PODS = 50;
 /** The number of lines in each pod's log before it is opened. */
@@ -177,14 +177,14 @@ async function readOurs(worker: TestWorker, folder: string): Promise<Reader> {
   const delays: number[] = [];
   const lastLines: string[] = [];
   let latest = 0;
-  worker.client.onStreamData(({ text }) => {
+  worker.client.on(logData, ({ text }) => {
     lastLines.push(...(text.match(/the last .*/g) ?? []));
     // After a burst, the editor gets some lines a second time. Count them only once.
     const times = timesOf(text).filter((at) => at > latest);
     latest = times.at(-1) ?? latest;
     delays.push(...times.map((at) => Date.now() - at));
   });
-  await worker.client.request(requests.openLog, openLog({ set, containers: [] }, { range: { since: 0 } }));
+  await worker.client.request(logRequests.openLog, openLog({ set, containers: [] }, { range: { since: 0 } }));
   return {
     delays,
     async received(lines, last) {
@@ -193,11 +193,11 @@ async function readOurs(worker: TestWorker, folder: string): Promise<Reader> {
       const path = join(folder, 'saved.log');
       return eventually(`${lines} lines`, async () => {
         const now = performance.now();
-        await worker.client.request(requests.saveLog, { id: 'log', path });
+        await worker.client.request(logRequests.saveLog, { id: 'log', path });
         return (await readFile(path, 'utf8')).split('\n').length > lines && now;
       });
     },
-    [Symbol.asyncDispose]: () => worker.client.request(requests.closeStream, { id: 'log' }),
+    [Symbol.asyncDispose]: () => worker.client.request(logRequests.closeLog, { id: 'log' }),
   };
 }
 

@@ -10,6 +10,7 @@ import { startCluster } from '../cluster/cluster.ts';
 import { eventually, TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { rowsChanged } from '../../src/state/protocol.ts';
 
 const SETS = 20;
 const CHANGES = 400;
@@ -37,7 +38,7 @@ export async function run(): Promise<BenchResult[]> {
       return namespace && (await worker.children('sets', namespace.key)).length === SETS;
     });
     const ours: Seen = new Map();
-    worker.client.onRowsChanged(({ changes }) => {
+    worker.client.on(rowsChanged, ({ changes }) => {
       const now = performance.now();
       for (const { row } of changes) {
         if (row?.kind === 'statefulset') note(ours, `${row.set.name}/${row.replicas}`, now);

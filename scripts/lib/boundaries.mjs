@@ -33,7 +33,9 @@ const moduleOf = (path) => Object.keys(modules).find((name) => path.startsWith(`
 /** Returns where a file runs: `ui` may import VS Code, `worker` may import Node's modules, and `shared` neither. */
 function sideOf(path) {
   if (/^host\/|\.ui\.ts$/.test(path)) return 'ui';
-  return /^(?:kube|cli|state\/(?:session|store))\/|\.worker\.ts$|^rpc\/(?:connection|thread)\.ts$/.test(path)
+  return /^(?:kube|cli|state\/(?:session|store))\/|\.worker\.ts$|^rpc\/(?:connection|requestRouter|thread)\.ts$/.test(
+    path,
+  )
     ? 'worker'
     : 'shared';
 }

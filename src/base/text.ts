@@ -98,3 +98,8 @@ export function wholeWord(word: string, also: '' | '.-' = ''): RegExp {
   // eslint-disable-next-line no-restricted-globals -- the only place that builds an expression from arbitrary text
   return new RegExp(`(?<![\\w${also}])${word.replace(/\W/g, '\\$&')}(?![\\w${also}])`);
 }
+
+/** Appends a period unless the text ends like a sentence. */
+export function sentence(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}

@@ -1,4 +1,5 @@
 import type * as vscode from 'vscode';
+import type { ForwardClient } from '../features/forward/forwardClient.ts';
 import type { PodLogs } from '../features/logs/podLogs.ui.ts';
 import type { RowNode } from '../features/tree/rowTree.ui.ts';
 import type { Manifest } from '../manifests/yaml/parse.ts';
@@ -6,8 +7,8 @@ import type { DiffDocuments } from '../operations/apply/diffDocuments.ui.ts';
 import type { OpenManifest } from '../operations/apply/manifestDocument.ui.ts';
 import type { ApplyOutcome } from '../operations/apply/protocol.ts';
 import type { Replacements } from '../operations/volumes/replacements.ui.ts';
-import type { ViewName } from '../rpc/protocol.ts';
 import type { SetRef } from '../state/objects/refs.ts';
+import type { ViewName } from '../state/protocol.ts';
 import type { Choices } from './choices.ts';
 import type { CommandId } from './contributions.ts';
 import type { LiveCluster } from './liveCluster.ts';
@@ -16,6 +17,7 @@ import type { WorkerClient } from './workerClient.ts';
 
 export interface CommandDeps {
   readonly worker: WorkerClient;
+  readonly forwards: ForwardClient;
   /** Facts from the connected cluster. Never connects. */
   readonly cluster: LiveCluster;
   readonly settings: Settings;

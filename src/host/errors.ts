@@ -1,23 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import { visible } from '../base/visible.ts';
+import { sentence } from '../base/text.ts';
 import { notify } from './notify.ts';
-import type { Restored } from './workerClient.ts';
-
-export function lostForwardsText(lost: Restored['lost']): string {
-  const texts = lost.map(({ forward, error }) =>
-    vscode.l10n.t(
-      "Can't restore the port forward on port {0}: {1}",
-      forward.localPort,
-      sentence(error instanceof Error ? visible(error.message) : String(error)),
-    ),
-  );
-  return texts.join(' ');
-}
-
-function sentence(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
-}
 
 /**
  * Shows why a command failed. A {@link UserError} is shown with its remedy. Any other error is a bug, so its stack is logged. Cancellations

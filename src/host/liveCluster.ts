@@ -2,6 +2,7 @@ import type { Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
 import type { Clock } from '../base/timers.ts';
+import type { Request } from '../rpc/messages.ts';
 import type {
   KeyedKind,
   KindRef,
@@ -10,7 +11,7 @@ import type {
   PlacementPreview,
   Listing,
 } from '../state/objects/lookups.ts';
-import { lookups, type ConnectionState, type Lookup, type Request } from '../rpc/protocol.ts';
+import { lookups, type ConnectionState, type Lookup, connectionChanged } from '../state/protocol.ts';
 import type { WorkerClient } from './workerClient.ts';
 
 /** The cluster that this window is connected to. */
@@ -26,7 +27,7 @@ export interface LiveContext {
 }
 
 interface Deps {
-  readonly worker: Pick<WorkerClient, 'request' | 'onConnection' | 'onDidDie'>;
+  readonly worker: Pick<WorkerClient, 'request' | 'on' | 'onDidDie'>;
   readonly clock: Clock;
   readonly log: (message: string) => void;
 }
@@ -53,7 +54,7 @@ export class LiveCluster implements Disposable {
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#subscriptions = [
-      deps.worker.onConnection((state) => this.#setLive(liveIn(state))),
+      deps.worker.on(connectionChanged, (state) => this.#setLive(liveIn(state))),
       deps.worker.onDidDie(() => this.#setLive(undefined)),
     ];
   }

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import type { Permission } from '../kube/api/types.ts';
-import { requests } from '../rpc/protocol.ts';
 import { clusterRef, type SetRef } from '../state/objects/refs.ts';
+import { stateRequests } from '../state/protocol.ts';
 import { present } from '../state/rows/present.ts';
 import type { NodePodRow, NodeMemberRow, PodFacts, Row, OrdinalRow } from '../state/rows/rows.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
@@ -74,7 +74,7 @@ export async function selectedSet(
 ): Promise<SetRef> {
   const row = rowOf(arg);
   if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return row.set;
-  if (isManifestSelection(arg)) return (await worker.request(requests.members, arg.manifest)).set;
+  if (isManifestSelection(arg)) return (await worker.request(stateRequests.members, arg.manifest)).set;
   return pickSet(worker, title, kind);
 }
 
@@ -136,7 +136,7 @@ export function isMember(row: Row): row is SelectedMember {
 
 async function pickSet(worker: WorkerClient, title: string, kind?: SetRef['kind']): Promise<SetRef> {
   const choices = async () => {
-    const all = await worker.request(requests.sets);
+    const all = await worker.request(stateRequests.sets);
     const sets = all.filter((set) => kind === undefined || set.kind === kind);
     if (sets.length > 0) {
       return sets.map((set) => ({ label: set.name, description: `${set.kind} · ${set.namespace}`, set }));
@@ -159,7 +159,7 @@ async function pickMember(
   const { kind, namespace, name } = set;
   const target = 'context' in set ? clusterRef(set) : {};
   const load = async () => {
-    const found = await worker.request(requests.members, { kind, namespace, name, ...target });
+    const found = await worker.request(stateRequests.members, { kind, namespace, name, ...target });
     const accepted = found.members.filter((row) => filter.accepts(row));
     if (accepted.length > 0) return accepted;
     throw new UserError({ code: 'no-such-member', message: filter.none(found.set.name) });

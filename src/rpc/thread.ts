@@ -1,6 +1,14 @@
 import { Worker, type WorkerOptions } from 'node:worker_threads';
+import type { MessageConnection } from 'vscode-jsonrpc';
 import { connectTo } from './connection.ts';
-import type { WorkerThread } from '../host/workerClient.ts';
+
+export interface WorkerThread {
+  /** The connection to the thread. Call `listen()` before using it. */
+  readonly connection: MessageConnection;
+  /** Called once when the thread has ended. */
+  onExit(listener: (code: number) => void): void;
+  terminate(): void;
+}
 
 /** Starts a worker thread and connects to it. */
 export function startThread(

@@ -1,11 +1,12 @@
 import type { Row } from '../../src/state/rows/rows.ts';
-import { requests } from '../../src/rpc/protocol.ts';
 import type { Api } from '../../dev/cluster/api.ts';
 import { TestWorker } from '../support/worker.ts';
 import { Screen } from './screen.ts';
 import { Transfer } from './transfers.ts';
 import { limit, within } from './within.ts';
 import type { World } from './world.ts';
+import { stateRequests } from '../../src/state/protocol.ts';
+import { forwardRequests } from '../../src/features/forward/protocol.ts';
 
 export const checks: Readonly<Record<string, (world: World) => Promise<string | undefined>>> = {
   live: ({ worker }) =>
@@ -19,7 +20,7 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
     try {
       const screens = { sets: new Screen(fresh, 'sets'), nodes: new Screen(fresh, 'nodes') };
       await Promise.all([fresh.client.show('sets', true), fresh.client.show('nodes', true)]);
-      await fresh.client.request(requests.sets); // resolves when the first lists are complete
+      await fresh.client.request(stateRequests.sets); // resolves when the first lists are complete
       await Promise.all([screens.sets.open(), screens.nodes.open()]);
       return await within(limit, async () => {
         for (const view of ['sets', 'nodes'] as const) {
@@ -46,7 +47,7 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
     });
     transfer.close();
     if (wrong === undefined) return undefined;
-    const [row] = await worker.client.request(requests.forwards);
+    const [row] = await worker.client.request(forwardRequests.forwards);
     return `${wrong}: ${JSON.stringify(row)}`;
   },
 

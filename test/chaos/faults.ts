@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../src/rpc/protocol.ts';
 import type { Draw } from './draw.ts';
 import { runWithRetries } from './workload.ts';
 import { rules, user, type World } from './world.ts';
+import { stateRequests } from '../../src/state/protocol.ts';
 
 export interface Fault {
   readonly what: string;
@@ -149,7 +149,7 @@ const userActions: readonly Kind[] = [
     draw: () => ({
       what: 'Refresh',
       // Don't wait for the refresh, because it may need the network.
-      begin: ({ worker }) => void worker.client.request(requests.refresh).catch(() => undefined),
+      begin: ({ worker }) => void worker.client.request(stateRequests.refresh).catch(() => undefined),
     }),
   },
   {

@@ -1,7 +1,8 @@
-import { requests } from '../../src/rpc/protocol.ts';
 import { openLog } from '../support/logs.ts';
 import type { TestWorker } from '../support/worker.ts';
 import type { PodRef } from '../../src/state/objects/refs.ts';
+import { logRequests, logData } from '../../src/features/logs/protocol.ts';
+import { streamEnded } from '../../src/state/protocol.ts';
 
 /** Follows a log with numbered lines, one per second, to detect missing and repeated lines. */
 export class LogReader {
@@ -16,12 +17,12 @@ export class LogReader {
 
   constructor(worker: TestWorker) {
     this.#worker = worker;
-    worker.client.onStreamData(({ text, starts }) => {
+    worker.client.on(logData, ({ text, starts }) => {
       // If `starts` is set, this text replaces the previous one and can repeat lines.
       if (starts) this.#last = undefined;
       this.#take(text);
     });
-    worker.client.onStreamEnd(({ error }) => {
+    worker.client.on(streamEnded, ({ error }) => {
       if (error?.code === 'forbidden') this.denied = true;
       else this.faults.push(`the log ended: ${error?.message ?? 'no error'}`);
     });
@@ -30,7 +31,7 @@ export class LogReader {
   async follow(pod: PodRef): Promise<void> {
     this.denied = false;
     this.#last = undefined;
-    await this.#worker.client.request(requests.openLog, openLog(pod));
+    await this.#worker.client.request(logRequests.openLog, openLog(pod));
   }
 
   #take(text: string): void {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../src/rpc/protocol.ts';
 import type { TestWorker } from '../support/worker.ts';
 import type { SleepyWorker } from './sleepyWorker.ts';
 import { limit, within } from './within.ts';
+import { stateRequests } from '../../src/state/protocol.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 4;
@@ -46,7 +46,7 @@ export class Resources {
 
   async #now(): Promise<{ open: Counts; heap: number }> {
     const { resources, heap } = await this.#sleepy.held();
-    return { open: { ...resources, ...(await this.#worker.client.request(requests.counts)) }, heap };
+    return { open: { ...resources, ...(await this.#worker.client.request(stateRequests.counts)) }, heap };
   }
 
   async #more(spare: number): Promise<string | undefined> {

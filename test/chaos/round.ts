@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lookups, requests } from '../../src/rpc/protocol.ts';
 import { checks } from './checks.ts';
 import { Draw } from './draw.ts';
 import { drawFault, runFault } from './faults.ts';
@@ -7,6 +6,7 @@ import { Transfer } from './transfers.ts';
 import { limit, within } from './within.ts';
 import { runWithRetries, namespaces, type Workload } from './workload.ts';
 import type { World } from './world.ts';
+import { lookups, stateRequests } from '../../src/state/protocol.ts';
 
 /** A step and its start time, in ms from the start of the round. */
 interface Event {
@@ -121,10 +121,10 @@ class Use {
     const { client } = this.#world.worker;
     const [namespace] = namespaces;
     const all = {
-      sets: () => client.request(requests.sets),
-      namespaces: () => client.request(requests.namespaces),
+      sets: () => client.request(stateRequests.sets),
+      namespaces: () => client.request(stateRequests.namespaces),
       services: () => client.request(lookups.names, { apiVersion: 'v1', kind: 'Service', namespace }),
-      members: () => client.request(requests.members, { kind: 'StatefulSet', namespace, name: 'db' }),
+      members: () => client.request(stateRequests.members, { kind: 'StatefulSet', namespace, name: 'db' }),
     };
     for (const [name, ask] of Object.entries(all)) {
       if (this.#asked.has(name)) continue;

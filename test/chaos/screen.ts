@@ -1,6 +1,6 @@
 import type { Row } from '../../src/state/rows/rows.ts';
-import type { ViewName } from '../../src/rpc/protocol.ts';
 import type { TestWorker } from '../support/worker.ts';
+import { type ViewName, rowsChanged } from '../../src/state/protocol.ts';
 
 /** A tree view with all rows expanded, updated by the worker's notifications like the real one. */
 export class Screen {
@@ -11,7 +11,7 @@ export class Screen {
   constructor(worker: TestWorker, view: ViewName) {
     this.#worker = worker;
     this.#view = view;
-    worker.client.onRowsChanged(({ view: of, changes }) => {
+    worker.client.on(rowsChanged, ({ view: of, changes }) => {
       if (of !== view) return;
       for (const { key, row, children } of changes) {
         if (row) this.#replace(row);

@@ -5,8 +5,8 @@ import {
   IPCMessageWriter,
   type MessageConnection,
 } from 'vscode-jsonrpc/node';
-import type { WorkerThread } from '../../src/host/workerClient.ts';
 import type { Held } from './workerThread.ts';
+import type { WorkerThread } from '../../src/rpc/thread.ts';
 
 /** Runs the real worker in a separate process that can be suspended like a laptop. */
 export class SleepyWorker implements WorkerThread {

@@ -70,7 +70,7 @@ export async function makeWorld(): Promise<World> {
   const { context, namespace } = row.set;
   const member = { kind: 'ordinal', set: 'db', ordinal: 0 } as const;
   const identity = { context, namespace, member, remotePort: podPort };
-  const { localPort: forward } = await worker.client.startForward({ identity, localPort: 0 });
+  const { localPort: forward } = await worker.forwards.start({ identity, localPort: 0 });
   if (!row.pod || !sleepy) throw new Error('The pod or the worker is missing');
   const log = new LogReader(worker);
   await log.follow(row.pod.ref);

@@ -1,17 +1,21 @@
-import { WorkerClient, type WorkerThread } from '../../src/host/workerClient.ts';
+import { WorkerClient } from '../../src/host/workerClient.ts';
 import type { Row } from '../../src/state/rows/rows.ts';
+import { type WorkerThread, startThread } from '../../src/rpc/thread.ts';
 import {
-  requests,
   type ConnectionState,
   type RowChange,
   type ViewName,
   type WorkerSettings,
-} from '../../src/rpc/protocol.ts';
-import { startThread } from '../../src/rpc/thread.ts';
+  stateRequests,
+  connectionChanged,
+  rowsChanged,
+} from '../../src/state/protocol.ts';
+import { ForwardClient } from '../../src/features/forward/forwardClient.ts';
 
 /** The real worker thread with its client, but without the editor. */
 export class TestWorker {
   readonly client: WorkerClient;
+  readonly forwards: ForwardClient;
   readonly log: string[] = [];
   readonly changes: {
     readonly at: number;
@@ -41,8 +45,9 @@ export class TestWorker {
       settings: () => this.settings,
       log: (level, message) => this.log.push(`${level} ${message}`),
     });
-    this.client.onConnection((state) => (this.state = state));
-    this.client.onRowsChanged((e) => this.changes.push({ at: Date.now(), ...e }));
+    this.forwards = new ForwardClient(this.client, (level, message) => this.log.push(`${level} ${message}`));
+    this.client.on(connectionChanged, (state) => (this.state = state));
+    this.client.on(rowsChanged, (e) => this.changes.push({ at: Date.now(), ...e }));
   }
 
   /** The thread itself, so that tests can kill it. */
@@ -51,7 +56,7 @@ export class TestWorker {
   }
 
   children(view: ViewName, key = ''): Promise<readonly Row[]> {
-    return this.client.request(requests.children, { view, key });
+    return this.client.request(stateRequests.children, { view, key });
   }
 
   /** Returns all rows of a view, with all parents expanded. */

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import type { ExtensionContext } from 'vscode';
 import type * as Extension from '../../src/extension.ts';
-import { requests } from '../../src/rpc/protocol.ts';
+import { stateRequests } from '../../src/state/protocol.ts';
 
 /** A fake for any value. Its properties, return values and instances are the fake itself. Iterating over it yields nothing. */
 const anything: unknown = new Proxy(function () {}, {
@@ -65,8 +65,13 @@ test('exports nothing to other extensions', () => {
 test('starts no worker in Restricted Mode, even on request', async () => {
   const worker = activate(context(3))?.worker;
   assert.ok(worker);
-  for (const request of [requests.where, requests.contexts, requests.refresh, requests.sets]) {
-    await assert.rejects(worker.request(request as typeof requests.where), { code: 'untrusted' });
+  for (const request of [
+    stateRequests.where,
+    stateRequests.contexts,
+    stateRequests.refresh,
+    stateRequests.sets,
+  ]) {
+    await assert.rejects(worker.request(request as typeof stateRequests.where), { code: 'untrusted' });
   }
   await assert.rejects(worker.show('sets', true), { code: 'untrusted' });
   assert.equal(worker.running, false);

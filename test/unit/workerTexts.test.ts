@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { createMessageConnection, PortMessageReader, PortMessageWriter } from 'vscode-jsonrpc/node';
 import type { ErrorData } from '../../src/base/errors.ts';
-import { requests, type WorkerSettings } from '../../src/rpc/protocol.ts';
+import { type WorkerSettings, stateRequests } from '../../src/state/protocol.ts';
 
 /** Returns the error message of a real worker thread for a missing kubeconfig. */
 async function errorMessage(texts: Readonly<Record<string, string>> | undefined): Promise<string> {
@@ -20,8 +20,8 @@ async function errorMessage(texts: Readonly<Record<string, string>> | undefined)
     forwardAddress: '127.0.0.1',
   };
   try {
-    await connection.sendRequest(requests.configure.method, settings);
-    await connection.sendRequest(requests.contexts.method);
+    await connection.sendRequest(stateRequests.configure.method, settings);
+    await connection.sendRequest(stateRequests.contexts.method);
   } catch (error) {
     return (error as { readonly data: ErrorData }).data.message;
   } finally {

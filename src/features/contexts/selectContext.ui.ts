@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
-import { pick } from '../../host/quickInput.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { MakeCommand } from '../../host/command.ts';
+import { pick } from '../../host/quickInput.ts';
+import { stateRequests } from '../../state/protocol.ts';
 
 /** *Select Context* changes the context of this window, not the kubeconfig. */
 export const selectContext: MakeCommand = ({ worker, choices, views }) => ({
   id: 'kubesets.selectContext',
   async run() {
-    const contexts = await worker.request(requests.contexts);
+    const contexts = await worker.request(stateRequests.contexts);
     const chosen = choices.context;
     const items = contexts.map((context) => ({
       label: context.name,

@@ -1,14 +1,14 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { askText, pickSome } from '../../host/quickInput.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { MakeCommand } from '../../host/command.ts';
+import { askText, pickSome } from '../../host/quickInput.ts';
+import { stateRequests } from '../../state/protocol.ts';
 
 /** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
 export const selectNamespaces: MakeCommand = ({ worker, choices, views }) => ({
   id: 'kubesets.selectNamespaces',
   async run() {
-    const known = await worker.request(requests.namespaces).catch((error: unknown) => {
+    const known = await worker.request(stateRequests.namespaces).catch((error: unknown) => {
       if (error instanceof UserError && error.code === 'forbidden') return undefined;
       throw error;
     });

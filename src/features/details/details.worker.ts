@@ -2,10 +2,20 @@ import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
 import { next } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
-import { delay, type Clock } from '../../base/timers.ts';
+import { delay } from '../../base/timers.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listFirst, type Page, type RawObject } from '../../kube/api/list.ts';
 import { getObject } from '../../kube/api/objects.ts';
+import { ZONE } from '../../state/objects/names.ts';
+import type { Usage } from '../../state/objects/usage.ts';
+import { formatKey, parseKey } from '../../state/rows/keys.ts';
+import type { NodeRow, Row } from '../../state/rows/rows.ts';
+import { childRows, rowOf } from '../../state/rows/rowTree.ts';
+import type { RowSources } from '../../state/rows/storeView.ts';
+import { setResources } from '../../state/session/findSet.ts';
+import type { Services } from '../../state/session/services.ts';
+import type { Session } from '../../state/session/session.ts';
+import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
 import {
   containerDetails,
   nodeDetails,
@@ -17,24 +27,9 @@ import {
   type Details,
   type Part,
 } from './details.ts';
-import { formatKey, parseKey } from '../../state/rows/keys.ts';
-import { ZONE } from '../../state/objects/names.ts';
-import { childRows, rowOf } from '../../state/rows/rowTree.ts';
-import type { NodeRow, Row } from '../../state/rows/rows.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
-import type { Usage } from '../../state/objects/usage.ts';
-import { requests, type RowRef } from '../../rpc/protocol.ts';
-import type { RequestRouter } from '../../rpc/requestRouter.ts';
-import { setResources } from '../../state/session/findSet.ts';
-import type { RowService } from '../../state/session/rowService.ts';
-import type { Session } from '../../state/session/session.ts';
-import { CLUSTER_SCOPE, type Sessions } from '../../state/session/sessions.ts';
+import { type RowRef, detailsRequests } from './protocol.ts';
 
-interface Deps {
-  readonly sessions: Sessions;
-  readonly clock: Clock;
-  readonly rows: (session: Session) => RowService;
-}
+type Deps = Pick<Services, 'sessions' | 'rows' | 'clock'>;
 
 /** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
 const SESSION_LEASE_MS = 20_000;
@@ -44,10 +39,10 @@ const MAX_OBJECTS = 500;
 const METRICS_WAIT = 300;
 
 /** Answers requests for the details of a pod, set or node. Reads no Secrets. */
-export function serveDetails(router: RequestRouter, deps: Deps): void {
-  router.on(requests.details, async (wanted, signal) => {
+export function serveDetails({ router, ...deps }: Services): void {
+  router.on(detailsRequests.details, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
-    const { sources, usage } = deps.rows(session);
+    const { sources, usage } = deps.rows.of(session);
     const row = findRow(wanted.key, sources);
     if (!row) assertListed(session, wanted);
     if (!row) return { ...nothing, now: sources.now };
@@ -61,9 +56,9 @@ export function serveDetails(router: RequestRouter, deps: Deps): void {
       containers: details.containers.map((one) => ({ ...one, ...usageIn(containers, one) })),
     };
   });
-  router.on(requests.yaml, async (wanted, signal) => {
+  router.on(detailsRequests.yaml, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
-    const object = objectOf(findRow(wanted.key, deps.rows(session).sources));
+    const object = objectOf(findRow(wanted.key, deps.rows.of(session).sources));
     if (!object) assertListed(session, wanted);
     const raw = object && (await getObject(session.client, object.path, signal));
     if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });

@@ -3,12 +3,12 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { yamlScheme } from '../../host/contributions.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
-import { requests, type RowRef } from '../../rpc/protocol.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { formatKey } from '../../state/rows/keys.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import { detailsText } from './detailsText.ts';
 import { LiveDocuments } from './liveDocuments.ui.ts';
+import { type RowRef, detailsRequests } from './protocol.ts';
 
 export const showDetails: MakeCommand = ({ worker }) => {
   const documents = new LiveDocuments('kubesets-details');
@@ -18,7 +18,7 @@ export const showDetails: MakeCommand = ({ worker }) => {
       await forEachSelected(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
         documents.open(`${object.name}.kube-details`, object.key, async (isRefresh) =>
           detailsText(
-            await worker.request(requests.details, { ...object.ref, isRefresh }),
+            await worker.request(detailsRequests.details, { ...object.ref, isRefresh }),
             object.ref.target.context,
           ),
         ),
@@ -35,7 +35,7 @@ export const showYaml: MakeCommand = ({ worker }) => {
     async run(...args) {
       await forEachSelected(await objects(worker, args, vscode.l10n.t('Show YAML')), nameOf, (object) =>
         documents.open(`${object.name}.yaml`, object.key, (isRefresh) =>
-          worker.request(requests.yaml, { ...object.ref, isRefresh }),
+          worker.request(detailsRequests.yaml, { ...object.ref, isRefresh }),
         ),
       );
     },

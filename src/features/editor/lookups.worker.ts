@@ -1,12 +1,12 @@
 import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { lookups, type Lookup } from '../../rpc/protocol.ts';
 import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { placementPreview, typedPlacement } from '../../state/members/placementPreview.ts';
 import type { NodeLabel, Listing } from '../../state/objects/lookups.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { Node } from '../../state/objects/objects.ts';
+import { lookups, type Lookup } from '../../state/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import { keyNames, objectNames, serverVersion } from './lookupRequests.worker.ts';

@@ -4,13 +4,13 @@ import type { RawObject } from '../../kube/api/list.ts';
 import { getObject, podPath } from '../../kube/api/objects.ts';
 import type { Client } from '../../kube/client.ts';
 import { readSet } from '../../operations/plan/sets.worker.ts';
-import type { ConnectionString } from '../../rpc/protocol.ts';
 import { podName } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { ProxyCredentials } from './byName/protocol.ts';
 import { protocolOf } from './connectionString.ts';
 import { occupantAt } from './forwardsHost.worker.ts';
+import type { ConnectionString } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 
 /** The maximum size of a MongoDB replica set. */

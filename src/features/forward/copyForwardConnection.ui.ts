@@ -5,12 +5,12 @@ import { notify, showStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { requests, type ConnectionString } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import type { NamesRow } from '../../state/rows/rows.ts';
 import { nameRequests } from './byName/protocol.ts';
 import { reachableAddress } from './external.ui.ts';
+import { type ConnectionString, forwardRequests } from './protocol.ts';
 import { singleForwardsOf } from './stopForward.ui.ts';
 
 /**
@@ -38,7 +38,7 @@ export const copyForwardConnection: MakeCommand = ({ worker, settings }) => ({
             answer = await worker.request(nameRequests.connectionString, { id, set, address });
             member = set;
           } else {
-            answer = await worker.request(requests.connectionString, { id, address });
+            answer = await worker.request(forwardRequests.connectionString, { id, address });
             member = { name: row.member, namespace: row.namespace };
           }
           copied.push({ name: member.name, text: answer.text });

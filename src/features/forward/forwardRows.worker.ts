@@ -1,9 +1,9 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
-import type { Forwards } from './registry.worker.ts';
+import type { RowChange } from '../../state/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
-import type { RowChange } from '../../rpc/protocol.ts';
 import type { NameProxies } from './byName/nameProxies.worker.ts';
+import type { Forwards } from './registry.worker.ts';
 import type { SetForwards } from './setForwards.worker.ts';
 
 type TopRow = ForwardRow | ForwardSetRow | NamesRow;

@@ -5,9 +5,9 @@ import { showStatus } from '../../host/notify.ts';
 import { selectedMembers, selectedSet, type SelectedMember } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { completeStep } from '../../host/walkthrough.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
+import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import type { ForwardRow, ForwardSetRow } from '../../state/rows/rows.ts';
 import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
@@ -52,7 +52,7 @@ export const portForwardAll: MakeCommand = (deps) => ({
     );
     const sets = selected.length > 0 ? selected : [await selectedSet(deps.worker, args[0], title)];
     return startAll(deps, sets, setLabel, async (ref) => {
-      const { set, ports: declared } = await deps.worker.request(requests.members, ref);
+      const { set, ports: declared } = await deps.worker.request(stateRequests.members, ref);
       const { remotePort, localPort } = await askPorts(declared, title);
       const member = { kind: 'set', setKind: set.kind, set: set.name } as const;
       return { identity: { ...clusterRef(set), namespace: set.namespace, member, remotePort }, localPort };
@@ -63,14 +63,14 @@ export const portForwardAll: MakeCommand = (deps) => ({
 export const changeForwardPorts: MakeCommand = (deps) => ({
   id: 'kubesets.changeForwardPorts',
   async run(...args) {
-    const { worker } = deps;
+    const { forwards } = deps;
     const [row] = forwardsOf(args);
-    const known = row && worker.forwards.get(row.id);
+    const known = row && forwards.started.get(row.id);
     if (!known) return undefined;
     const { identity, localPort } = known;
     const title = vscode.l10n.t('Change Ports');
     const ports = await typePorts(title, { remotePort: identity.remotePort, localPort });
-    await worker.stopForward(row.id);
+    await forwards.stop(row.id);
     return startAll(deps, [row], present, () =>
       Promise.resolve({
         identity: { ...identity, remotePort: ports.remotePort },
@@ -82,7 +82,7 @@ export const changeForwardPorts: MakeCommand = (deps) => ({
 
 /** Starts a forward for each target and reveals the last one. */
 async function startAll<T>(
-  { worker, views }: CommandDeps,
+  { forwards, views }: CommandDeps,
   targets: readonly T[],
   present: (target: T) => { readonly label: string },
   requestFor: (target: T) => Promise<StartForward>,
@@ -92,7 +92,7 @@ async function startAll<T>(
     targets,
     (target) => present(target).label,
     async (target) => {
-      started.push(await worker.startForward(await requestFor(target)));
+      started.push(await forwards.start(await requestFor(target)));
     },
   );
   const last = started.at(-1);

@@ -1,4 +1,6 @@
-import type { AllMembers, ForwardIdentity, ForwardMember } from '../forward/types.ts';
+import { request } from '../../rpc/messages.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import type { AllMembers, ForwardIdentity, ForwardMember } from './types.ts';
 
 export interface StartForward {
   readonly identity: ForwardIdentity<ForwardMember | AllMembers>;
@@ -13,3 +15,20 @@ export interface StartForward {
   /** The ports of all forwards that are restored together. They are skipped in the search for a free port. */
   readonly reserved?: readonly number[];
 }
+
+export interface ConnectionString {
+  readonly text: string;
+  /** The Secrets and ConfigMaps that couldn't be read. Their values are missing from the result. */
+  readonly unread: readonly string[];
+}
+
+export const forwardRequests = {
+  startForward: request<StartForward, ForwardRow | ForwardSetRow>('forward/start'),
+  stopForward: request<{ id: string }, void>('forward/stop'),
+  forwards: request<void, readonly (ForwardRow | ForwardSetRow | NamesRow)[]>('forward/all'),
+  /**
+   * Returns a connection string for a client that connects to the forward at `address` (host and port). The string contains a password,
+   * so show it only to the user who requested it.
+   */
+  connectionString: request<{ id: string; address: string }, ConnectionString>('forward/connectionString'),
+};

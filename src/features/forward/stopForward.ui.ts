@@ -1,31 +1,29 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
+import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
-import { requests } from '../../rpc/protocol.ts';
-import { present } from '../../state/rows/present.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
+import { present } from '../../state/rows/present.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import { forwardRequests } from './protocol.ts';
 
 type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
-export const stopForward: MakeCommand = ({ worker }) => ({
+export const stopForward: MakeCommand = ({ worker, forwards }) => ({
   id: 'kubesets.stopForward',
   async run(...args) {
     const selected = forwardsOf(args);
-    const forwards = selected.length > 0 ? selected : [await pickForward(worker)];
-    await stopAll(worker, forwards);
+    await stopAll(forwards, selected.length > 0 ? selected : [await pickForward(worker)]);
   },
 });
 
-export const stopAllForwards: MakeCommand = ({ worker }) => ({
+export const stopAllForwards: MakeCommand = ({ worker, forwards }) => ({
   id: 'kubesets.stopAllForwards',
   async run() {
-    // If the worker is restarting, it must not start the forwards again.
-    worker.forgetForwards();
+    forwards.forget();
     if (!worker.running) return;
-    await stopAll(worker, await worker.request(requests.forwards));
+    await stopAll(forwards, await worker.request(forwardRequests.forwards));
   },
 });
 
@@ -53,16 +51,16 @@ export function singleForwardsOf([clicked, selected]: readonly unknown[]): reado
   return [...new Map(forwards.map((forward) => [forward.id, forward])).values()];
 }
 
-function stopAll(worker: CommandDeps['worker'], forwards: readonly TopRow[]): Promise<void> {
+function stopAll(forwards: CommandDeps['forwards'], rows: readonly TopRow[]): Promise<void> {
   return forEachSelected(
-    forwards,
+    rows,
     (forward) => present(forward).label,
-    ({ id }) => worker.stopForward(id),
+    ({ id }) => forwards.stop(id),
   );
 }
 
 async function pickForward(worker: CommandDeps['worker']): Promise<TopRow> {
-  const forwards = worker.running ? await worker.request(requests.forwards) : [];
+  const forwards = worker.running ? await worker.request(forwardRequests.forwards) : [];
   if (forwards.length === 0) {
     void notify('information', vscode.l10n.t('No port forwards.'));
     throw cancelled();

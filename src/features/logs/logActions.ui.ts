@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import type { MakeCommand } from '../../host/command.ts';
 import { showStatus, withStatus } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { parseFilter, parseRange, type LogRange } from './logs.ts';
-import { requests } from '../../rpc/protocol.ts';
-import type { MakeCommand } from '../../host/command.ts';
+import { logRequests } from './protocol.ts';
 
 // The commands in a log editor's title bar.
 
@@ -72,7 +72,7 @@ export const saveLog: MakeCommand = ({ worker, podLogs }) => ({
       throw new UserError({ code: 'invalid', message });
     }
     await withStatus(vscode.l10n.t('Saving the log…'), () =>
-      worker.request(requests.saveLog, { id: uri.toString(), path: target.fsPath }),
+      worker.request(logRequests.saveLog, { id: uri.toString(), path: target.fsPath }),
     );
     showStatus(vscode.l10n.t('Saved {0}', target.fsPath));
   },

@@ -2,9 +2,10 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { logScheme } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import type { LogPods, LogRange, LogView } from './logs.ts';
-import { requests } from '../../rpc/protocol.ts';
+import { streamEnded } from '../../state/protocol.ts';
 import { LogDocument } from './logDocument.ui.ts';
+import type { LogPods, LogRange, LogView } from './logs.ts';
+import { logRequests, logData } from './protocol.ts';
 
 interface WantedLog {
   readonly name: string;
@@ -44,8 +45,8 @@ export class PodLogs {
       provideTextDocumentContent: (uri) => textOf(this.#logs.get(uri.toString())),
     });
     this.#followEditors();
-    worker.onStreamData(({ id, ...part }) => this.#logs.get(id)?.document.add(part));
-    worker.onStreamEnd(({ id, error }) => {
+    worker.on(logData, ({ id, ...part }) => this.#logs.get(id)?.document.add(part));
+    worker.on(streamEnded, ({ id, error }) => {
       const why = [error?.message, error?.remedy].filter(Boolean).join(' ');
       end(this.#logs.get(id), why || vscode.l10n.t('The log ended.'));
     });
@@ -89,7 +90,7 @@ export class PodLogs {
     // The next command may run before the worker responds.
     log.view = view;
     try {
-      await this.#worker.request(requests.viewLog, { id: uri.toString(), view });
+      await this.#worker.request(logRequests.viewLog, { id: uri.toString(), view });
     } catch (error) {
       if (log.view === view) log.view = before;
       throw error;
@@ -111,7 +112,7 @@ export class PodLogs {
     this.#setPaused();
     const { of, range, view } = log;
     try {
-      await this.#worker.request(requests.openLog, { id, of, range, view, folder: this.#folder.fsPath });
+      await this.#worker.request(logRequests.openLog, { id, of, range, view, folder: this.#folder.fsPath });
     } catch (error) {
       log.isOpen = false;
       throw error;
@@ -144,7 +145,7 @@ export class PodLogs {
       for (const uri of closed.map(logUri)) {
         if (!uri || open.has(uri) || !this.#logs.delete(uri)) continue;
         this.#changed.fire(vscode.Uri.parse(uri));
-        if (this.#worker.running) void this.#worker.request(requests.closeStream, { id: uri });
+        if (this.#worker.running) void this.#worker.request(logRequests.closeLog, { id: uri });
       }
     });
   }

@@ -5,8 +5,8 @@ import { containersPicker } from '../../host/pickContainer.ts';
 import { isMember, selectedPods, selectedSet } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
-import { requests } from '../../rpc/protocol.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
+import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import type { PodFacts, Row } from '../../state/rows/rows.ts';
 import type { PodLogs } from './podLogs.ui.ts';
@@ -38,7 +38,7 @@ function setOf(row: Row): readonly SetRef[] {
 
 async function contentOf(worker: CommandDeps['worker'], set: SetRef) {
   const { kind, namespace, name } = set;
-  const { members, containers } = await worker.request(requests.members, {
+  const { members, containers } = await worker.request(stateRequests.members, {
     kind,
     namespace,
     name,

@@ -3,10 +3,10 @@ import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
 import type { CommandDeps } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { MapMessage, MapQuery, MapRequest, MapStart } from './map.ts';
 import { mapPage } from './mapPage.ts';
+import { mapRequests, mapClosed } from './protocol.ts';
 
 interface Deps extends Pick<CommandDeps, 'worker' | 'views' | 'log' | 'extensionUri'> {
   /** Returns why the map may be outdated, or ''. */
@@ -78,7 +78,7 @@ export class MapPanel {
   /** Reloads the map's content, for example after a worker restart. */
   async reload(): Promise<void> {
     if (!this.#query) return;
-    const content = await this.#deps.worker.request(requests.openMap, this.#query);
+    const content = await this.#deps.worker.request(mapRequests.openMap, this.#query);
     this.post({ ...(content ? { content } : {}), status: this.#deps.status() });
   }
 
@@ -92,7 +92,7 @@ export class MapPanel {
     const { worker, views } = this.#deps;
     const view = this.#set ? 'sets' : 'nodes';
     await vscode.commands.executeCommand(`kubesets.${view}.focus`, { preserveFocus: true });
-    const path = await worker.request(requests.mapRow, { id: this.#id, name });
+    const path = await worker.request(mapRequests.mapRow, { id: this.#id, name });
     if (path.length > 0 && (await views.revealRow(view, path))) return;
     throw new UserError({
       code: 'no-such-member',
@@ -102,6 +102,6 @@ export class MapPanel {
 
   #close(): void {
     this.#query = undefined;
-    this.#deps.worker.closeMap(this.#id);
+    this.#deps.worker.notify(mapClosed, { id: this.#id });
   }
 }

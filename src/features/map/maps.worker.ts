@@ -1,25 +1,29 @@
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
-import { Coalescer, type Clock } from '../../base/timers.ts';
+import { Coalescer } from '../../base/timers.ts';
 import { formatKey } from '../../state/rows/keys.ts';
-import type { MapContent, MapQuery, MapUpdate } from './map.ts';
+import type { MapContent, MapQuery } from './map.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
-import type { PodHistory } from '../../state/members/podHistory.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
 import { DeadlineTimer } from '../../base/deadlineTimer.ts';
 import { currentSet, MapView } from './mapView.worker.ts';
 import type { ResourceName } from '../../state/store/resources.ts';
 import type { Session } from '../../state/session/session.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
+import type { Services } from '../../state/session/services.ts';
+import { mapChanged, mapClosed, mapRequests } from './protocol.ts';
 
 /** The interval (ms) between updates. */
 const INTERVAL = 100;
 
-interface Deps {
-  readonly sessions: Sessions;
-  sources(session: Session): RowSources;
-  history(session: Session): PodHistory;
-  readonly clock: Clock;
-  send(update: MapUpdate): void;
+type Deps = Pick<Services, 'router' | 'sessions' | 'rows' | 'clock'>;
+
+export function serveMaps(services: Services): void {
+  const { router, rows, disposables } = services;
+  const maps = disposables.add(new Maps(services));
+  router.on(mapRequests.openMap, (query) => maps.open(query) ?? null);
+  router.on(mapRequests.mapRow, ({ id, name }) => {
+    const key = maps.rowKey(id, name);
+    return (key !== undefined && rows.service?.path(key)) || [];
+  });
+  router.onNotification(mapClosed, ({ id }) => maps.close(id));
 }
 
 /** Tracks the visible maps for the window's session, and sends throttled updates. */
@@ -77,7 +81,8 @@ export class Maps implements Disposable {
   #content(query: MapQuery): MapContent | undefined {
     const session = this.#watched?.session;
     if (!session) return undefined;
-    const view = new MapView(query, () => this.#deps.sources(session), this.#deps.history(session));
+    const rows = this.#deps.rows.of(session);
+    const view = new MapView(query, () => rows.sources, rows.recorder.history);
     this.#views.set(query.id, view);
     const content = view.content();
     this.#deadline.request(view.until);
@@ -90,8 +95,8 @@ export class Maps implements Disposable {
       const view = this.#views.get(id);
       const content = view ? undefined : this.#content(query);
       const change = view?.change();
-      if (content) this.#deps.send({ id, content });
-      if (change) this.#deps.send({ id, change });
+      if (content) this.#deps.router.notify(mapChanged, { id, content });
+      if (change) this.#deps.router.notify(mapChanged, { id, change });
       if (view) this.#deadline.request(view.until);
     }
   }

@@ -4,9 +4,10 @@ import type { MakeCommand } from '../../host/command.ts';
 import { pick } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
-import { requests, type ConnectionState } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { type ConnectionState, stateRequests, connectionChanged } from '../../state/protocol.ts';
 import { MapPanel } from './mapPanel.ui.ts';
+import { mapChanged } from './protocol.ts';
 
 /** *Show Map* shows the cluster's nodes, a DaemonSet's nodes, or a timeline of a StatefulSet's pods. */
 export const showMap: MakeCommand = (deps) => {
@@ -15,8 +16,8 @@ export const showMap: MakeCommand = (deps) => {
   const panels = new Map<string, MapPanel>();
   let status = '';
 
-  worker.onMapChanged(({ id, ...message }) => panels.get(id)?.post(message));
-  worker.onConnection((state) => {
+  worker.on(mapChanged, ({ id, ...message }) => panels.get(id)?.post(message));
+  worker.on(connectionChanged, (state) => {
     status = statusText(state);
     for (const panel of panels.values()) panel.post({ status });
   });
@@ -55,7 +56,7 @@ export const showMap: MakeCommand = (deps) => {
   async function choose(): Promise<SetRef | undefined> {
     const load = async () => [
       { label: vscode.l10n.t('All nodes'), set: undefined },
-      ...(await worker.request(requests.sets)).map((set) => ({
+      ...(await worker.request(stateRequests.sets)).map((set) => ({
         label: set.name,
         description: `${set.kind} · ${set.namespace}`,
         set,

@@ -6,8 +6,9 @@ import { containerPicker } from '../../host/pickContainer.ts';
 import { selectedPods } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
+import { streamEnded } from '../../state/protocol.ts';
+import { shellRequests, shellData } from './protocol.ts';
 
 let count = 0;
 
@@ -51,19 +52,19 @@ class Shell implements vscode.Pseudoterminal {
 
   open(size: vscode.TerminalDimensions | undefined): void {
     this.#subscriptions.push(
-      this.#worker.onStreamData(({ id, text, waitUntil }) => {
+      this.#worker.on(shellData, async ({ id, text }) => {
         if (id !== this.#id) return;
         this.#write.fire(text);
         // Extension terminals have no flow control. As a substitute, send a no-op command after the text and wait for its response.
-        waitUntil(vscode.commands.executeCommand('noop').then(undefined, () => undefined));
+        await vscode.commands.executeCommand('noop').then(undefined, () => undefined);
       }),
-      this.#worker.onStreamEnd(({ id, error }) => {
+      this.#worker.on(streamEnded, ({ id, error }) => {
         if (id === this.#id) this.#end(error?.message ?? vscode.l10n.t('The shell ended.'));
       }),
       this.#worker.onDidDie(() => this.#end(vscode.l10n.t('The connection was lost.'))),
     );
     this.#send(
-      this.#worker.request(requests.openShell, {
+      this.#worker.request(shellRequests.openShell, {
         id: this.#id,
         pod: this.#pod,
         container: this.#container,
@@ -75,16 +76,17 @@ class Shell implements vscode.Pseudoterminal {
 
   handleInput(text: string): void {
     if (this.#ended) this.#close.fire();
-    else this.#send(this.#worker.request(requests.writeShell, { id: this.#id, text }));
+    else this.#send(this.#worker.request(shellRequests.writeShell, { id: this.#id, text }));
   }
 
   setDimensions({ columns, rows }: vscode.TerminalDimensions): void {
-    if (!this.#ended) this.#send(this.#worker.request(requests.resizeShell, { id: this.#id, columns, rows }));
+    if (!this.#ended)
+      this.#send(this.#worker.request(shellRequests.resizeShell, { id: this.#id, columns, rows }));
   }
 
   close(): void {
     if (!this.#ended && this.#worker.running) {
-      this.#send(this.#worker.request(requests.closeStream, { id: this.#id }));
+      this.#send(this.#worker.request(shellRequests.closeShell, { id: this.#id }));
     }
     this.#ended = true;
     for (const subscription of this.#subscriptions) subscription.dispose();

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorData } from '../../base/errors.ts';
-import type { Problem } from '../../host/contributions.ts';
-import type { ConnectionState } from '../../rpc/protocol.ts';
+import { sentence } from '../../base/text.ts';
 import { timeText } from '../../base/timeText.ts';
+import type { Problem } from '../../host/contributions.ts';
+import type { ConnectionState } from '../../state/protocol.ts';
 import type { Remedies } from './actions.ts';
 
 export interface ConnectionText {
@@ -89,10 +90,6 @@ function waitingFor(
 function nextTry(ms: number): string {
   const seconds = Math.ceil(ms / 1000);
   return seconds > 0 ? l10n.t('Retrying in {0} s.', seconds) : l10n.t('Retrying…');
-}
-
-function sentence(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
 function welcomeView(error: ErrorData): Problem | undefined {

@@ -2,8 +2,15 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Coalescer, systemClock } from '../../base/timers.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { requests, type ConnectionState, type RowChange, type ViewName } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import {
+  type ConnectionState,
+  type RowChange,
+  type ViewName,
+  stateRequests,
+  rowsChanged,
+  rowCollapsed,
+} from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import type { Action } from './actions.ts';
@@ -63,7 +70,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#onFailure = onFailure;
     this.#store.add(this.#changed);
     this.#store.add(this.#rootLoaded);
-    this.#store.add(worker.onRowsChanged((e) => e.view === view && this.#apply(e.changes)));
+    this.#store.add(worker.on(rowsChanged, (e) => e.view === view && this.#apply(e.changes)));
     this.#store.add(worker.onDidDie(() => this.reset()));
   }
 
@@ -77,7 +84,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     const key = node?.row.key ?? '';
     this.#collapsed.delete(key);
     try {
-      const rows = await this.#worker.request(requests.children, {
+      const rows = await this.#worker.request(stateRequests.children, {
         view: this.#view,
         key,
       });
@@ -162,7 +169,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
   collapsed({ row: { key } }: RowNode): void {
     this.#collapsed.add(key);
-    this.#worker.collapsed(this.#view, key);
+    this.#worker.notify(rowCollapsed, { view: this.#view, key });
   }
 
   /** Reloads the children, which weren't updated while the row was collapsed. */
@@ -226,7 +233,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Loads the initial rows. Skips the update if the view stays empty, because it would delay the next update. */
   async loadFirst(): Promise<void> {
     try {
-      const rows = await this.#worker.request(requests.children, { view: this.#view, key: '' });
+      const rows = await this.#worker.request(stateRequests.children, { view: this.#view, key: '' });
       if (rows.length > 0 || this.#rows > 0) this.#update(undefined);
     } catch (error) {
       this.#onFailure(error);

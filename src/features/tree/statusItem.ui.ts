@@ -3,16 +3,16 @@ import type { Disposable } from '../../base/disposable.ts';
 import { withoutIcons } from '../../base/visible.ts';
 import type { CommandId } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import type { ConnectionState } from '../../rpc/protocol.ts';
+import { type ConnectionState, connectionChanged } from '../../state/protocol.ts';
 
 export class StatusItem implements Disposable {
   readonly #item: vscode.StatusBarItem;
   readonly #subscriptions: readonly Disposable[];
 
-  constructor(worker: Pick<WorkerClient, 'onConnection' | 'onDidDie'>) {
+  constructor(worker: Pick<WorkerClient, 'on' | 'onDidDie'>) {
     this.#item = vscode.window.createStatusBarItem('kubesets.context', vscode.StatusBarAlignment.Left);
     this.#subscriptions = [
-      worker.onConnection((state) => this.#update(state)),
+      worker.on(connectionChanged, (state) => this.#update(state)),
       worker.onDidDie(() => this.#item.hide()),
     ];
   }

@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { systemClock } from '../../base/timers.ts';
 import { viewIds, type Problem } from '../../host/contributions.ts';
-import { lostForwardsText } from '../../host/errors.ts';
-import type { Restored, WorkerClient } from '../../host/workerClient.ts';
-import type { ConnectionState, ViewName } from '../../rpc/protocol.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { type ConnectionState, type ViewName, connectionChanged, rowsChanged } from '../../state/protocol.ts';
 import { formatKey } from '../../state/rows/keys.ts';
+import { type ForwardClient, type Restored, lostForwardsText } from '../forward/forwardClient.ts';
 import { actionsFor } from './actions.ts';
 import { connectionText, type ConnectionText } from './connectionText.ts';
 import { RowTree, type RowNode, type TreeNode } from './rowTree.ui.ts';
@@ -20,6 +20,7 @@ const CONNECTING_DELAY_MS = 500;
 
 interface Deps {
   readonly worker: WorkerClient;
+  readonly forwards: Pick<ForwardClient, 'onDidRestore'>;
   readonly log: vscode.LogOutputChannel;
 }
 
@@ -39,7 +40,7 @@ export class Views implements Disposable {
     this.#deps = deps;
     for (const name of ['sets', 'nodes', 'forwards'] as const) this.#create(name);
     if (!vscode.workspace.isTrusted) this.#setProblem('untrusted');
-    this.#store.add(deps.worker.onConnection((state) => this.#setConnection(state)));
+    this.#store.add(deps.worker.on(connectionChanged, (state) => this.#setConnection(state)));
     this.#store.add(
       deps.worker.onDidDie(({ gaveUp }) => {
         this.#connection = undefined;
@@ -51,7 +52,7 @@ export class Views implements Disposable {
         );
       }),
     );
-    this.#store.add(deps.worker.onDidRestore((restored) => this.#restoredTo(restored)));
+    this.#store.add(deps.forwards.onDidRestore((restored) => this.#restoredTo(restored)));
     this.#store.add(vscode.workspace.onDidGrantWorkspaceTrust(() => this.#onTrusted()));
     this.#store.add(new StatusItem(deps.worker));
     this.#store.add({ dispose: () => clearInterval(this.#ticker) });
@@ -174,7 +175,7 @@ export class Views implements Disposable {
     this.#store.add(tree.onDidLoadRoot(() => this.#update()));
     this.#store.add(view.onDidChangeVisibility((e) => this.#visible(name, e.visible)));
     this.#store.add(
-      worker.onRowsChanged((e) => {
+      worker.on(rowsChanged, (e) => {
         // VS Code doesn't reload a hidden view, but the badge needs the current namespaces.
         if (name === 'sets' && e.view === name && !view.visible) void tree.getChildren();
       }),

@@ -4,15 +4,16 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus } from '../../host/notify.ts';
 import { listNames } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { requests, type Where } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { type Where, stateRequests } from '../../state/protocol.ts';
 import { changeText } from '../plan/changeText.ts';
 import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
 import { confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
 import { kubectlText, specPatch, type KubectlCommand } from '../plan/kubectl.ui.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
+import { planRequests } from '../plan/protocol.ts';
 import { replaceCommands, replacePermissions, replaceSet } from '../volumes/growVolumes.ui.ts';
-import type { ReplacePlan } from '../volumes/protocol.ts';
+import { type ReplacePlan, volumeRequests } from '../volumes/protocol.ts';
 import {
   affectedPods,
   conflictLines,
@@ -22,7 +23,7 @@ import {
 } from './applyOutcomes.ui.ts';
 import { showDiff } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
-import type { ApplyOutcome } from './protocol.ts';
+import { type ApplyOutcome, applyRequests } from './protocol.ts';
 
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'Namespace',
@@ -41,11 +42,11 @@ export const applyManifest: MakeCommand = (deps) => ({
     const { worker } = deps;
     const manifests = await openManifests(args, worker);
     const objects = manifests.flatMap((manifest) => manifest.objects);
-    const where = await worker.request(requests.where);
+    const where = await worker.request(stateRequests.where);
     const dryRun = (force: readonly boolean[]): Promise<readonly ApplyOutcome[]> =>
       Promise.resolve(
         withStatus(vscode.l10n.t('Checking the manifest in {0}…', where.context), () =>
-          worker.request(requests.apply, { objects, where, dryRun: true, force }),
+          worker.request(applyRequests.apply, { objects, where, dryRun: true, force }),
         ),
       );
     let tried = await dryRun([]);
@@ -156,7 +157,7 @@ async function planReplacements(
   const objects = manifests.flatMap((manifest) => manifest.objects);
   const plans = await Promise.all(
     objects.map(async (object, i) =>
-      isImmutable(tried[i]) ? deps.worker.request(requests.planReplace, { object, where }) : null,
+      isImmutable(tried[i]) ? deps.worker.request(volumeRequests.planReplace, { object, where }) : null,
     ),
   ).catch((error: unknown) => {
     showFindings(deps, manifests, tried);
@@ -170,8 +171,8 @@ async function planReplacements(
 
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
 async function checkReplacement({ worker }: CommandDeps, { set, manifest }: ReplacePlan): Promise<void> {
-  await worker.request(requests.checkChange, { target: set, needs: replacePermissions(set) });
-  await worker.request(requests.replaceSet, { set, manifest, dryRun: true });
+  await worker.request(planRequests.checkChange, { target: set, needs: replacePermissions(set) });
+  await worker.request(volumeRequests.replaceSet, { set, manifest, dryRun: true });
 }
 
 /** @throws UserError (`cancelled`) unless the set was re-created */
@@ -210,7 +211,7 @@ async function offerReplacement(
     kubectl: replaceCommands({ set, manifest }, ['--type=merge', '-p', patch], `${set.name}-re-created.yaml`),
     run: async (dryRun) => {
       // Only the dry run detects a retention policy that was changed while the dialog was open.
-      await deps.worker.request(requests.replaceSet, { set, manifest, dryRun: true });
+      await deps.worker.request(volumeRequests.replaceSet, { set, manifest, dryRun: true });
       if (!dryRun) await (replaced = replaceSet(deps, { set, manifest }));
     },
   });
@@ -229,7 +230,7 @@ async function applyUntilDone(
     const left = objects.filter((object) => !isApplied(done.get(object)));
     const forced = left.map((object) => force[objects.indexOf(object)] === true);
     const outcomes = await withStatus(vscode.l10n.t('Applying to {0}…', where.context), () =>
-      worker.request(requests.apply, { objects: left, where, dryRun: false, force: forced }),
+      worker.request(applyRequests.apply, { objects: left, where, dryRun: false, force: forced }),
     );
     left.forEach((object, i) => {
       const outcome = outcomes[i];

@@ -2,10 +2,10 @@ import * as vscode from 'vscode';
 import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify, withStatus } from '../../host/notify.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { requests, type Where } from '../../rpc/protocol.ts';
+import { type Where, stateRequests } from '../../state/protocol.ts';
 import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ui.ts';
 import { openManifests } from './manifestDocument.ui.ts';
-import type { ApplyOutcome } from './protocol.ts';
+import { type ApplyOutcome, applyRequests } from './protocol.ts';
 
 /** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
 export const diffManifest: MakeCommand = (deps) => {
@@ -15,7 +15,7 @@ export const diffManifest: MakeCommand = (deps) => {
       const { worker } = deps;
       const manifests = await openManifests(args, worker);
       const objects = manifests.flatMap((manifest) => manifest.objects);
-      const where = await worker.request(requests.where);
+      const where = await worker.request(stateRequests.where);
       const { outcomes, differs } = await showDiff(deps, where, objects);
       showFindings(deps, manifests, outcomes);
       // Report failures after the other objects are shown.
@@ -45,7 +45,7 @@ export async function showDiff(
   objects: readonly ManifestObject[],
 ): Promise<{ readonly outcomes: readonly ApplyOutcome[]; readonly differs: boolean }> {
   const comparisons = await withStatus(vscode.l10n.t('Comparing with {0}…', where.context), () =>
-    worker.request(requests.diff, { objects, where }),
+    worker.request(applyRequests.diff, { objects, where }),
   );
   const changed = objects.flatMap((object, i) => {
     const comparison = comparisons[i];

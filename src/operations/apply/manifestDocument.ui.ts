@@ -5,7 +5,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
-import { requests } from '../../rpc/protocol.ts';
+import { applyRequests } from './protocol.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
@@ -81,7 +81,7 @@ async function buildKustomization(
   folder: vscode.Uri,
   worker: Pick<WorkerClient, 'request'>,
 ): Promise<OpenManifest> {
-  const manifest = parse(await worker.request(requests.kustomize, { folder: folder.fsPath }));
+  const manifest = parse(await worker.request(applyRequests.kustomize, { folder: folder.fsPath }));
   return { folder, manifest, objects: objectsOf(manifest) };
 }
 

@@ -1,5 +1,7 @@
 import type { ErrorData } from '../../base/errors.ts';
-import type { FieldCause } from '../../kube/api/types.ts';
+import type { ManifestObject, FieldCause } from '../../kube/api/types.ts';
+import { request } from '../../rpc/messages.ts';
+import type { Where } from '../../state/protocol.ts';
 import type { ObjectChange } from '../plan/protocol.ts';
 
 export type ApplyOutcome =
@@ -29,3 +31,22 @@ export interface Comparison {
    */
   readonly after?: string;
 }
+
+export interface ApplyRequest {
+  readonly objects: readonly ManifestObject[];
+  /** The cluster that the user confirmed, from {@link stateRequests.where}. The change is never sent to another cluster. */
+  readonly where: Where;
+  readonly dryRun: boolean;
+  /** For each object, whether to take over fields from other managers. Pass true only after the user has seen the conflicts. */
+  readonly force: readonly boolean[];
+}
+
+export type DiffRequest = Pick<ApplyRequest, 'objects' | 'where'>;
+
+export const applyRequests = {
+  apply: request<ApplyRequest, readonly ApplyOutcome[]>('apply'),
+  /** Returns what an apply would change, without applying anything. */
+  diff: request<DiffRequest, readonly Comparison[]>('diff'),
+  /** Builds the kustomization in a folder with the user's `kustomize` or `kubectl`. */
+  kustomize: request<{ folder: string }, string>('kustomize'),
+};

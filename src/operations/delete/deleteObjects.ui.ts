@@ -3,13 +3,12 @@ import { UserError } from '../../base/errors.ts';
 import type { CommandDeps } from '../../host/command.ts';
 import { withProgress } from '../../host/notify.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ChangeAction } from '../plan/confirm.ui.ts';
 import { deleteDialog } from './deleteDialog.ts';
 import { deletionCommands, deletionNeeds } from './deletionSteps.ui.ts';
-import type { DeletePlan } from './protocol.ts';
+import { type DeletePlan, deleteRequests, deleteProgress } from './protocol.ts';
 
 let count = 0;
 
@@ -26,14 +25,16 @@ export async function deleteObjects(
 ): Promise<void> {
   const { worker } = deps;
   const { target, alternative } = options;
-  const plan = await worker.request(requests.planDelete, { objects, ...(target ? { target } : {}) });
+  const plan = await worker.request(deleteRequests.planDelete, { objects, ...(target ? { target } : {}) });
   const dialog = deleteDialog(plan);
   const [first, ...others] = (dialog?.buttons ?? []).map(({ label, claims }) => ({
     action: label,
     kubectl: deletionCommands(plan, claims),
     needs: deletionNeeds(plan, claims),
     run: (dryRun: boolean) =>
-      dryRun ? worker.request(requests.delete, { plan, claims, id: '', dryRun }) : run(deps, plan, claims),
+      dryRun
+        ? worker.request(deleteRequests.delete, { plan, claims, id: '', dryRun })
+        : run(deps, plan, claims),
   }));
   if (!dialog || !first) {
     throw new UserError({
@@ -68,13 +69,13 @@ async function run({ worker }: CommandDeps, plan: DeletePlan, claims: 'keep' | '
   const id = `delete-${++count}`;
   await withProgress(vscode.l10n.t('Deleting from {0}', plan.context), async (report, token) => {
     let done = 0;
-    const subscription = worker.onDeleteProgress((step) => {
+    const subscription = worker.on(deleteProgress, (step) => {
       if (step.id !== id) return;
       report(step.message, ((step.done - done) / Math.max(1, step.total)) * 100);
       done = step.done;
     });
     try {
-      await worker.request(requests.delete, { plan, claims, id }, token);
+      await worker.request(deleteRequests.delete, { plan, claims, id }, token);
     } finally {
       subscription.dispose();
     }

@@ -3,10 +3,10 @@ import type { MakeCommand } from '../../host/command.ts';
 import { setOf, setPath, selectedSet } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import { deleteObjects } from './deleteObjects.ui.ts';
+import { deleteRequests } from './protocol.ts';
 
 /** *Delete* deletes the selected sets and retained volume claims. The user chooses whether to keep the claims or pods of a set. */
 export const deleteRows: MakeCommand = (deps) => ({
@@ -37,7 +37,7 @@ export const deleteRows: MakeCommand = (deps) => ({
                 forEachSelected(
                   sets,
                   ({ name }) => name,
-                  (set) => worker.request(requests.orphanPods, { set, dryRun }),
+                  (set) => worker.request(deleteRequests.orphanPods, { set, dryRun }),
                 ),
             },
           }),

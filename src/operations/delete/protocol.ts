@@ -1,5 +1,7 @@
 import type { ManifestObject } from '../../kube/api/types.ts';
-import type { ClaimRef } from '../plan/protocol.ts';
+import { request, notification } from '../../rpc/messages.ts';
+import type { SetRef, ClusterRef } from '../../state/objects/refs.ts';
+import type { ClaimRef, DryRun } from '../plan/protocol.ts';
 
 export interface PlannedClaim extends ClaimRef {
   /**
@@ -40,3 +42,33 @@ export interface DeletePlan {
   readonly server: string;
   readonly clusterId?: string;
 }
+
+export interface DeletePlanRequest {
+  readonly objects: readonly ManifestObject[];
+  /** The server and user to use. Defaults to the window's server and user. */
+  readonly target?: ClusterRef;
+}
+
+export interface DeleteRequest {
+  readonly plan: DeletePlan;
+  readonly claims: 'keep' | 'delete';
+  /** The ID to use in progress notifications. */
+  readonly id: string;
+}
+
+export interface DeleteProgress {
+  readonly id: string;
+  readonly done: number;
+  readonly total: number;
+  /** The current step, e.g. `StatefulSet mongodb: 2 pods left`. */
+  readonly message: string;
+}
+
+export const deleteRequests = {
+  planDelete: request<DeletePlanRequest, DeletePlan>('delete/plan'),
+  delete: request<DeleteRequest & DryRun, void>('delete/run'),
+  /** Deletes a set and keeps its pods. */
+  orphanPods: request<{ set: SetRef } & DryRun, void>('set/orphanPods'),
+};
+
+export const deleteProgress = notification<DeleteProgress>('delete/progress');

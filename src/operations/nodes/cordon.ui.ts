@@ -4,13 +4,13 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
-import { requests } from '../../rpc/protocol.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
+import { stateRequests } from '../../state/protocol.ts';
 import type { NodeRow } from '../../state/rows/rows.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { kubectlText } from '../plan/kubectl.ui.ts';
-import type { Eviction } from './protocol.ts';
+import { type Eviction, nodeRequests } from './protocol.ts';
 
 export const cordonNode: MakeCommand = (deps) => ({
   id: 'kubesets.cordon',
@@ -54,7 +54,7 @@ async function selectedNodes(
 ): Promise<Nodes> {
   const [first, ...more] = rowsOf(clicked, selected).filter((row) => row.kind === 'node');
   if (first) return [first, ...more];
-  const choices = worker.request(requests.nodes).then((all) => {
+  const choices = worker.request(stateRequests.nodes).then((all) => {
     const nodes = all.filter(({ unschedulable }) => cordoned === undefined || unschedulable === cordoned);
     if (nodes.length > 0) return nodes.map((node) => ({ label: node.name, node }));
     throw new UserError({
@@ -89,7 +89,7 @@ function change(
         nodes,
         ({ name }) => name,
         ({ name, uid }) =>
-          deps.worker.request(requests.cordon, { ...target, name, uid, unschedulable, dryRun }),
+          deps.worker.request(nodeRequests.cordon, { ...target, name, uid, unschedulable, dryRun }),
       ),
   });
 }
@@ -127,7 +127,7 @@ async function preview(
 ): Promise<readonly (string | readonly string[])[]> {
   const target = { context, ...(clusterId === undefined ? {} : { clusterId }) };
   const evictions = await withStatus(vscode.l10n.t('Checking the pods on {0}…', name), () =>
-    worker.request(requests.drainPreview, { ...target, name }).catch((error: unknown) => {
+    worker.request(nodeRequests.drainPreview, { ...target, name }).catch((error: unknown) => {
       if (error instanceof UserError && error.code === 'forbidden') return undefined;
       throw error;
     }),

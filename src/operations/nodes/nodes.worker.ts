@@ -12,6 +12,9 @@ import { trimNode, trimPod } from '../../state/objects/trim.ts';
 import { selectorOf } from '../delete/podsLeft.worker.ts';
 import { assertSame, isReady } from '../plan/sets.worker.ts';
 import type { Eviction, PodNode } from './protocol.ts';
+import type { Services } from '../../state/session/services.ts';
+import { confirmed, only } from '../plan/confirmed.worker.ts';
+import { nodeRequests } from './protocol.ts';
 
 const nodePath = (name: string): string => `/api/v1/nodes/${encodeURIComponent(name)}`;
 
@@ -193,4 +196,16 @@ async function remainingPods(
   const { readyReplicas = 0 } = (set['status'] ?? {}) as { readonly readyReplicas?: number };
   const leaving = evicted.filter((pod) => pod.meta.owner?.uid === owner.uid && isReady(pod));
   return { ready: Math.max(0, readyReplicas - leaving.length), replicas };
+}
+
+export function serveNodes({ router, sessions }: Services): void {
+  router.on(nodeRequests.podNode, async ({ pod }, signal) =>
+    nodeOfPod((await sessions.of(pod)).client, pod, signal),
+  );
+  router.on(nodeRequests.cordon, ({ unschedulable, dryRun, ...node }, signal) =>
+    confirmed(sessions, node, (client) => cordon(only(client, dryRun), node, unschedulable, signal)),
+  );
+  router.on(nodeRequests.drainPreview, async (node, signal) =>
+    drainPreview((await sessions.of(node)).client, node, signal),
+  );
 }

@@ -1,3 +1,6 @@
+import { request } from '../../rpc/messages.ts';
+import type { NodeRef, PodRef } from '../../state/objects/refs.ts';
+import type { DryRun } from '../plan/protocol.ts';
 export interface PodNode {
   /** The node's name. Absent if the pod isn't scheduled. */
   readonly name?: string;
@@ -17,3 +20,10 @@ export interface Eviction {
   /** For a pod of a StatefulSet: how many ready pods would remain, and how many there should be. */
   readonly remaining?: { readonly ready: number; readonly replicas: number };
 }
+
+export const nodeRequests = {
+  podNode: request<{ pod: PodRef }, PodNode>('pod/node'),
+  cordon: request<NodeRef & { uid: string; unschedulable: boolean } & DryRun, void>('node/cordon'),
+  /** Uses dry runs to find the pods that a drain would evict. */
+  drainPreview: request<NodeRef, readonly Eviction[]>('node/drainPreview'),
+};

@@ -3,17 +3,18 @@ import { UserError } from '../../base/errors.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
 import { accessReview } from '../../kube/api/objects.ts';
 import type { Permission } from '../../kube/api/types.ts';
-import { requests } from '../../rpc/protocol.ts';
-import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Session } from '../../state/session/session.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
+import type { Services } from '../../state/session/services.ts';
+import { planRequests } from './protocol.ts';
+import { readSetSpec } from './sets.worker.ts';
+import { terminatingClaims } from './terminatingClaims.worker.ts';
 
 /** How long (ms) the result of a permission check is cached. */
 const CACHE_MS = 60_000;
 
-/** Checks whether an operation can be offered, before a command shows its dialog. */
-export function serveChangeCheck(router: RequestRouter, sessions: Sessions): void {
+/** Serves what a command needs before it shows its dialog: a set's spec, its terminating claims, and whether the operation can be offered. */
+export function servePlan({ router, sessions }: Services): void {
   const known = new WeakMap<Session, Map<string, { readonly at: number; readonly allowed: boolean }>>();
   const isAllowed = async (session: Session, need: Permission, signal: AbortSignal): Promise<boolean> => {
     const { clock } = session.client;
@@ -26,7 +27,13 @@ export function serveChangeCheck(router: RequestRouter, sessions: Sessions): voi
     reviews.set(key, { at: clock.now(), allowed });
     return allowed;
   };
-  router.on(requests.checkChange, async ({ target, needs }, signal) => {
+  router.on(planRequests.setSpec, async ({ set }, signal) =>
+    readSetSpec((await sessions.of(set)).client, set, signal),
+  );
+  router.on(planRequests.terminatingClaims, async ({ target, pods }, signal) =>
+    terminatingClaims((await sessions.of(target)).client, pods, signal),
+  );
+  router.on(planRequests.checkChange, async ({ target, needs }, signal) => {
     const session = await sessions.of(target);
     const { context } = session.target;
     if (sessions.isReadOnly(context)) throw readOnlyError(context.name);

@@ -2,9 +2,8 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import type { CommandDeps } from '../../host/command.ts';
 import { listNames } from '../../host/selection.ts';
-import { requests } from '../../rpc/protocol.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
-import type { AffectedPods, TerminatingClaims } from './protocol.ts';
+import { type AffectedPods, type TerminatingClaims, planRequests } from './protocol.ts';
 
 /** The state of the claims of the pods that a change deletes or re-creates. */
 export interface ClaimCheck {
@@ -25,7 +24,7 @@ export async function checkClaims(
   const read = async (): Promise<TerminatingClaims> =>
     pods.length === 0
       ? { names: [] }
-      : worker.request(requests.terminatingClaims, { target: clusterRef(target), pods });
+      : worker.request(planRequests.terminatingClaims, { target: clusterRef(target), pods });
   const { names, error } = await read();
   const warning = [
     ...(names.length > 0 ? [lossText(names)] : []),

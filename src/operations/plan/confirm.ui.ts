@@ -4,10 +4,10 @@ import type { CommandDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { Permission } from '../../kube/api/types.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { ClaimCheck } from './claimCheck.ui.ts';
 import { kubectlText, type KubectlCommand } from './kubectl.ui.ts';
+import { planRequests } from './protocol.ts';
 
 type Deps = Pick<CommandDeps, 'worker' | 'settings'>;
 
@@ -143,7 +143,7 @@ function check(
   { worker }: Deps,
   { target, needs = [] }: Pick<Confirmation, 'target' | 'needs'>,
 ): Promise<boolean> {
-  return worker.request(requests.checkChange, { target, needs });
+  return worker.request(planRequests.checkChange, { target, needs });
 }
 
 async function confirmByName({

@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/disposable.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import { OPERATIONS, type Operation } from '../../rpc/protocol.ts';
+import { OPERATIONS, type Operation } from '../../state/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
 
 /** How long (ms) an answer is cached. */

@@ -1,5 +1,7 @@
+import type { Permission } from '../../kube/api/types.ts';
+import { request } from '../../rpc/messages.ts';
 import type { NameRange } from '../../state/objects/names.ts';
-import type { PodRef } from '../../state/objects/refs.ts';
+import type { PodRef, SetRef, ClusterRef } from '../../state/objects/refs.ts';
 
 /** One change to an object that results from applying a manifest. */
 export type ObjectChange =
@@ -66,3 +68,20 @@ export interface SetSpec {
   /** The HorizontalPodAutoscaler that controls the number of pods. */
   readonly autoscaler?: string;
 }
+
+/** The change is canceled if the set no longer has this generation. */
+export type SetChange = { set: SetRef; generation?: number } & DryRun;
+
+/** With `dryRun`, the server only validates a change. */
+export interface DryRun {
+  readonly dryRun?: boolean;
+}
+
+export const planRequests = {
+  /** Checks whether an operation can be offered. Returns whether the target's context is protected. @throws UserError (`forbidden`) */
+  checkChange: request<{ target: ClusterRef; needs: readonly Permission[] }, boolean>('change/check'),
+  terminatingClaims: request<{ target: ClusterRef; pods: readonly AffectedPods[] }, TerminatingClaims>(
+    'pod/claims',
+  ),
+  setSpec: request<{ set: SetRef }, SetSpec>('set/spec'),
+};

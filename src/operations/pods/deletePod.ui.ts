@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
-import { requests } from '../../rpc/protocol.ts';
+import type { MakeCommand } from '../../host/command.ts';
+import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { deletions, podDeletions } from '../rollout/rollout.ui.ts';
-import { forEachSelected } from '../../host/selection.ts';
-import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
-import type { MakeCommand } from '../../host/command.ts';
+import { podRequests } from './protocol.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
 export const deletePod: MakeCommand = ({ worker, settings }) => ({
@@ -38,7 +38,7 @@ export const deletePod: MakeCommand = ({ worker, settings }) => ({
           forEachSelected(
             pods,
             ({ name }) => name,
-            (pod) => worker.request(requests.deletePod, { pod, dryRun }),
+            (pod) => worker.request(podRequests.deletePod, { pod, dryRun }),
           ),
       },
     );

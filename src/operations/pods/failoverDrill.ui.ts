@@ -5,13 +5,15 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { withProgress, type ReportProgress } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
-import { requests, type Recovery } from '../../rpc/protocol.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
+import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
+import { planRequests } from '../plan/protocol.ts';
 import { deletions } from '../rollout/rollout.ui.ts';
+import { type Recovery, podRequests } from './protocol.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
 export const failoverDrill: MakeCommand = (deps) => ({
@@ -20,7 +22,7 @@ export const failoverDrill: MakeCommand = (deps) => ({
     const { worker } = deps;
     const title = vscode.l10n.t('Run Failover Drill');
     const set = await selectedSet(worker, arg, title);
-    if (await worker.request(requests.checkChange, { target: set, needs: [] })) {
+    if (await worker.request(planRequests.checkChange, { target: set, needs: [] })) {
       throw new UserError({
         code: 'forbidden',
         message: vscode.l10n.t('{0} is a protected context. Run failover drills elsewhere.', set.context),
@@ -96,7 +98,7 @@ export async function replaceInTurn(
       try {
         await untilReady(deps, set, report, token);
         report(pod.name, 100 / pods.length);
-        onRecovery(await deps.worker.request(requests.replacePod, { pod }, token));
+        onRecovery(await deps.worker.request(podRequests.replacePod, { pod }, token));
       } catch (error) {
         if (done === 0 || !(error instanceof UserError) || error.code !== 'conflict') throw error;
         const remedy = vscode.l10n.t('Stopped after re-creating {0} of {1} pods.', done, pods.length);
@@ -116,7 +118,7 @@ async function untilReady(
   token: vscode.CancellationToken,
 ): Promise<void> {
   for (;;) {
-    const unready = await worker.request(requests.firstUnready, { set }, token);
+    const unready = await worker.request(podRequests.firstUnready, { set }, token);
     if (!unready) return;
     report(vscode.l10n.t('Waiting for {0}', present(unready).label));
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
@@ -126,7 +128,7 @@ async function untilReady(
 
 /** Lists the pods, the highest ordinal first. @throws UserError if one isn't ready */
 async function readyPods({ worker }: CommandDeps, set: SetRef): Promise<readonly PodRef[]> {
-  const { members } = await worker.request(requests.members, set);
+  const { members } = await worker.request(stateRequests.members, set);
   const unready = members.find(({ state }) => state !== 'ready');
   if (unready || members.length === 0) {
     throw new UserError({
@@ -139,7 +141,7 @@ async function readyPods({ worker }: CommandDeps, set: SetRef): Promise<readonly
 }
 
 export async function tryDeletion({ worker }: CommandDeps, pods: readonly PodRef[]): Promise<void> {
-  for (const pod of pods) await worker.request(requests.deletePod, { pod, dryRun: true });
+  for (const pod of pods) await worker.request(podRequests.deletePod, { pod, dryRun: true });
 }
 
 async function run(deps: CommandDeps, set: SetRef, pods: readonly PodRef[]): Promise<void> {

@@ -4,12 +4,12 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import type { PodNode } from '../nodes/protocol.ts';
+import { type PodNode, nodeRequests } from '../nodes/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
 import { podDeletions } from '../rollout/rollout.ui.ts';
+import { podRequests } from './protocol.ts';
 
 /** *Force Delete Pod*: removes pods from the API server without waiting for their nodes. Suggests a normal deletion if a node is ready. */
 export const forceDeletePod: MakeCommand = (deps) => ({
@@ -20,7 +20,7 @@ export const forceDeletePod: MakeCommand = (deps) => ({
     const all = await Promise.all(
       targets.map(async (target) => {
         const { ref: pod } = target.pod;
-        return { target, pod, node: await worker.request(requests.podNode, { pod }) };
+        return { target, pod, node: await worker.request(nodeRequests.podNode, { pod }) };
       }),
     );
     const pods = (await isNormalChosen(deps, all)) ? all.filter(({ node }) => node.is !== 'ready') : all;
@@ -57,7 +57,7 @@ export const forceDeletePod: MakeCommand = (deps) => ({
         forEachSelected(
           refs,
           ({ name }) => name,
-          (ref) => worker.request(requests.deletePod, { pod: ref, force: true, dryRun }),
+          (ref) => worker.request(podRequests.deletePod, { pod: ref, force: true, dryRun }),
         ),
     });
   },

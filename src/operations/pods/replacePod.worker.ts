@@ -6,13 +6,13 @@ import type { Forwards } from '../../features/forward/registry.worker.ts';
 import { successor } from '../../features/logs/followMember.worker.ts';
 import type { RawObject } from '../../kube/api/list.ts';
 import { watchResource } from '../../kube/api/watch.ts';
-import type { Recovery } from '../../rpc/protocol.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import { deletePod } from './deletePod.worker.ts';
+import type { Recovery } from './protocol.ts';
 
 interface Slice extends RawObject {
   readonly endpoints?: readonly {

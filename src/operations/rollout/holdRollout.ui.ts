@@ -3,12 +3,12 @@ import { UserError } from '../../base/errors.ts';
 import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
-import { requests } from '../../rpc/protocol.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type Change } from '../plan/confirm.ui.ts';
-import type { SetSpec } from '../plan/protocol.ts';
+import { type SetSpec, planRequests } from '../plan/protocol.ts';
+import { rolloutRequests } from './protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
 export const holdRollout: MakeCommand = (deps) => ({
@@ -120,8 +120,8 @@ interface Rollout {
 async function read({ worker }: CommandDeps, arg: unknown, title: string): Promise<Rollout> {
   const set = await selectedSet(worker, arg, title, 'StatefulSet');
   const [spec, [, ...older]] = await Promise.all([
-    worker.request(requests.setSpec, { set }),
-    worker.request(requests.revisions, { set }),
+    worker.request(planRequests.setSpec, { set }),
+    worker.request(rolloutRequests.revisions, { set }),
   ]);
   if (spec.updatesOnDelete) {
     throw new UserError({
@@ -153,6 +153,6 @@ function change(
     namespace: set.namespace,
     needs: [setPermission(set, 'patch')],
     kubectl: [['-n', set.namespace, 'patch', `statefulset/${set.name}`, '-p', patch]],
-    run: (dryRun) => deps.worker.request(requests.setPartition, { set, generation, from, to, dryRun }),
+    run: (dryRun) => deps.worker.request(rolloutRequests.setPartition, { set, generation, from, to, dryRun }),
   });
 }

@@ -3,12 +3,15 @@ import { UserError } from '../../base/errors.ts';
 import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { setPath, selectedSets } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
-import { requests } from '../../rpc/protocol.ts';
 import { isAvailable } from '../../state/members/podState.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
+import { stateRequests } from '../../state/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
+import { planRequests } from '../plan/protocol.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from '../pods/failoverDrill.ui.ts';
+import { podRequests } from '../pods/protocol.ts';
+import { rolloutRequests } from './protocol.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
 
 export const restartSet: MakeCommand = (deps) => ({
@@ -18,7 +21,7 @@ export const restartSet: MakeCommand = (deps) => ({
     const sets = await selectedSets(worker, args, vscode.l10n.t('Restart'));
     const [first] = sets;
     const found = await Promise.all(
-      sets.map(async (set) => ({ set, spec: await worker.request(requests.setSpec, { set }) })),
+      sets.map(async (set) => ({ set, spec: await worker.request(planRequests.setSpec, { set }) })),
     );
     const manual = found.find(({ spec }) => spec.updatesOnDelete)?.set;
     const one = sets.length === 1;
@@ -61,7 +64,7 @@ export const restartSet: MakeCommand = (deps) => ({
           found,
           ({ set }) => set.name,
           ({ set, spec: { generation, unready } }) =>
-            worker.request(requests.restartSet, { set, generation, unready, dryRun }),
+            worker.request(rolloutRequests.restartSet, { set, generation, unready, dryRun }),
         ),
     });
   },
@@ -70,7 +73,7 @@ export const restartSet: MakeCommand = (deps) => ({
 /** With the update strategy OnDelete, the controller replaces only pods that are deleted. */
 async function restartOnDelete(deps: CommandDeps, set: SetRef): Promise<void> {
   const { worker } = deps;
-  const { members } = await worker.request(requests.members, set);
+  const { members } = await worker.request(stateRequests.members, set);
   const found = members.flatMap((member) => {
     const isReady = isAvailable(member) || member.reasons.some(({ code }) => code === 'settling');
     return member.pod ? [{ pod: member.pod.ref, isReady }] : [];
@@ -131,7 +134,7 @@ async function restartOnDelete(deps: CommandDeps, set: SetRef): Promise<void> {
       if (dryRun) return tryDeletion(deps, pods);
       const deleted = new Set<PodRef>();
       for (const pod of unready)
-        if (await worker.request(requests.deletePod, { pod, unlessReady: true })) deleted.add(pod);
+        if (await worker.request(podRequests.deletePod, { pod, unlessReady: true })) deleted.add(pod);
       const rest = pods.filter((pod) => !deleted.has(pod)).reverse();
       if (rest.length > 0) await replaceInTurn(deps, vscode.l10n.t('Restarting {0}', set.name), set, rest);
     },

@@ -5,12 +5,12 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { changeText } from '../plan/changeText.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
-import type { Revision } from './protocol.ts';
+import { planRequests } from '../plan/protocol.ts';
+import { type Revision, rolloutRequests } from './protocol.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
@@ -39,7 +39,7 @@ export const rollBack: MakeCommand = (deps) => ({
     const placeHolder = vscode.l10n.t('Select a revision to roll back to');
     const revision = await pickRevision(earlier, `${title}: ${set.name}`, placeHolder);
     await compare(deps, set, current, revision);
-    const spec = await deps.worker.request(requests.setSpec, { set });
+    const spec = await deps.worker.request(planRequests.setSpec, { set });
     // Pods that already run the target revision aren't replaced.
     const unready = spec.unready.filter((pod) => pod.revision !== revision.name);
     const claims = await checkClaims(deps, set, [rolloutPods(set, spec)]);
@@ -63,7 +63,7 @@ export const rollBack: MakeCommand = (deps) => ({
         ...deletions(unready),
       ],
       run: (dryRun) =>
-        deps.worker.request(requests.rollBack, {
+        deps.worker.request(rolloutRequests.rollBack, {
           set,
           generation: spec.generation,
           from: current.name,
@@ -82,7 +82,7 @@ async function read(
   title: string,
 ): Promise<{ readonly set: SetRef; readonly revisions: readonly [Revision, ...Revision[]] }> {
   const set = await selectedSet(worker, arg, title);
-  const [current, ...earlier] = await worker.request(requests.revisions, { set });
+  const [current, ...earlier] = await worker.request(rolloutRequests.revisions, { set });
   if (current) return { set, revisions: [current, ...earlier] };
   throw noRevisions(set);
 }

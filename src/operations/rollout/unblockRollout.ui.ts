@@ -1,15 +1,16 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
+import type { MakeCommand } from '../../host/command.ts';
 import { notify, showDialog } from '../../host/notify.ts';
-import { requests } from '../../rpc/protocol.ts';
+import { selectedSet } from '../../host/pickers.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import { present } from '../../state/rows/present.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
+import { podRequests } from '../pods/protocol.ts';
+import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';
 import { deletions } from './rollout.ui.ts';
-import { forEachSelected } from '../../host/selection.ts';
-import { selectedSet } from '../../host/pickers.ts';
-import type { MakeCommand } from '../../host/command.ts';
 
 /**
  * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them and never replace
@@ -20,7 +21,7 @@ export const unblockRollout: MakeCommand = (deps) => ({
   async run(arg) {
     const { worker } = deps;
     const set = await selectedSet(worker, arg, vscode.l10n.t('Unblock Rollout'), 'StatefulSet');
-    const blocked = await worker.request(requests.blockedRollout, { set });
+    const blocked = await worker.request(rolloutRequests.blockedRollout, { set });
     if (!blocked) {
       throw new UserError({
         code: 'invalid',
@@ -70,7 +71,7 @@ export const unblockRollout: MakeCommand = (deps) => ({
           pods,
           ({ name }) => name,
           async (pod) => {
-            if (await worker.request(requests.deletePod, { pod, unlessReady: true, dryRun })) return;
+            if (await worker.request(podRequests.deletePod, { pod, unlessReady: true, dryRun })) return;
             void notify('information', vscode.l10n.t("Pod {0} is ready now and wasn't deleted.", pod.name));
           },
         ),

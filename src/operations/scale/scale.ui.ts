@@ -2,19 +2,19 @@ import * as vscode from 'vscode';
 import type { MakeCommand } from '../../host/command.ts';
 import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
-import { requests } from '../../rpc/protocol.ts';
 import { claimBase } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rangeText } from '../plan/changeText.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange } from '../plan/confirm.ui.ts';
-import type { SetSpec } from '../plan/protocol.ts';
+import { type SetSpec, planRequests } from '../plan/protocol.ts';
+import { scaleRequests } from './protocol.ts';
 
 export const scaleSet: MakeCommand = ({ worker, settings }) => ({
   id: 'kubesets.scaleSet',
   async run(arg) {
     const set = await selectedSet(worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
-    const spec = await worker.request(requests.setSpec, { set });
+    const spec = await worker.request(planRequests.setSpec, { set });
     const from = spec.pods;
     const text = await askText({
       title: vscode.l10n.t('Scale {0}', set.name),
@@ -40,7 +40,7 @@ export const scaleSet: MakeCommand = ({ worker, settings }) => ({
         needs: [setPermission(set, 'patch', 'scale')],
         kubectl: [['-n', set.namespace, 'scale', `statefulset/${set.name}`, `--replicas=${to}`]],
         run: (dryRun) =>
-          worker.request(requests.scaleSet, { set, generation: spec.generation, from, to, dryRun }),
+          worker.request(scaleRequests.scaleSet, { set, generation: spec.generation, from, to, dryRun }),
       },
     );
   },

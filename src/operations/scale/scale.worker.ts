@@ -11,6 +11,9 @@ import {
   setPath,
   readSet,
 } from '../plan/sets.worker.ts';
+import type { Services } from '../../state/session/services.ts';
+import { confirmed, only } from '../plan/confirmed.worker.ts';
+import { scaleRequests } from './protocol.ts';
 
 /** @throws UserError (`conflict`) if the current number of pods isn't `from`, or if the set was replaced */
 export async function scaleSet(
@@ -35,4 +38,12 @@ export async function scaleSet(
     }
     await patch(client, path, { metadata: preconditions(live, set), spec: { replicas: to } }, MERGE, signal);
   });
+}
+
+export function serveScale({ router, sessions }: Services): void {
+  router.on(scaleRequests.scaleSet, ({ set, generation, from, to, dryRun }, signal) =>
+    confirmed(sessions, set, (client) =>
+      scaleSet(only(client, dryRun), { ...set, generation }, { from, to }, signal),
+    ),
+  );
 }

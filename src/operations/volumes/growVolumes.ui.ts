@@ -7,11 +7,10 @@ import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
 import type { Permission } from '../../kube/api/types.ts';
-import { requests } from '../../rpc/protocol.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { confirmChange, confirmName, type Change } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
-import type { GrowPlan, VolumeTemplate } from './protocol.ts';
+import { type GrowPlan, type VolumeTemplate, volumeRequests } from './protocol.ts';
 import type { Replacement } from './replacements.ui.ts';
 
 /**
@@ -32,7 +31,7 @@ export const growVolumes: MakeCommand = (deps) => ({
     });
     const size = text.trim();
     const wanted = { set, template: template.name, size };
-    const plan = await worker.request(requests.planGrow, wanted);
+    const plan = await worker.request(volumeRequests.planGrow, wanted);
     if (plan.claims.length === 0 && !plan.replaces) {
       void notify('information', vscode.l10n.t('The volumes of {0} are already {1}.', set.name, size));
       return;
@@ -70,8 +69,8 @@ interface Wanted {
 
 /** Validates the new sizes on the server without changing anything. Planning already does this for the claims. */
 async function tryGrowth({ worker }: CommandDeps, wanted: Wanted): Promise<void> {
-  const { replaces, manifest } = await worker.request(requests.planGrow, wanted);
-  if (replaces) await worker.request(requests.replaceSet, { set: wanted.set, manifest, dryRun: true });
+  const { replaces, manifest } = await worker.request(volumeRequests.planGrow, wanted);
+  if (replaces) await worker.request(volumeRequests.replaceSet, { set: wanted.set, manifest, dryRun: true });
 }
 
 async function grow(deps: CommandDeps, wanted: Wanted, { claims, replaces }: GrowPlan): Promise<void> {
@@ -80,7 +79,7 @@ async function grow(deps: CommandDeps, wanted: Wanted, { claims, replaces }: Gro
   await withProgress(vscode.l10n.t('Growing volumes of {0}', set.name), async (report, token) => {
     for (const claim of claims) {
       report(claim.name, 100 / (claims.length + 1));
-      await worker.request(requests.growClaim, { set, claim, size }, token).catch((error: unknown) => {
+      await worker.request(volumeRequests.growClaim, { set, claim, size }, token).catch((error: unknown) => {
         if (toErrorData(error).code === 'cancelled') {
           void notify(
             'information',
@@ -97,7 +96,7 @@ async function grow(deps: CommandDeps, wanted: Wanted, { claims, replaces }: Gro
     if (!replaces) return;
     report(vscode.l10n.t('re-creating StatefulSet {0}', set.name));
     // Another client may have changed the set while the volumes were growing.
-    const { manifest } = await worker.request(requests.planGrow, wanted);
+    const { manifest } = await worker.request(volumeRequests.planGrow, wanted);
     await replaceSet(deps, { set, manifest });
   });
 }
@@ -109,7 +108,7 @@ export async function replaceSet(deps: CommandDeps, replacement: Replacement): P
   await replacements.add(replacement);
   try {
     await withStatus(vscode.l10n.t('Re-creating StatefulSet {0}…', replacement.set.name), () =>
-      worker.request(requests.replaceSet, replacement),
+      worker.request(volumeRequests.replaceSet, replacement),
     );
   } catch (error) {
     if (mayBeMissing(error, isResumed)) resumeReplacements(deps);
@@ -161,7 +160,7 @@ async function resume(deps: CommandDeps, replacement: Replacement): Promise<void
 }
 
 async function pickTemplate({ worker }: CommandDeps, set: SetRef): Promise<VolumeTemplate> {
-  const templates = await worker.request(requests.volumeTemplates, { set });
+  const templates = await worker.request(volumeRequests.volumeTemplates, { set });
   const [only, ...more] = templates;
   if (!only) {
     throw new UserError({

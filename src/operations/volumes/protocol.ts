@@ -1,5 +1,8 @@
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { request } from '../../rpc/messages.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import type { ObjectChange, ClaimRef } from '../plan/protocol.ts';
+import type { Where } from '../../state/protocol.ts';
+import type { ClaimRef, DryRun, ObjectChange } from '../plan/protocol.ts';
 
 export interface VolumeTemplate {
   readonly name: string;
@@ -31,3 +34,14 @@ export interface ReplacePlan {
   /** Other tools that manage the set. */
   readonly managers: readonly string[];
 }
+
+export const volumeRequests = {
+  volumeTemplates: request<{ set: SetRef }, readonly VolumeTemplate[]>('volumes/templates'),
+  planGrow: request<{ set: SetRef; template: string; size: string }, GrowPlan>('volumes/plan'),
+  /** Grows one claim of a set, and waits until its volume has the new size. */
+  growClaim: request<{ set: SetRef; claim: ClaimRef; size: string }, void>('volumes/grow'),
+  /** Plans to apply a manifest by re-creating the set. Returns null if that isn't possible. */
+  planReplace: request<{ object: ManifestObject; where: Where }, ReplacePlan | null>('set/planReplace'),
+  /** Re-creates a StatefulSet to change its immutable fields, and keeps its pods. Safe to repeat after an interruption. */
+  replaceSet: request<{ set: SetRef; manifest: string } & DryRun, void>('set/replace'),
+};

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import type { NamedSet } from '../../rpc/protocol.ts';
 import { compareNames } from '../objects/names.ts';
 import type { SetObject } from '../objects/objects.ts';
 import { setRef, type SetRef } from '../objects/refs.ts';
+import type { NamedSet } from '../protocol.ts';
 import type { Session } from './session.ts';
 
 export const resourceOf = { StatefulSet: 'statefulsets', DaemonSet: 'daemonsets' } as const;

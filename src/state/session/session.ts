@@ -9,7 +9,7 @@ import { watchResource } from '../../kube/api/watch.ts';
 import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../kube/auth/types.ts';
 import type { Client } from '../../kube/client.ts';
-import type { ConnectionState } from '../../rpc/protocol.ts';
+import type { ConnectionState } from '../protocol.ts';
 import {
   pathOf,
   resourceNames,

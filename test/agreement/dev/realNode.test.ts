@@ -7,7 +7,6 @@ import { after, before, describe, test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import pg from 'pg';
 import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
@@ -15,6 +14,8 @@ import { freePorts, until } from '../../../dev/cluster/processes.ts';
 import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
 import { readJson } from '../../../dev/cluster/state.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 
 const support = await realNodeSupport();
 const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
@@ -158,13 +159,13 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
   ): Promise<T> {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
     try {
-      await worker.client.request(requests.show, { view: 'sets', visible: true });
+      await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
       const { set } = await eventually('the set', async () =>
         (await worker.all('sets')).find(
           (row): row is StatefulSetRow => row.kind === 'statefulset' && row.set.name === name,
         ),
       );
-      const { id, localPort } = await worker.client.startForward({
+      const { id, localPort } = await worker.forwards.start({
         identity: {
           context: set.context,
           namespace,
@@ -175,7 +176,10 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
       });
       const result = await work(async () => {
         const address = `localhost:${localPort}`;
-        const { text, unread } = await worker.client.request(requests.connectionString, { id, address });
+        const { text, unread } = await worker.client.request(forwardRequests.connectionString, {
+          id,
+          address,
+        });
         assert.deepEqual(unread, []);
         return text;
       });

@@ -8,7 +8,6 @@ import { setTimeout } from 'node:timers/promises';
 import { SocksClient } from 'socks';
 import type { NamesRow } from '../../../src/state/rows/rows.ts';
 import { nameRequests, type ProxyCredentials } from '../../../src/features/forward/byName/protocol.ts';
-import { requests, type WorkerSettings } from '../../../src/rpc/protocol.ts';
 import {
   sharedCluster,
   testNamespace,
@@ -17,6 +16,8 @@ import {
 } from '../../../dev/cluster/cluster.ts';
 import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { type WorkerSettings, stateRequests } from '../../../src/state/protocol.ts';
+import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 
 const service = (name: string, spec: object): object => ({
   apiVersion: 'v1',
@@ -72,12 +73,12 @@ describe('Connect by Name', { concurrency: false }, () => {
   });
 
   async function start(by: TestWorker = worker): Promise<NamesRow> {
-    const { context } = await by.client.request(requests.where);
-    return by.client.connectByName({ context, namespaces: [space.name], namespace: space.name });
+    const { context } = await by.client.request(stateRequests.where);
+    return by.forwards.connectByName({ context, namespaces: [space.name], namespace: space.name });
   }
 
   const rowOf = async (id: string, by: TestWorker = worker): Promise<NamesRow> => {
-    const row = (await by.client.request(requests.forwards)).find((one) => one.id === id);
+    const row = (await by.client.request(forwardRequests.forwards)).find((one) => one.id === id);
     assert.ok(row?.kind === 'names');
     return row;
   };
@@ -209,7 +210,7 @@ describe('Connect by Name', { concurrency: false }, () => {
       ['empty', 'empty has no pods.'],
     ] as const) {
       const set = await eventually(name, async () =>
-        (await worker.client.request(requests.sets)).find((one) => one.name === name),
+        (await worker.client.request(stateRequests.sets)).find((one) => one.name === name),
       );
       const wanted = { id, set, address: `localhost:${localPort}` };
       await assert.rejects(worker.client.request(nameRequests.connectionString, wanted), { message });
@@ -225,7 +226,7 @@ describe('Connect by Name', { concurrency: false }, () => {
   });
 
   test('requires the password as soon as the setting is turned on again', async () => {
-    await worker.client.stopForward((await start()).id);
+    await worker.forwards.stop((await start()).id);
     await configure({ requirePassword: false });
     const row = await start();
     const wrong = { username: 'u', password: 'wrong' };
@@ -238,11 +239,11 @@ describe('Connect by Name', { concurrency: false }, () => {
     await create(
       workload('StatefulSet', 'db', 1, { image: 'registry.example/mongo:8' }, { serviceName: 'empty' }),
     );
-    await worker.client.stopForward((await start()).id);
+    await worker.forwards.stop((await start()).id);
     await configure({ clusterDomain: 'Corp.example.' });
     const row = await start();
     await configure({ clusterDomain: 'cluster.local' });
-    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    const restored = new Promise((resolve) => worker.forwards.onDidRestore(resolve));
     worker.thread?.terminate();
     await restored;
     const { id } = row;
@@ -260,13 +261,13 @@ describe('Connect by Name', { concurrency: false }, () => {
       address: 'localhost:1',
     });
     assert.ok(text.includes(`db-0.empty.${space.name}.svc.corp.example:27017`), text);
-    await worker.client.stopForward(id);
+    await worker.forwards.stop(id);
   });
 
   test('keeps its port and password when the worker restarts', async () => {
     const row = await start();
     const before = await worker.client.request(nameRequests.credentials, { id: row.id });
-    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    const restored = new Promise((resolve) => worker.forwards.onDidRestore(resolve));
     worker.thread?.terminate();
     await restored;
     assert.equal((await rowOf(row.id)).localPort, row.localPort);
@@ -281,7 +282,7 @@ describe('Connect by Name', { concurrency: false }, () => {
     const other = await readFile(await cluster.user('somebody', ['system:masters']), 'utf8');
     await writeFile(kubeconfig, other.replaceAll('kube-sets-somebody', 'kube-sets'));
     const reset = new Promise<NodeJS.ErrnoException>((resolve) => socket.once('error', resolve));
-    await worker.client.request(requests.refresh);
+    await worker.client.request(stateRequests.refresh);
     assert.equal((await reset).code, 'ECONNRESET');
     const { state } = await rowOf(row.id);
     assert.ok(state.is === 'closed');
@@ -290,8 +291,8 @@ describe('Connect by Name', { concurrency: false }, () => {
     const next = await start();
     assert.notEqual(next.id, row.id);
     await assert.rejects(connected(next, credentials, 'cache-0.cache', 8080), /Authentication failed/);
-    await worker.client.stopForward(next.id);
-    assert.deepEqual(await worker.client.request(requests.forwards), []);
+    await worker.forwards.stop(next.id);
+    assert.deepEqual(await worker.client.request(forwardRequests.forwards), []);
   });
 
   test('reports which permission is missing', async () => {
@@ -325,7 +326,7 @@ describe('Connect by Name', { concurrency: false }, () => {
           ({ message }: Error) => /No permission to list services in namespace/.test(message),
         ),
       );
-      assert.deepEqual(await user.client.request(requests.forwards), []);
+      assert.deepEqual(await user.client.request(forwardRequests.forwards), []);
     } finally {
       user.dispose();
     }

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { formatKey } from '../../../src/state/rows/keys.ts';
 import { clusterRef } from '../../../src/state/objects/refs.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { detailsText } from '../../../src/features/details/detailsText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { statefulSet } from '../operations/deleteSupport.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { detailsRequests } from '../../../src/features/details/protocol.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -16,7 +17,7 @@ test('shows details and YAML of a set and its pod, even after the pod is re-crea
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
   try {
     await cluster.apply(statefulSet('db', { namespace: namespace.name }));
-    await worker.client.request(requests.show, { view: 'sets', visible: true });
+    await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
     const member = await eventually('a ready pod', async () =>
       (await worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
     );
@@ -25,7 +26,7 @@ test('shows details and YAML of a set and its pod, even after the pod is re-crea
     const ref = { target: clusterRef(set), namespace: set.namespace, isRefresh: false };
     const pod = { ...ref, key: member.key };
     const text = async (): Promise<string> =>
-      detailsText(await worker.client.request(requests.details, { ...pod, isRefresh: true }));
+      detailsText(await worker.client.request(detailsRequests.details, { ...pod, isRefresh: true }));
 
     assert.match(
       await text(),
@@ -40,17 +41,19 @@ test('shows details and YAML of a set and its pod, even after the pod is re-crea
       key: formatKey({ kind: 'set', context: set.context, uid: set.uid }),
     };
     await eventually("the set's event", async () =>
-      /Normal +SuccessfulCreate /.test(detailsText(await worker.client.request(requests.details, whole))),
+      /Normal +SuccessfulCreate /.test(
+        detailsText(await worker.client.request(detailsRequests.details, whole)),
+      ),
     );
 
-    const yaml = await worker.client.request(requests.yaml, pod);
+    const yaml = await worker.client.request(detailsRequests.yaml, pod);
     assert.match(yaml, /^ {2}name: db-0$/m);
     assert.doesNotMatch(yaml, /managedFields/);
     const uid = member.pod?.ref.uid ?? assert.fail();
     assert.ok(yaml.includes(uid));
     await cluster.must(['-n', namespace.name, 'delete', 'pod', 'db-0']);
     await eventually('the YAML of the successor', async () => {
-      const now = await worker.client.request(requests.yaml, pod).catch(() => uid);
+      const now = await worker.client.request(detailsRequests.yaml, pod).catch(() => uid);
       return !now.includes(uid);
     });
   } finally {

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { FollowedSet } from '../../../src/rpc/protocol.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { statefulSet } from '../support.ts';
+import {
+  type FollowedSet,
+  followedSetsChanged,
+  followSets,
+} from '../../../src/features/editor/codeLens/protocol.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -14,10 +18,10 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [ns.name] });
   try {
     const updates: { readonly at: number; readonly sets: readonly FollowedSet[] }[] = [];
-    worker.client.onFollowed((sets) => updates.push({ at: Date.now(), sets }));
+    worker.client.on(followedSetsChanged, (sets) => updates.push({ at: Date.now(), sets }));
     const db = { kind: 'StatefulSet', namespace: ns.name, name: 'db' } as const;
     const unnamed = { ...db, namespace: undefined };
-    worker.client.follow([db, unnamed, { ...db, name: 'none' }]);
+    worker.client.publish(followSets, [db, unnamed, { ...db, name: 'none' }]);
     assert.equal(worker.client.running, false, "doesn't start a worker");
 
     await cluster.must(['-n', ns.name, 'create', '-f', '-'], { input: statefulSet('db', 2) });
@@ -41,7 +45,7 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
     );
 
     const before = updates.length;
-    worker.client.follow([]);
+    worker.client.publish(followSets, []);
     await eventually(
       'nothing is followed',
       () => updates.length > before && updates.at(-1)?.sets.length === 0,

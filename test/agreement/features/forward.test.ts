@@ -240,7 +240,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
 
   test('resets open connections when the window closes', async () => {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name] });
-    const { localPort } = await worker.client.startForward({
+    const { localPort } = await worker.forwards.start({
       identity: {
         context: 'kube-sets',
         namespace: space.name,

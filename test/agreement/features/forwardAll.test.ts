@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import type { ForwardSetRow } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import {
   sharedCluster,
@@ -15,7 +14,8 @@ import { ask } from '../../journeys/ask.ts';
 import { daemonSet, statefulSet } from '../../journeys/sets.ts';
 import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import type { StartForward } from '../../../src/features/forward/protocol.ts';
+import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 const ports = [8080];
 
@@ -49,20 +49,20 @@ describe('Port Forward All', { concurrency: false }, () => {
     remotePort = 8080,
   ): Promise<ForwardSetRow> {
     const named = { kind, namespace: space.name, name };
-    const { set } = await worker.client.request(requests.members, named);
+    const { set } = await worker.client.request(stateRequests.members, named);
     const { context, clusterId = '', namespace } = set;
     const member = { kind: 'set', setKind: kind, set: name } as const;
     const forward: StartForward = {
       identity: { context, clusterId, namespace, member, remotePort },
       localPort,
     };
-    const row = await worker.client.startForward(forward);
+    const row = await worker.forwards.start(forward);
     assert.ok(row.kind === 'forwardSet');
     return row;
   }
 
   const current = async (): Promise<ForwardSetRow | undefined> =>
-    (await worker.client.request(requests.forwards)).find((row) => row.kind === 'forwardSet');
+    (await worker.client.request(forwardRequests.forwards)).find((row) => row.kind === 'forwardSet');
 
   const answering = (row: ForwardSetRow | undefined): Promise<readonly (string | undefined)[]> =>
     Promise.all((row?.forwards ?? []).map(({ localPort }) => ask(localPort, 'ping')));
@@ -92,13 +92,13 @@ describe('Port Forward All', { concurrency: false }, () => {
     await eventually('only web-0', async () => (await current())?.forwards.length === 1);
     assert.equal((await current())?.forwards[0]?.localPort, first, 'which keeps its port');
 
-    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    const restored = new Promise((resolve) => worker.forwards.onDidRestore(resolve));
     worker.thread?.terminate();
     await restored;
     await eventually('after a crash', async () => (await answering(await current())).join() === 'ping');
-    await worker.client.stopForward((await current())?.id ?? id);
-    assert.deepEqual(await worker.client.request(requests.forwards), []);
-    const { listeners, forwardSets } = await worker.client.request(requests.counts);
+    await worker.forwards.stop((await current())?.id ?? id);
+    assert.deepEqual(await worker.client.request(forwardRequests.forwards), []);
+    const { listeners, forwardSets } = await worker.client.request(stateRequests.counts);
     assert.deepEqual({ listeners, forwardSets }, { listeners: 0, forwardSets: 0 });
     occupied.close();
   });
@@ -116,7 +116,7 @@ describe('Port Forward All', { concurrency: false }, () => {
       await cluster.mapPort({ namespace: space.name, pod, port: 9090, targetPort });
     }
     const stopAll = async (): Promise<void> => {
-      for (const id of [...worker.client.forwards.keys()]) await worker.client.stopForward(id);
+      for (const id of [...worker.forwards.started.keys()]) await worker.forwards.stop(id);
     };
     t.after(stopAll);
     const reaches = (...pods: readonly string[]): Promise<boolean> =>
@@ -129,19 +129,19 @@ describe('Port Forward All', { concurrency: false }, () => {
         input: JSON.stringify(statefulSet(name, 2)),
       });
       await eventually(name, async () =>
-        (await worker.client.request(requests.sets)).some((set) => set.name === name),
+        (await worker.client.request(stateRequests.sets)).some((set) => set.name === name),
       );
       await start('StatefulSet', name, base, 9090);
     }
     await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1');
-    const saved = [...worker.client.forwards];
+    const saved = [...worker.forwards.started];
     await cluster.must(['-n', space.name, 'scale', 'sts/staging', '--replicas=3']);
     await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1', 'staging-2');
     await eventually('the new port is remembered', () =>
-      [...worker.client.forwards.values()].some(({ memberPorts }) => memberPorts?.['2'] === base + 4),
+      [...worker.forwards.started.values()].some(({ memberPorts }) => memberPorts?.['2'] === base + 4),
     );
 
-    const restored = new Promise((resolve) => worker.client.onDidRestore(resolve));
+    const restored = new Promise((resolve) => worker.forwards.onDidRestore(resolve));
     worker.thread?.terminate();
     await restored;
     await reaches('staging-0', 'staging-1', 'prod-0', 'prod-1', 'staging-2');
@@ -151,20 +151,20 @@ describe('Port Forward All', { concurrency: false }, () => {
     const other = createServer((socket) => socket.on('data', () => socket.end('other')));
     await once(other.listen(base, '127.0.0.1'), 'listening');
     t.after(() => other.close());
-    await worker.client.restoreForwards(new Map(saved.reverse()));
+    await worker.forwards.restore(new Map(saved.reverse()));
     await reaches('other', 'staging-1', 'prod-0', 'prod-1', 'staging-0', 'staging-2');
   });
 
   test('forwards ports to the pod on each node of a DaemonSet', async () => {
     const { id, forwards } = await start('DaemonSet', 'agent');
     const named = { kind: 'DaemonSet', namespace: space.name, name: 'agent' } as const;
-    const { members } = await worker.client.request(requests.members, named);
+    const { members } = await worker.client.request(stateRequests.members, named);
     const nodes = members.map((member) => `agent on ${member.kind === 'nodeMember' && member.node}`);
     assert.ok(nodes.length > 1);
     assert.deepEqual(forwards.map(({ member }) => member).sort(), nodes.sort());
     await eventually('all nodes', async () =>
       (await answering(await current())).every((answer) => answer === 'ping'),
     );
-    await worker.client.stopForward(id);
+    await worker.forwards.stop(id);
   });
 });

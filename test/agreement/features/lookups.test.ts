@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { systemClock } from '../../../src/base/timers.ts';
 import { LiveCluster } from '../../../src/host/liveCluster.ts';
-import { lookups } from '../../../src/rpc/protocol.ts';
 import { startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { lookups } from '../../../src/state/protocol.ts';
 
 // Tests the cluster facts that the editor uses to help with writing manifests. Uses a separate cluster, because the tests need specific
 // nodes and storage classes.

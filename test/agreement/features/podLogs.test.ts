@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { SleepyWorker } from '../../chaos/sleepyWorker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
+import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-pod-logs-'));
@@ -29,7 +29,7 @@ async function openSet(replicas: number, quota?: number) {
     (script) => new SleepyWorker(script),
   );
   const received = { text: '', characters: 0, messages: 0 };
-  worker.client.onStreamData(({ text }) => {
+  worker.client.on(logData, ({ text }) => {
     received.text = (received.text + text).slice(-100_000);
     received.characters += text.length;
     received.messages++;
@@ -39,7 +39,7 @@ async function openSet(replicas: number, quota?: number) {
     const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
     return row && 'set' in row ? (row.set as SetRef) : undefined;
   });
-  await worker.client.request(requests.openLog, openLog({ set: ref, containers: [] }));
+  await worker.client.request(logRequests.openLog, openLog({ set: ref, containers: [] }));
   return {
     received,
     namespace: namespace.name,
@@ -47,7 +47,7 @@ async function openSet(replicas: number, quota?: number) {
     /** Returns the size (MB) of the worker's heap after a garbage collection. */
     heap: async (): Promise<number> => (await (worker.thread as SleepyWorker).held()).heap / 1e6,
     saved: async (path = join(folder, 'saved.log')): Promise<string> => {
-      await worker.client.request(requests.saveLog, { id: 'log', path });
+      await worker.client.request(logRequests.saveLog, { id: 'log', path });
       return readFile(path, 'utf8');
     },
     async [Symbol.asyncDispose]() {

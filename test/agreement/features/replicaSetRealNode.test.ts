@@ -3,12 +3,12 @@ import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import { MongoClient, type Collection } from 'mongodb';
 import { nameRequests } from '../../../src/features/forward/byName/protocol.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { mongodb } from '../../../src/manifests/scaffold/mongodb.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 // The members of the scaffolded replica set run on a real kubelet, and find each other through the cluster's DNS.
 
@@ -80,10 +80,10 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
 
   /** Starts Connect by Name, copies the replica set's connection string, and returns that string. */
   async function connectionString(): Promise<string> {
-    const { context } = await worker.client.request(requests.where);
+    const { context } = await worker.client.request(stateRequests.where);
     const wanted = { context, namespaces: [namespace], namespace };
-    const { id, localPort } = await worker.client.connectByName(wanted);
-    const [set] = await worker.client.request(requests.sets);
+    const { id, localPort } = await worker.forwards.connectByName(wanted);
+    const [set] = await worker.client.request(stateRequests.sets);
     assert.ok(set);
     const copied = { id, set, address: `localhost:${localPort}` };
     const { text, unread } = await worker.client.request(nameRequests.connectionString, copied);

@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogRange } from '../../../src/features/logs/logs.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
+import { shellRequests, shellData } from '../../../src/features/shell/protocol.ts';
+import { streamEnded } from '../../../src/state/protocol.ts';
 
 // Tests logs and shells through the real worker thread. The measured memory includes both threads.
 const cluster = await sharedCluster();
@@ -41,12 +43,14 @@ async function openPod(annotations: Record<string, string> = {}) {
   await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
   const received = { text: '', characters: 0, messages: 0, ends: 0 };
-  worker.client.onStreamData(({ text }) => {
+  const receive = ({ text }: { text: string }): void => {
     received.messages++;
     received.characters += text.length;
     received.text = (received.text + text).slice(-1_000_000);
-  });
-  worker.client.onStreamEnd(() => received.ends++);
+  };
+  worker.client.on(logData, receive);
+  worker.client.on(shellData, receive);
+  worker.client.on(streamEnded, () => received.ends++);
   await worker.client.show('sets', true);
   const pod = await eventually('the pod has a row', async () => {
     const member = (await worker.all('sets')).find((row) => row.kind === 'ordinal');
@@ -58,11 +62,11 @@ async function openPod(annotations: Record<string, string> = {}) {
     pod,
     file,
     namespace: namespace.name,
-    openLog: (range: LogRange = {}) => worker.client.request(requests.openLog, openLog(pod, { range })),
+    openLog: (range: LogRange = {}) => worker.client.request(logRequests.openLog, openLog(pod, { range })),
     /** Returns all lines of the log, including those that the editor doesn't show. */
     savedLog: async (): Promise<string> => {
       const path = `${file}.saved`;
-      await worker.client.request(requests.saveLog, { id: 'log', path });
+      await worker.client.request(logRequests.saveLog, { id: 'log', path });
       return readFile(path, 'utf8');
     },
     async [Symbol.asyncDispose]() {
@@ -160,8 +164,9 @@ for (const command of ['yes', 'cat /dev/zero']) {
       return pod?.status?.phase === 'Running';
     });
     const { client } = opened.worker;
-    const type = (text: string): Promise<void> => client.request(requests.writeShell, { id: 'shell', text });
-    await client.request(requests.openShell, {
+    const type = (text: string): Promise<void> =>
+      client.request(shellRequests.writeShell, { id: 'shell', text });
+    await client.request(shellRequests.openShell, {
       id: 'shell',
       pod: opened.pod,
       container: 'main',

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { connectionChanged } from '../../../src/state/protocol.ts';
 
 /** How long to observe the idle cluster, in ms. */
 const QUIET = Number(process.env['KUBESETS_QUIET'] ?? 100) * 1000;
@@ -148,7 +149,7 @@ test('stays connected to an idle cluster, and sends few requests', async () => {
     await eventually('it is live', () => worker.state?.watch.is === 'live');
     await sleep(2_000);
     const states: string[] = [];
-    worker.client.onConnection(({ watch }) => states.push(watch.is));
+    worker.client.on(connectionChanged, ({ watch }) => states.push(watch.is));
     const before = await requestsIn(audit);
     assert.ok(before > 10, 'the audit log names the product');
     await sleep(QUIET);

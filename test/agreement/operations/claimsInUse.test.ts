@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { deleteInOrder } from '../../../src/operations/delete/deleteInOrder.worker.ts';
 import { deletePlan } from '../../../src/operations/delete/deletePlan.worker.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, statefulSet, written, type Manifest } from './deleteSupport.ts';
+import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -103,7 +103,7 @@ test("doesn't delete a claim that a pod started to use while the confirmation wa
   await cluster.apply(pod('rescue', ns.name, mount('data-old-0'), { nodeSelector: { no: 'node' } }));
   const refusal = { code: 'conflict', message: /data-old-0 .*pod rescue/ };
   const dryRun = { plan, claims: 'delete', id: '', dryRun: true } as const;
-  await assert.rejects(product.worker.client.request(requests.delete, dryRun), refusal);
+  await assert.rejects(product.worker.client.request(deleteRequests.delete, dryRun), refusal);
   await assert.rejects(product.run(plan, 'delete'), refusal);
   assert.deepEqual(product.changes(), []);
 });

@@ -1,6 +1,7 @@
 import type { CommandDeps } from '../../../src/host/command.ts';
-import type { DryRun, requests } from '../../../src/rpc/protocol.ts';
 import type { TestWorker } from '../../support/worker.ts';
+import type { DryRun } from '../../../src/operations/plan/protocol.ts';
+import type { podRequests } from '../../../src/operations/pods/protocol.ts';
 
 /** Returns dependencies for commands, including the real worker. `before` is awaited before each request, except dry runs. */
 export function commandDeps(
@@ -8,7 +9,7 @@ export function commandDeps(
   before: (method: string) => Promise<void> | void = () => undefined,
 ): CommandDeps {
   const request = async (
-    type: typeof requests.deletePod,
+    type: typeof podRequests.deletePod,
     params: DryRun | undefined,
     token: never,
   ): Promise<unknown> => {
@@ -16,7 +17,7 @@ export function commandDeps(
     return client.request(type, params as never, token);
   };
   const deps = {
-    worker: { request, onDeleteProgress: client.onDeleteProgress },
+    worker: { request, on: client.on.bind(client) },
     settings: { cluster: { kubeconfig: settings.kubeconfig } },
     differences: { show: () => Promise.resolve() },
     replacements: { add: () => Promise.resolve(), remove: () => Promise.resolve(), unfinished: [] },

@@ -1,10 +1,9 @@
 import { deleteDialog, type DeleteDialog } from '../../../src/operations/delete/deleteDialog.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
-import type { DeletePlan } from '../../../src/operations/delete/protocol.ts';
+import { type DeletePlan, deleteRequests } from '../../../src/operations/delete/protocol.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 
 export interface Manifest {
@@ -75,12 +74,12 @@ export class RecordedWorker implements AsyncDisposable {
   async plan(
     objects: readonly ManifestObject[],
   ): Promise<{ plan: DeletePlan; dialog: DeleteDialog | undefined }> {
-    const plan = await this.worker.client.request(requests.planDelete, { objects });
+    const plan = await this.worker.client.request(deleteRequests.planDelete, { objects });
     return { plan, dialog: deleteDialog(plan) };
   }
 
   run(plan: DeletePlan, claims: 'keep' | 'delete'): Promise<void> {
-    return this.worker.client.request(requests.delete, { plan, claims, id: 'test' });
+    return this.worker.client.request(deleteRequests.delete, { plan, claims, id: 'test' });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,13 +3,18 @@ import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 import type { MakeCommand } from '../../../src/host/command.ts';
-import { requests, type DeleteRequest } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually } from '../../support/worker.ts';
 import { labelOf, RecordedWorker, written } from './deleteSupport.ts';
 import { buildWorld, worldArbitrary, type Existing, type World, type WorldPlan } from './deleteWorlds.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
+import {
+  type DeleteRequest,
+  deleteRequests,
+  deleteProgress,
+} from '../../../src/operations/delete/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
 
 const { deleteManifest } = await import('../../../src/operations/delete/deleteManifest.ui.ts');
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
@@ -156,9 +161,10 @@ async function runCommand(
   { button, meanwhile, token }: Person,
 ): Promise<void> {
   const worker = {
-    onDeleteProgress: client.onDeleteProgress,
-    request: async (type: typeof requests.delete, params: DeleteRequest): Promise<void> => {
-      if (([requests.delete, requests.deletePod] as readonly unknown[]).includes(type)) await meanwhile?.();
+    on: client.on.bind(client),
+    request: async (type: typeof deleteRequests.delete, params: DeleteRequest): Promise<void> => {
+      if (([deleteRequests.delete, podRequests.deletePod] as readonly unknown[]).includes(type))
+        await meanwhile?.();
       return client.request(type, params, token);
     },
   };
@@ -185,7 +191,7 @@ async function checkDeleteManifest(product: RecordedWorker, world: World, plan: 
   let outcome: Omit<Outcome, 'interrupted'> | undefined;
   let victim: Existing | undefined;
   const source = new CancellationTokenSource();
-  const subscription = product.worker.client.onDeleteProgress(({ done }) => {
+  const subscription = product.worker.client.on(deleteProgress, ({ done }) => {
     if (plan.event === 'cancelled' && done > 0) source.cancel();
   });
   const meanwhile = async (): Promise<void> => {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
 import type { MakeCommand } from '../../../src/host/command.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
@@ -12,6 +11,8 @@ import { eventually } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 import { labelOf, RecordedWorker } from './deleteSupport.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { continueRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');
@@ -169,7 +170,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
   const { client } = worker;
   worker.settings = { ...worker.settings, namespaces: [namespace.name] };
   await client.configure();
-  await client.request(requests.show, { view: 'sets', visible: true });
+  await client.request(stateRequests.show, { view: 'sets', visible: true });
   const uids = async (kind: string): Promise<ReadonlyMap<string, string>> => {
     const path = 'jsonpath={range .items[*]}{.metadata.name}={.metadata.uid} {end}';
     const text = await cluster.must(['-n', namespace.name, 'get', kind, '-o', path]);
@@ -186,7 +187,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
   };
   const states = async (name: string): Promise<string> => {
     const wanted = { kind: 'StatefulSet', namespace: namespace.name, name } as const;
-    const { members } = await client.request(requests.members, wanted);
+    const { members } = await client.request(stateRequests.members, wanted);
     return members.map((member) => `${member.state}${member.pod?.updated ? '' : ' outdated'}`).join();
   };
   const isReady = async (name: string): Promise<boolean> =>
@@ -211,7 +212,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
     };
     if (name === 'unblock')
       await eventually('the rollout is blocked', () =>
-        client.request(requests.blockedRollout, { set }).then((blocked) => blocked?.by === 'outdated'),
+        client.request(rolloutRequests.blockedRollout, { set }).then((blocked) => blocked?.by === 'outdated'),
       );
     const all = Array.from({ length: shape.replicas }, (_, i) => `${name}-${shape.start + i}`);
     const [first = ''] = all;

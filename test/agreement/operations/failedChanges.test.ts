@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { MakeCommand } from '../../../src/host/command.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
@@ -11,6 +10,14 @@ import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 import { RecordedWorker } from './deleteSupport.ts';
+import { applyRequests } from '../../../src/operations/apply/protocol.ts';
+import { nodeRequests } from '../../../src/operations/nodes/protocol.ts';
+import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
+import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
+import { rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
+import { scaleRequests } from '../../../src/operations/scale/protocol.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { cordonNode, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
@@ -88,18 +95,18 @@ const commands: Readonly<Record<string, Command>> = {
 
 const changing: ReadonlySet<string> = new Set(
   [
-    requests.apply,
-    requests.cordon,
-    requests.delete,
-    requests.deletePod,
-    requests.growClaim,
-    requests.orphanPods,
-    requests.replacePod,
-    requests.replaceSet,
-    requests.restartSet,
-    requests.rollBack,
-    requests.scaleSet,
-    requests.setPartition,
+    applyRequests.apply,
+    nodeRequests.cordon,
+    deleteRequests.delete,
+    podRequests.deletePod,
+    volumeRequests.growClaim,
+    deleteRequests.orphanPods,
+    podRequests.replacePod,
+    volumeRequests.replaceSet,
+    rolloutRequests.restartSet,
+    rolloutRequests.rollBack,
+    scaleRequests.scaleSet,
+    rolloutRequests.setPartition,
   ].map(({ method }) => method),
 );
 
@@ -165,7 +172,7 @@ async function run(
   meanwhile: () => Promise<void>,
 ): Promise<unknown> {
   const deps = commandDeps(worker, (method) => (changing.has(method) ? meanwhile() : undefined));
-  const { context } = await worker.client.request(requests.where);
+  const { context } = await worker.client.request(stateRequests.where);
   fake.reset(...answers);
   try {
     await make(deps).run(arg(context));
@@ -221,7 +228,7 @@ test('reports which permission is missing before anything changes', async () => 
   const kubeconfig = await cluster.user(user, [], namespace.name);
   const worker = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace.name] });
   try {
-    await worker.client.request(requests.show, { view: 'sets', visible: true });
+    await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
     for (const [title, command] of Object.entries(commands)) {
       const error = await run(worker, command, unexpected);
       note(title, 'Missing permission', await shown(error));
@@ -244,7 +251,7 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
       ...settings,
     };
     await client.configure();
-    await client.request(requests.show, { view: 'sets', visible: true });
+    await client.request(stateRequests.show, { view: 'sets', visible: true });
   };
 
   await configure({ readOnlyContexts: ['*'] });

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { OrdinalRow } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { statefulSet } from './deleteSupport.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
 
 const { report } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 
@@ -63,7 +65,7 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const { client } = worker;
     const row = await eventually('db-0 is ready', async () => {
       const { set, members } = await client
-        .request(requests.members, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
+        .request(stateRequests.members, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
         .catch(() => ({ set: undefined, members: [] }));
       const [found] = members as readonly OrdinalRow[];
       return found?.state === 'ready' && found.pod?.updated && set && { ...found, set };
@@ -74,9 +76,9 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const member = { kind: 'ordinal', set: 'db', ordinal: 0 } as const;
     const { context, clusterId = '' } = set;
     const identity = { context, clusterId, namespace: namespace.name, member, remotePort: 5432 };
-    await client.request(requests.startForward, { identity, localPort: 0 });
+    await client.request(forwardRequests.startForward, { identity, localPort: 0 });
 
-    const recovery = await client.request(requests.replacePod, { pod });
+    const recovery = await client.request(podRequests.replacePod, { pod });
     assert.equal(recovery.pod, 'db-0');
     assert.ok(recovery.readyAfter > 0 && recovery.readyAfter < 20_000, String(recovery.readyAfter));
     const { db: gap = -1 } = recovery.withoutEndpoints ?? {};
@@ -84,7 +86,7 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     assert.ok((recovery.forward?.waited ?? 0) > 0);
     assert.deepEqual(recovery.volumes, [{ claim: 'data-db-0', isKept: true }]);
 
-    await assert.rejects(client.request(requests.replacePod, { pod }), { code: 'conflict' });
+    await assert.rejects(client.request(podRequests.replacePod, { pod }), { code: 'conflict' });
     fake.reset();
     assert.match(
       report(set, [{ ...recovery, withoutEndpoints: null }], new Date(0)),
@@ -116,14 +118,14 @@ test('keeps the pods of a set that is being deleted', async () => {
     await hold('example.com/hold');
     await inNamespace('wait', '--for=jsonpath={.status.readyReplicas}=1', 'statefulset/db');
     await inNamespace('delete', 'statefulset/db', '--cascade=background', '--wait=false');
-    await worker.client.request(requests.show, { view: 'sets', visible: true });
+    await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
     const pod = await eventually('the set is being deleted', async () => {
       const rows = await worker.all('sets');
       const isDeleting = rows.some((row) => row.kind === 'statefulset' && row.deleting);
       const row = rows.find((row) => row.kind === 'ordinal');
       return isDeleting && row?.pod?.ref;
     });
-    await assert.rejects(worker.client.request(requests.replacePod, { pod }), { code: 'conflict' });
+    await assert.rejects(worker.client.request(podRequests.replacePod, { pod }), { code: 'conflict' });
     assert.equal((await cluster.get<Pod>('pod', 'db-0', namespace.name))?.metadata.uid, pod.uid);
   } finally {
     worker.dispose();

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
+import { mapRequests } from '../../../src/features/map/protocol.ts';
 
 // Grows the volumes of a StatefulSet with the real controllers. Only the volume resizer is a fake.
 
@@ -84,7 +86,7 @@ class World implements AsyncDisposable {
 
   async ref(): Promise<SetRef> {
     const uid = (await this.set())?.metadata.uid ?? '';
-    const context = (await this.worker.client.request(requests.where)).context;
+    const context = (await this.worker.client.request(stateRequests.where)).context;
     return { kind: 'StatefulSet', context, namespace: this.namespace, name: 'db', uid };
   }
 
@@ -108,7 +110,7 @@ for (const whenDeleted of ['Retain', 'Delete']) {
     const before = await world.pods();
     const set = await world.ref();
     const wanted = { set, template: 'data', size: '2Mi' };
-    const plan = await world.worker.client.request(requests.planGrow, wanted);
+    const plan = await world.worker.client.request(volumeRequests.planGrow, wanted);
     assert.deepEqual(
       plan.claims.map(({ name }) => name),
       ['data-db-0', 'data-db-1'],
@@ -116,21 +118,24 @@ for (const whenDeleted of ['Retain', 'Delete']) {
     assert.equal(plan.replaces, true);
 
     for (const claim of plan.claims) {
-      await world.worker.client.request(requests.growClaim, { set, claim, size: '2Mi' });
+      await world.worker.client.request(volumeRequests.growClaim, { set, claim, size: '2Mi' });
       world.crash();
     }
-    const rest = await world.worker.client.request(requests.planGrow, wanted);
+    const rest = await world.worker.client.request(volumeRequests.planGrow, wanted);
     assert.deepEqual([rest.claims, rest.replaces], [[], true], "completed steps aren't repeated");
 
     // The worker crashes at different times: before, during and after the deletion of the StatefulSet.
     for (const ms of [0, 50, 150, 400]) {
-      const replaced = world.worker.client.request(requests.replaceSet, { set, manifest: plan.manifest });
+      const replaced = world.worker.client.request(volumeRequests.replaceSet, {
+        set,
+        manifest: plan.manifest,
+      });
       replaced.catch(() => undefined);
       await new Promise((resolve) => setTimeout(resolve, ms));
       world.crash();
     }
-    await world.worker.client.request(requests.replaceSet, { set, manifest: plan.manifest });
-    await world.worker.client.request(requests.replaceSet, { set, manifest: plan.manifest });
+    await world.worker.client.request(volumeRequests.replaceSet, { set, manifest: plan.manifest });
+    await world.worker.client.request(volumeRequests.replaceSet, { set, manifest: plan.manifest });
 
     const now = await eventually('the new set adopted its pods', async () => {
       const live = await world.set();
@@ -158,15 +163,19 @@ for (const whenDeleted of ['Retain', 'Delete']) {
 test('an open map keeps the timelines of the pods while their StatefulSet is replaced', async () => {
   await using world = await World.create();
   const { client } = world.worker;
-  await client.request(requests.show, { view: 'maps', visible: true });
-  const set = await eventually('the set is listed', async () => (await client.request(requests.sets))[0]);
-  const timelines = async () => (await client.request(requests.openMap, { id: 'map', set }))?.timelines ?? [];
+  await client.request(stateRequests.show, { view: 'maps', visible: true });
+  const set = await eventually(
+    'the set is listed',
+    async () => (await client.request(stateRequests.sets))[0],
+  );
+  const timelines = async () =>
+    (await client.request(mapRequests.openMap, { id: 'map', set }))?.timelines ?? [];
   const before = await eventually('the map shows both pods', async () => {
     const all = await timelines();
     return all.length === 2 && all.every(({ phases }) => phases.at(-1)?.state === 'ready') && all;
   });
-  const { manifest } = await client.request(requests.planGrow, { set, template: 'data', size: '2Mi' });
-  await client.request(requests.replaceSet, { set, manifest });
+  const { manifest } = await client.request(volumeRequests.planGrow, { set, template: 'data', size: '2Mi' });
+  await client.request(volumeRequests.replaceSet, { set, manifest });
   await eventually(
     'the new set adopted its pods',
     async () => (await world.set())?.status.readyReplicas === 2,
@@ -178,29 +187,36 @@ test("changes nothing if the storage class doesn't allow expansion, or if the se
   await using world = await World.create({ expandable: false });
   const set = await world.ref();
   const { client } = world.worker;
-  await assert.rejects(client.request(requests.planGrow, { set, template: 'data', size: '2Mi' }), {
+  await assert.rejects(client.request(volumeRequests.planGrow, { set, template: 'data', size: '2Mi' }), {
     code: 'forbidden',
     message: /^Storage class \S+ doesn't allow claim \S+ to grow/,
     remedy: /allowVolumeExpansion/,
   });
   const other = { ...set, uid: 'other' };
-  await assert.rejects(client.request(requests.planGrow, { set: other, template: 'data', size: '2Mi' }), {
-    code: 'conflict',
-  });
-  const { claims } = await client.request(requests.planGrow, { set, template: 'data', size: '1Mi' });
+  await assert.rejects(
+    client.request(volumeRequests.planGrow, { set: other, template: 'data', size: '2Mi' }),
+    {
+      code: 'conflict',
+    },
+  );
+  const { claims } = await client.request(volumeRequests.planGrow, { set, template: 'data', size: '1Mi' });
   assert.deepEqual(claims, []);
-  await assert.rejects(client.request(requests.planGrow, { set, template: 'data', size: '1k' }), {
+  await assert.rejects(client.request(volumeRequests.planGrow, { set, template: 'data', size: '1k' }), {
     message: /can't shrink/,
   });
-  const same = await client.request(requests.planGrow, { set, template: 'data', size: '1024Ki' });
+  const same = await client.request(volumeRequests.planGrow, { set, template: 'data', size: '1024Ki' });
   assert.equal(same.replaces, false);
   const live = await world.set();
   const manifest = JSON.stringify({ ...live, spec: { ...live?.spec, serviceName: 'other' } });
-  await assert.rejects(client.request(requests.replaceSet, { set: other, manifest }), { code: 'conflict' });
+  await assert.rejects(client.request(volumeRequests.replaceSet, { set: other, manifest }), {
+    code: 'conflict',
+  });
   const invalid = JSON.stringify({
     ...live,
     spec: { ...live?.spec, selector: { matchLabels: { app: 'x' } } },
   });
-  await assert.rejects(client.request(requests.replaceSet, { set, manifest: invalid }), { code: 'invalid' });
+  await assert.rejects(client.request(volumeRequests.replaceSet, { set, manifest: invalid }), {
+    code: 'invalid',
+  });
   assert.equal((await world.set())?.metadata.uid, set.uid);
 });

@@ -10,7 +10,6 @@ import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { growClaim, planGrow } from '../../../src/operations/volumes/growVolumes.worker.ts';
 import { replaceSet } from '../../../src/operations/volumes/replaceSet.worker.ts';
 import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
@@ -18,6 +17,9 @@ import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { commandDeps } from './commandSupport.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
@@ -78,7 +80,7 @@ async function apply(text: string, answers: readonly string[], deps = commandDep
 async function create(name: string) {
   await apply(definition(name), ['Apply']);
   await eventually('the pod is ready', async () => (await read(name, '.status.readyReplicas')) === '1');
-  const { context } = await worker.client.request(requests.where);
+  const { context } = await worker.client.request(stateRequests.where);
   const set = {
     kind: 'StatefulSet',
     context,
@@ -163,7 +165,7 @@ test('shows the consequences of taking over fields, and stops if they change', a
   assert.match(fake.texts('dialog').join(), /scaled-1 will be deleted, including volume claims and data/);
   assert.match(fake.clipboard, /--force-conflicts/);
   const deps = commandDeps(worker, async (method) => {
-    if (method === requests.checkChange.method) await kubectl('scale', 'sts/scaled', '--replicas=3');
+    if (method === planRequests.checkChange.method) await kubectl('scale', 'sts/scaled', '--replicas=3');
   });
   await assert.rejects(
     apply(definition('scaled'), ['Take Over These Fields', 'Apply'], deps),
@@ -197,7 +199,7 @@ test('Grow Volumes rejects a smaller size, and explains how to finish after a ca
   const { set } = await create('half');
   await kubectl('annotate', 'sts/half', 'meta.helm.sh/release-name-');
   const deps = commandDeps(worker, (method) =>
-    method === requests.growClaim.method ? Promise.reject(cancelled()) : Promise.resolve(),
+    method === volumeRequests.growClaim.method ? Promise.reject(cancelled()) : Promise.resolve(),
   );
   const grow = async (...answers: string[]) => {
     fake.reset(...answers);
@@ -266,7 +268,7 @@ test("doesn't revert a retention policy that was changed during the confirmation
   const patch = 'spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}}';
   const deps = commandDeps(worker, async (method) => {
     // The second check is the last request before the dialog.
-    if (method === requests.checkChange.method && ++checks === 2)
+    if (method === planRequests.checkChange.method && ++checks === 2)
       await kubectl('patch', 'sts/kept', '-p', patch);
   });
   await assert.rejects(

@@ -6,7 +6,6 @@ import pg from 'pg';
 import type { MakeCommand } from '../../../src/host/command.ts';
 import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
 import type { PodFacts } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
@@ -14,6 +13,9 @@ import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { claimsIn, fakeResizer } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
 
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 const { growVolumes, resumeReplacements } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
@@ -126,7 +128,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   const pod = (): Promise<Pod | undefined> => cluster.get<Pod>('pod', 'pg-0', namespace);
 
   const members = () =>
-    worker.client.request(requests.members, { kind: 'StatefulSet', namespace, name: 'pg' });
+    worker.client.request(stateRequests.members, { kind: 'StatefulSet', namespace, name: 'pg' });
 
   /** Waits for a ready pod whose UID differs from `before`. */
   async function successor(before: string): Promise<PodFacts> {
@@ -176,9 +178,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     const { context } = (await members()).set;
     const member = { kind: 'ordinal', set: 'pg', ordinal: 0 } as const;
     const identity = { context, namespace, member, remotePort: 5432 };
-    const { id, localPort } = await worker.client.startForward({ identity, localPort: 0 });
+    const { id, localPort } = await worker.forwards.start({ identity, localPort: 0 });
     const copied = { id, address: `127.0.0.1:${localPort}` };
-    connectionString = (await worker.client.request(requests.connectionString, copied)).text;
+    connectionString = (await worker.client.request(forwardRequests.connectionString, copied)).text;
     const client = new pg.Client({ connectionString });
     await client.connect();
     await client.query('CREATE TABLE orders (number int PRIMARY KEY)');
@@ -231,7 +233,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
 
     const request = async (type: never, params: never): Promise<unknown> => {
       const result = await worker.client.request(type, params);
-      if ((type as unknown) !== requests.growClaim) return result;
+      if ((type as unknown) !== volumeRequests.growClaim) return result;
       await crash();
       await cluster.restartApiServer({ downFor: 0 });
       return result;

@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
-import { requests, type Blocked } from '../../../src/rpc/protocol.ts';
 import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
+import { type Blocked, rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import { scaleRequests } from '../../../src/operations/scale/protocol.ts';
+import { nodeRequests } from '../../../src/operations/nodes/protocol.ts';
 
 const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
 const { holdRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');
@@ -77,7 +82,7 @@ interface World extends AsyncDisposable {
 async function world(name: string, cluster = shared): Promise<World> {
   const namespace = await testNamespace(cluster, name);
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
-  await worker.client.request(requests.show, { view: 'sets', visible: true });
+  await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
   const row = async (): Promise<StatefulSetRow | undefined> =>
     (await worker.all('sets')).find((one) => one.kind === 'statefulset');
   return {
@@ -86,7 +91,7 @@ async function world(name: string, cluster = shared): Promise<World> {
     apply: (options) => cluster.apply(manifest(namespace.name, options)),
     blocked: async () => {
       const set = (await row())?.set ?? assert.fail('no row');
-      return worker.client.request(requests.blockedRollout, { set });
+      return worker.client.request(rolloutRequests.blockedRollout, { set });
     },
     isStuck: async (by, name) => {
       const [set, pod] = await Promise.all([
@@ -168,7 +173,7 @@ for (const start of [0, 5]) {
       [name(2)],
     );
     for (const { pod } of blocked?.pods ?? [])
-      await it.worker.client.request(requests.deletePod, { pod: pod?.ref ?? assert.fail() });
+      await it.worker.client.request(podRequests.deletePod, { pod: pod?.ref ?? assert.fail() });
     await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
     await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
   });
@@ -184,20 +189,20 @@ test("an old pod that isn't ready blocks a rollout until a restart or rollback r
 
   const { client } = it.worker;
   const set = (await it.row())?.set ?? assert.fail();
-  const { unready } = await client.request(requests.setSpec, { set });
+  const { unready } = await client.request(planRequests.setSpec, { set });
   assert.deepEqual(
     unready.map((pod) => pod.name),
     ['db-0'],
   );
-  await client.request(requests.restartSet, { set, unready });
+  await client.request(rolloutRequests.restartSet, { set, unready });
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
 
   await it.apply({ version: '3', broken: true });
   await isBlocked(it, 'template', 'db-2');
-  const [current, previous] = await client.request(requests.revisions, { set });
-  const spec = await client.request(requests.setSpec, { set });
+  const [current, previous] = await client.request(rolloutRequests.revisions, { set });
+  const spec = await client.request(planRequests.setSpec, { set });
   const names = { from: current?.name ?? '', to: previous?.name ?? '' };
-  await client.request(requests.rollBack, { set, ...names, unready: spec.unready });
+  await client.request(rolloutRequests.rollBack, { set, ...names, unready: spec.unready });
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
 });
 
@@ -218,18 +223,18 @@ test('with the update strategy OnDelete, a restart repairs an unready pod, even 
   await it.apply({ onDelete: true });
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
   await it.apply({ onDelete: true, version: '2', broken: true });
-  const { members, set } = await it.worker.client.request(requests.members, {
+  const { members, set } = await it.worker.client.request(stateRequests.members, {
     kind: 'StatefulSet',
     ...{ namespace: (await it.row())?.set.namespace ?? '', name: 'db' },
   });
-  await it.worker.client.request(requests.deletePod, { pod: members[1]?.pod?.ref ?? assert.fail() });
+  await it.worker.client.request(podRequests.deletePod, { pod: members[1]?.pod?.ref ?? assert.fail() });
   await eventually('db-1 is broken', async () => (await it.ready()) === 'db-0:1 db-2:1');
   await it.apply({ onDelete: true, version: '3' });
   fake.reset('Restart');
   const deps = commandDeps(it.worker, async (method) => {
-    if (method !== requests.replacePod.method) return;
-    await it.worker.client.request(requests.show, { view: 'sets', visible: false });
-    await it.worker.client.request(requests.configure, { ...it.worker.settings, context: 'other' });
+    if (method !== podRequests.replacePod.method) return;
+    await it.worker.client.request(stateRequests.show, { view: 'sets', visible: false });
+    await it.worker.client.request(stateRequests.configure, { ...it.worker.settings, context: 'other' });
   });
   await restartSet(deps).run({ row: { kind: 'statefulset', set } });
   assert.match(fake.texts('dialog')[0] ?? '', /aren't ready and will be deleted first: db-1\./);
@@ -242,12 +247,14 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
   const { client } = it.worker;
   const set = (await it.row())?.set ?? assert.fail();
-  await client.request(requests.setPartition, { set, from: 0, to: 3 });
+  await client.request(rolloutRequests.setPartition, { set, from: 0, to: 3 });
   await it.apply({ version: '2', partition: 3 });
   await eventually('on hold', async () => (await it.row())?.held);
-  await client.request(requests.setPartition, { set, from: 3, to: 2 });
+  await client.request(rolloutRequests.setPartition, { set, from: 3, to: 2 });
   await isReady(it, 'db-0:1 db-1:1 db-2:2');
-  await assert.rejects(client.request(requests.setPartition, { set, from: 3, to: 0 }), { code: 'conflict' });
+  await assert.rejects(client.request(rolloutRequests.setPartition, { set, from: 3, to: 0 }), {
+    code: 'conflict',
+  });
   const ordinals = (await it.worker.all('sets')).filter((row) => row.kind === 'ordinal');
   assert.deepEqual(
     ordinals.map((row) => [row.name, row.pod?.updated]),
@@ -257,7 +264,7 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
       ['db-2', true],
     ],
   );
-  await client.request(requests.setPartition, { set, from: 2, to: 0 });
+  await client.request(rolloutRequests.setPartition, { set, from: 2, to: 0 });
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
 });
 
@@ -271,20 +278,25 @@ test('cancels a change if the spec was changed while its dialog was open', async
   for (const [make, request, answers, spec] of [
     [
       scaleSet,
-      requests.scaleSet,
+      scaleRequests.scaleSet,
       ['0', 'Scale'],
       { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } },
     ],
-    [restartSet, requests.restartSet, ['Restart'], { updateStrategy: { rollingUpdate: { partition: 1 } } }],
+    [
+      restartSet,
+      rolloutRequests.restartSet,
+      ['Restart'],
+      { updateStrategy: { rollingUpdate: { partition: 1 } } },
+    ],
     [
       rollBack,
-      requests.rollBack,
+      rolloutRequests.rollBack,
       ['Revision 1', 'Roll Back'],
       { updateStrategy: { rollingUpdate: { partition: 0 } } },
     ],
     [
       holdRollout,
-      requests.setPartition,
+      rolloutRequests.setPartition,
       ['Hold'],
       { updateStrategy: { type: 'OnDelete', rollingUpdate: null } },
     ],
@@ -305,8 +317,8 @@ test('Unblock Rollout keeps a pod that is ready by now', async () => {
     (await it.worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
   );
   const deps = commandDeps(it.worker);
-  const request = (type: typeof requests.blockedRollout, params: never): Promise<unknown> =>
-    type === requests.blockedRollout
+  const request = (type: typeof rolloutRequests.blockedRollout, params: never): Promise<unknown> =>
+    type === rolloutRequests.blockedRollout
       ? Promise.resolve({ by: 'outdated', pods: [member] })
       : deps.worker.request(type, params);
   fake.reset('Delete');
@@ -343,7 +355,7 @@ test('a drain preview counts the pods of a node against their budget', async () 
   await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
   await isReady(it, 'db-0:1 db-1:1');
   await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
-  const evictions = await it.worker.client.request(requests.drainPreview, {
+  const evictions = await it.worker.client.request(nodeRequests.drainPreview, {
     context: set.context,
     name: nodeName,
   });

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { MakeCommand } from '../../../src/host/command.ts';
 import type { Row } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -10,6 +9,7 @@ import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 import { claim, statefulSet, type Manifest, type SetOptions } from './deleteSupport.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { previewDrain } = await import('../../../src/operations/nodes/cordon.ui.ts');
@@ -57,7 +57,7 @@ async function row(label: string, matches: (row: Row) => boolean = () => true): 
 
 const isReady = (one: Row): boolean => /\b([1-9]\d*)\/\1 ready/.test(present(one).description);
 
-await worker.client.request(requests.show, { view: 'sets', visible: true });
+await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
 const held = { updateStrategy: { rollingUpdate: { partition: 3 } } };
 const ordered = { podManagementPolicy: 'OrderedReady' };
 await cluster.apply(
@@ -196,7 +196,7 @@ test("promises nothing if the user can't read claims", async () => {
   await kubectl('create', 'rolebinding', user, `--role=${user}`, `--user=${user}`);
   const limited = new TestWorker({ kubeconfig: [await cluster.user(user, [], namespace)] });
   try {
-    await limited.client.request(requests.show, { view: 'sets', visible: true });
+    await limited.client.request(stateRequests.show, { view: 'sets', visible: true });
     const pod = await eventually('the pod has a row', async () =>
       (await limited.all('sets')).find((one) => one.kind === 'ordinal' && one.pod?.ref.name === 'db-1'),
     );

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import type { ForwardRow, OrdinalRow } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import {
   sharedCluster,
   testNamespace,
@@ -16,7 +15,14 @@ import {
 import { echoServer } from '../../support/echo.ts';
 import { openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import type { StartForward } from '../../../src/features/forward/protocol.ts';
+import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
+import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
+import { logRequests } from '../../../src/features/logs/protocol.ts';
+import { shellRequests } from '../../../src/features/shell/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
+import { applyRequests } from '../../../src/operations/apply/protocol.ts';
 
 const set = {
   apiVersion: 'apps/v1',
@@ -105,7 +111,7 @@ describe('a context that now points to another server or user', { concurrency: f
   }
 
   async function forward(worker: TestWorker, start: StartForward): Promise<ForwardRow> {
-    const row = await worker.client.startForward(start);
+    const row = await worker.forwards.start(start);
     assert.ok(row.kind === 'forward');
     assert.equal(await ask(row.localPort, 'hello'), 'hello');
     return row;
@@ -121,9 +127,9 @@ describe('a context that now points to another server or user', { concurrency: f
         const { id, localPort, server } = await forward(worker, start);
         assert.equal(server, cluster.server);
         await redefine();
-        await worker.client.request(requests.refresh);
+        await worker.client.request(stateRequests.refresh);
         await assert.rejects(ask(localPort, 'hello'), 'nothing listens on the old port');
-        const row = (await worker.client.request(requests.forwards)).find((r) => r.id === id);
+        const row = (await worker.client.request(forwardRequests.forwards)).find((r) => r.id === id);
         assert.deepEqual(row?.kind === 'forward' && row.state, {
           is: 'closed',
           why: 'Context kube-sets now points to another server or user. Start the forward again.',
@@ -141,14 +147,14 @@ describe('a context that now points to another server or user', { concurrency: f
       const { id, localPort } = await forward(worker, start);
       await toOtherServer();
       const restored = new Promise<{ forwards: number; lost: readonly { error: unknown }[] }>((resolve) =>
-        worker.client.onDidRestore(resolve),
+        worker.forwards.onDidRestore(resolve),
       );
       worker.thread?.terminate();
       const { forwards, lost } = await restored;
       assert.deepEqual([forwards, lost.length], [0, 1]);
       assert.match(String(lost[0]?.error), /now points to another server or user/);
       await assert.rejects(ask(localPort, 'hello'));
-      const saved = await worker.client.restoreForwards(new Map([[id, start]]));
+      const saved = await worker.forwards.restore(new Map([[id, start]]));
       assert.match(String(saved.lost[0]?.error), /now points to another server or user/);
     } finally {
       worker.dispose();
@@ -168,36 +174,39 @@ describe('a context that now points to another server or user', { concurrency: f
         name: 'db',
         namespace: space.name,
       };
-      const where = await client.request(requests.where);
-      const plan = await client.request(requests.planDelete, { objects: [object] });
+      const where = await client.request(stateRequests.where);
+      const plan = await client.request(deleteRequests.planDelete, { objects: [object] });
       const changed = { ...set, spec: { ...set.spec, serviceName: 'other' } };
       const text = JSON.stringify(changed);
-      const replacement = await client.request(requests.planReplace, {
+      const replacement = await client.request(volumeRequests.planReplace, {
         object: { ...object, text },
         where,
       });
       assert.ok(replacement);
       await toOtherUser();
-      await client.request(requests.refresh);
+      await client.request(stateRequests.refresh);
       const { clusterId } = ref;
       const apply = { objects: [object], where, dryRun: false, force: [] };
       for (const [what, run] of Object.entries({
         forward: () =>
-          client.request(requests.startForward, { ...start, identity: { ...start.identity, clusterId } }),
-        log: () => client.request(requests.openLog, openLog(ref)),
+          client.request(forwardRequests.startForward, {
+            ...start,
+            identity: { ...start.identity, clusterId },
+          }),
+        log: () => client.request(logRequests.openLog, openLog(ref)),
         shell: () =>
-          client.request(requests.openShell, {
+          client.request(shellRequests.openShell, {
             id: 's',
             pod: ref,
             container: undefined,
             columns: 80,
             rows: 25,
           }),
-        pod: () => client.request(requests.deletePod, { pod: ref }),
-        members: () => client.request(requests.members, row.set),
-        apply: () => client.request(requests.apply, apply),
-        delete: () => client.request(requests.delete, { plan, claims: 'delete', id: 'd' }),
-        replace: () => client.request(requests.replaceSet, replacement),
+        pod: () => client.request(podRequests.deletePod, { pod: ref }),
+        members: () => client.request(stateRequests.members, row.set),
+        apply: () => client.request(applyRequests.apply, apply),
+        delete: () => client.request(deleteRequests.delete, { plan, claims: 'delete', id: 'd' }),
+        replace: () => client.request(volumeRequests.replaceSet, replacement),
       })) {
         await assert.rejects(
           run(),

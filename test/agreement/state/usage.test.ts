@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Row } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { detailsText } from '../../../src/features/details/detailsText.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { startMetricsServer } from '../../../dev/cluster/metricsServer.ts';
 import { measuredSet } from '../../../dev/cluster/simulatedUsage.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import { detailsRequests } from '../../../src/features/details/protocol.ts';
 
 // Tests the resource usage that a real metrics-server reports for pods on simulated nodes. Uses a separate cluster, because
 // metrics-server adds an API that affects all clients.
@@ -26,7 +27,7 @@ before(async () => {
   );
   worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
   for (const view of ['sets', 'nodes'] as const)
-    await worker.client.request(requests.show, { view, visible: true });
+    await worker.client.request(stateRequests.show, { view, visible: true });
 });
 
 after(async () => {
@@ -88,6 +89,6 @@ test('shows the resource usage of pods, sets, and all DaemonSets of a node', asy
   assert.ok(pod.kind === 'ordinal');
   const { context, clusterId = '' } = pod.set;
   const wanted = { target: { context, clusterId }, key: pod.key, namespace: 'default', isRefresh: false };
-  const text = detailsText(await worker.client.request(requests.details, wanted));
+  const text = detailsText(await worker.client.request(detailsRequests.details, wanted));
   assert.match(text, /CPU \d+m \(request 100m, limit 500m\)/);
 });

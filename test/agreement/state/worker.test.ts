@@ -3,10 +3,11 @@ import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { OrdinalRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
 
 // Tests the real worker thread. Uses a separate control plane, because a test kills it.
 
@@ -194,7 +195,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
       assert.ok(agents.length > 0, 'nodes with a pod have a row');
       const row = rows.find((row): row is OrdinalRow => row.kind === 'ordinal');
       await assert.rejects(
-        worker.client.request(requests.startForward, {
+        worker.client.request(forwardRequests.startForward, {
           identity: {
             context: row?.set.context ?? '',
             namespace: namespace.name,
@@ -227,7 +228,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         return row?.pod?.ref.uid === before.pod?.ref.uid ? undefined : row;
       });
       assert.ok(before.pod && after.pod);
-      await assert.rejects(worker.client.request(requests.deletePod, { pod: before.pod.ref }), {
+      await assert.rejects(worker.client.request(podRequests.deletePod, { pod: before.pod.ref }), {
         code: 'conflict',
       });
       await delay(300);
@@ -260,8 +261,8 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         },
         localPort: 0,
       } as const;
-      const { localPort } = await worker.client.startForward(start);
-      const restarted = new Promise<{ forwards: number }>((resolve) => worker.client.onDidRestore(resolve));
+      const { localPort } = await worker.forwards.start(start);
+      const restarted = new Promise<{ forwards: number }>((resolve) => worker.forwards.onDidRestore(resolve));
       worker.thread?.terminate();
       assert.equal((await restarted).forwards, 1);
       assert.equal(
@@ -294,7 +295,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
           ),
         );
         const { context, namespace: ns, name } = row.set;
-        const { id, localPort: port } = await worker.client.startForward({
+        const { id, localPort: port } = await worker.forwards.start({
           identity: {
             context,
             namespace: ns,
@@ -305,7 +306,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
         });
         assert.equal(await ask(port, 'before'), 'before');
         await assert.rejects(
-          worker.client.request(requests.connectionString, { id, address: `localhost:${port}` }),
+          worker.client.request(forwardRequests.connectionString, { id, address: `localhost:${port}` }),
           { message: /No connection string is available for this port of web:1/, remedy: /Copy Address/ },
         );
 

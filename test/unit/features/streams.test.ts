@@ -3,10 +3,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { openLog } from '../../support/logs.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { FakeApiServer, until } from '../kube/support.ts';
+import { logRequests } from '../../../src/features/logs/protocol.ts';
+import { stateRequests, streamEnded } from '../../../src/state/protocol.ts';
 
 test('watches the namespaces of all pods whose log is open, even if the views show other namespaces', async () => {
   await using server = await new FakeApiServer().start();
@@ -32,15 +33,15 @@ test('watches the namespaces of all pods whose log is open, even if the views sh
       pod: { context: 'ctx', namespace, name: 'web-0', uid: namespace },
       containers: [],
     }));
-    await worker.client.request(requests.openLog, openLog({ pods }));
+    await worker.client.request(logRequests.openLog, openLog({ pods }));
     const isWatched = (namespace: string): boolean =>
       server.requests.some((url) => url.startsWith(`/api/v1/namespaces/${namespace}/pods?`));
     await until('both namespaces are watched', () => isWatched('one') && isWatched('two'));
     await worker.client.show('sets', true);
     await until('the namespace of the view is watched', () => isWatched('shown'));
     const listed = server.requests.length;
-    await worker.client.request(requests.closeStream, { id: 'log' });
-    await worker.client.request(requests.openLog, openLog({ pods }));
+    await worker.client.request(logRequests.closeLog, { id: 'log' });
+    await worker.client.request(logRequests.openLog, openLog({ pods }));
     await until('both are watched again', () => {
       const again = server.requests.slice(listed);
       return ['one', 'two'].every((name) => again.some((url) => url.includes(`/namespaces/${name}/pods?`)));
@@ -75,10 +76,12 @@ test('distinguishes renewed credentials from another user when a refresh ends a 
     ['ann', /credentials were renewed/],
     ['bob', /another server or user/],
   ] as const) {
-    await worker.client.request(requests.openLog, openLog({ set, containers: [] }));
-    const ended = new Promise((resolve) => worker.client.onStreamEnd(({ error }) => resolve(error?.message)));
+    await worker.client.request(logRequests.openLog, openLog({ set, containers: [] }));
+    const ended = new Promise((resolve) =>
+      worker.client.on(streamEnded, ({ error }) => resolve(error?.message)),
+    );
     await logIn(user, 'new');
-    await worker.client.request(requests.refresh);
+    await worker.client.request(stateRequests.refresh);
     assert.match(String(await ended), expected);
   }
 });

@@ -4,8 +4,8 @@ import { Emitter } from '../../../src/base/emitter.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import { LiveCluster } from '../../../src/host/liveCluster.ts';
 import type { WorkerClient } from '../../../src/host/workerClient.ts';
-import type { ConnectionState } from '../../../src/rpc/protocol.ts';
 import { FakeClock } from '../features/forward/fakeClock.ts';
+import type { ConnectionState } from '../../../src/state/protocol.ts';
 
 const state = (some: Partial<ConnectionState> = {}): ConnectionState => ({
   context: 'c',
@@ -24,7 +24,7 @@ const retrying = { is: 'retrying', at: 0, why: { code: 'unreachable', message: '
 class FakeWorker {
   readonly connection = new Emitter<ConnectionState>();
   readonly died = new Emitter<{ gaveUp: boolean }>();
-  readonly onConnection = this.connection.event;
+  readonly on: WorkerClient['on'] = (_, listener) => this.connection.event(listener as () => void);
   readonly onDidDie = this.died.event;
   readonly open: PromiseWithResolvers<unknown>[] = [];
   readonly request = ((): Promise<unknown> => {

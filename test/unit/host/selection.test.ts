@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { UserError } from '../../../src/base/errors.ts';
 import type { Row } from '../../../src/state/rows/rows.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import { forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { podRequests } from '../../../src/operations/pods/protocol.ts';
 
 const { copyForwardAddress } = await import('../../../src/features/forward/copyForwardAddress.ui.ts');
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
@@ -46,21 +48,25 @@ const claim = { row: { kind: 'claim', key: 'data', name: 'data-web-0' } as never
 function deps(answer: (params: never) => unknown = () => undefined) {
   const sent: { readonly method: string; readonly params: unknown }[] = [];
   const request = async ({ method }: { method: string }, params: unknown): Promise<unknown> => {
-    if (method === requests.checkChange.method) return false;
-    if (method === requests.terminatingClaims.method) return { names: [] };
+    if (method === planRequests.checkChange.method) return false;
+    if (method === planRequests.terminatingClaims.method) return { names: [] };
     sent.push({ method, params });
     return answer(params as never);
   };
-  const worker = {
-    running: true,
-    request,
-    startForward: (params: unknown) => request(requests.startForward, params),
-    stopForward: (id: string) => request(requests.stopForward, { id }),
+  const worker = { running: true, request };
+  const forwards = {
+    start: (params: unknown) => request(forwardRequests.startForward, params),
+    stop: (id: string) => request(forwardRequests.stopForward, { id }),
   };
   const views = { reveal: () => Promise.resolve() };
   return {
     sent,
-    deps: { worker, views, settings: { cluster: { protectedContexts: [], kubeconfig: [] } } } as never,
+    deps: {
+      worker,
+      forwards,
+      views,
+      settings: { cluster: { protectedContexts: [], kubeconfig: [] } },
+    } as never,
   };
 }
 
@@ -71,7 +77,7 @@ test('Delete Pod deletes all selected pods after one confirmation that names the
   await deletePod(all).run(pods[1], pods);
   assert.deepEqual(
     sent.map(({ method, params }) => [method, (params as { pod: { uid: string } }).pod.uid]),
-    ['uid-0', 'uid-1', 'uid-2'].map((uid) => [requests.deletePod.method, uid]),
+    ['uid-0', 'uid-1', 'uid-2'].map((uid) => [podRequests.deletePod.method, uid]),
   );
   const [question = '', ...others] = fake.texts('dialog');
   assert.deepEqual(others, []);
@@ -96,7 +102,7 @@ test('Delete Pod asks for a pod if a set is selected without any of its pods', a
   fake.reset('web-5', 'Delete');
   await deletePod(all).run({ row: other }, [{ row: other }, setRow]);
   assert.match(fake.texts('dialog')[0] ?? '', /^Delete 2 pods\?\nshop\/web-0\nshop\/web-5\n/);
-  assert.equal(sent.filter(({ method }) => method === requests.deletePod.method).length, 2);
+  assert.equal(sent.filter(({ method }) => method === podRequests.deletePod.method).length, 2);
 });
 
 test("deletes the other pods if one can't be deleted, and reports that one", async () => {

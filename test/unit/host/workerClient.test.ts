@@ -8,9 +8,11 @@ import {
   ResponseError,
 } from 'vscode-jsonrpc/node';
 import { UserError, type ErrorData } from '../../../src/base/errors.ts';
-import { WorkerClient, type Restored, type WorkerThread } from '../../../src/host/workerClient.ts';
-import { requests } from '../../../src/rpc/protocol.ts';
-import type { StartForward } from '../../../src/features/forward/protocol.ts';
+import { WorkerClient } from '../../../src/host/workerClient.ts';
+import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
+import { ForwardClient, type Restored } from '../../../src/features/forward/forwardClient.ts';
+import type { WorkerThread } from '../../../src/rpc/thread.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 /** A fake thread that responds over a real message port. */
 class FakeThread implements WorkerThread {
@@ -23,13 +25,13 @@ class FakeThread implements WorkerThread {
     const { port1, port2 } = new MessageChannel();
     this.connection = createMessageConnection(new PortMessageReader(port1), new PortMessageWriter(port1));
     const far = createMessageConnection(new PortMessageReader(port2), new PortMessageWriter(port2));
-    far.onRequest(requests.configure.method, () => null);
-    far.onRequest(requests.show.method, (params) => {
+    far.onRequest(stateRequests.configure.method, () => null);
+    far.onRequest(stateRequests.show.method, (params) => {
       this.shown.push(params);
       return null;
     });
-    far.onRequest(requests.where.method, () => new Promise(() => undefined));
-    far.onRequest(requests.startForward.method, ({ localPort, isExact = false }: StartForward) => {
+    far.onRequest(stateRequests.where.method, () => new Promise(() => undefined));
+    far.onRequest(forwardRequests.startForward.method, ({ localPort, isExact = false }: StartForward) => {
       this.started.push(localPort);
       const code = failureFor(localPort, isExact);
       if (code) return new ResponseError(-32_000, 'no', { code, message: 'Refused' });
@@ -61,6 +63,7 @@ const forwardOn = (localPort: number): StartForward => ({
 
 function started(failureFor: ConstructorParameters<typeof FakeThread>[0] = () => undefined): {
   client: WorkerClient;
+  forwards: ForwardClient;
   threads: FakeThread[];
 } {
   const threads: FakeThread[] = [];
@@ -73,17 +76,19 @@ function started(failureFor: ConstructorParameters<typeof FakeThread>[0] = () =>
     settings: () => ({ kubeconfig: [], context: undefined, namespaces: undefined, forwardAddress: '' }),
     log: () => undefined,
   });
-  return { client, threads };
+  return { client, forwards: new ForwardClient(client, () => undefined), threads };
 }
 
 test("restarts the worker with its views and port forwards, and reports port forwards that can't be restored", async () => {
-  const { client, threads } = started((port) => (port === 2 && threads.length > 1 ? 'forbidden' : undefined));
+  const { client, forwards, threads } = started((port) =>
+    port === 2 && threads.length > 1 ? 'forbidden' : undefined,
+  );
   await client.show('sets', true);
-  for (const port of [1, 2, 3]) await client.startForward(forwardOn(port));
-  const restored = new Promise<Restored>((resolve) => client.onDidRestore(resolve));
+  for (const port of [1, 2, 3]) await forwards.start(forwardOn(port));
+  const restored = new Promise<Restored>((resolve) => forwards.onDidRestore(resolve));
   threads[0]?.die();
-  const { forwards, lost } = await restored;
-  assert.equal(forwards, 2);
+  const { forwards: count, lost } = await restored;
+  assert.equal(count, 2);
   assert.deepEqual(
     lost.map((one) => [one.forward.localPort, (one.error as UserError).code]),
     [[2, 'forbidden']],
@@ -94,18 +99,20 @@ test("restarts the worker with its views and port forwards, and reports port for
 });
 
 test('moves a forward to another port only if its own port is in use', async () => {
-  const { client, threads } = started((port, isExact) => (port === 2 && isExact ? 'port-taken' : undefined));
+  const { client, forwards, threads } = started((port, isExact) =>
+    port === 2 && isExact ? 'port-taken' : undefined,
+  );
   const saved = new Map([1, 2, 3].map((port) => [`saved-${port}`, forwardOn(port)]));
-  assert.deepEqual(await client.restoreForwards(saved), { forwards: 3, lost: [] });
+  assert.deepEqual(await forwards.restore(saved), { forwards: 3, lost: [] });
   assert.deepEqual(threads[0]?.started, [1, 2, 3, 2], 'retries after the others have their ports');
-  assert.deepEqual([...client.forwards.keys()], ['again-1', 'again-3', 'again-2']);
+  assert.deepEqual([...forwards.started.keys()], ['again-1', 'again-3', 'again-2']);
   client.dispose();
 });
 
 test('reports a request that was interrupted because the worker stopped', async () => {
   const { client, threads } = started();
   await client.show('sets', true);
-  const request = client.request(requests.where);
+  const request = client.request(stateRequests.where);
   await new Promise((resolve) => setImmediate(resolve));
   threads[0]?.die();
   await assert.rejects(request, (error) => error instanceof UserError && error.code === 'server');
@@ -113,19 +120,19 @@ test('reports a request that was interrupted because the worker stopped', async 
 });
 
 test('stops restarting a worker that keeps failing, until the next request', async () => {
-  const { client, threads } = started();
-  await client.startForward(forwardOn(7));
+  const { client, forwards, threads } = started();
+  await forwards.start(forwardOn(7));
   await client.show('sets', true);
   const deaths: boolean[] = [];
   client.onDidDie(({ gaveUp }) => deaths.push(gaveUp));
   for (let n = 0; n < 4; n++) {
-    const restored = n < 3 && new Promise((resolve) => client.onDidRestore(resolve));
+    const restored = n < 3 && new Promise((resolve) => forwards.onDidRestore(resolve));
     threads.at(-1)?.die();
     await restored;
   }
   assert.deepEqual(deaths, [false, false, false, true]);
   assert.equal(client.running, false);
-  const restored = new Promise<Restored>((resolve) => client.onDidRestore(resolve));
+  const restored = new Promise<Restored>((resolve) => forwards.onDidRestore(resolve));
   await client.show('sets', true);
   assert.equal((await restored).forwards, 1);
   assert.deepEqual(threads.at(-1)?.started, [7]);

@@ -2,9 +2,10 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
+import type { NamedSet } from '../../../state/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { SetLenses } from './lensCode.ui.ts';
+import type { FollowedSet } from './protocol.ts';
 import { setIn } from './setCommands.ts';
 
 interface CodeLensDeps {

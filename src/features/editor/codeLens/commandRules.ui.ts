@@ -1,7 +1,7 @@
 import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
+import type { Operation } from '../../../state/protocol.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
-import type { Operation } from '../../../rpc/protocol.ts';
 
 /** The permission that each command requires. `update` and `delete` apply to the set itself. `change` covers any other change. */
 const needs: Readonly<Partial<Record<CommandId, Operation | 'update' | 'delete' | 'change'>>> = {

@@ -1,28 +1,27 @@
-import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import { Coalescer, type Clock } from '../../../base/timers.ts';
-import { setRow } from '../../../state/rows/setRows.ts';
-import type { RowSources } from '../../../state/rows/storeView.ts';
-import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
 import { DeadlineTimer } from '../../../base/deadlineTimer.ts';
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import { Coalescer } from '../../../base/timers.ts';
+import type { NamedSet } from '../../../state/protocol.ts';
+import { setRow } from '../../../state/rows/setRows.ts';
 import type { Session } from '../../../state/session/session.ts';
-import type { Sessions } from '../../../state/session/sessions.ts';
+import type { Services } from '../../../state/session/services.ts';
+import { followedSetsChanged, followSets } from './protocol.ts';
+import type { FollowedSet } from './protocol.ts';
 
 /** The interval (ms) between messages. */
 const INTERVAL = 100;
 
-export interface FollowedSetsDeps {
-  readonly sessions: Sessions;
-  sources(session: Session): RowSources;
-  readonly clock: Clock;
-  send(sets: readonly FollowedSet[]): void;
+export function serveFollowedSets(services: Services): void {
+  const followed = services.disposables.add(new FollowedSets(services));
+  services.router.onNotification(followSets, (sets) => followed.follow(sets));
 }
 
 /**
  * Tracks the sets defined in visible manifests, and sends their rows whenever a row changes.
  * Works only while the window's session is connected, and doesn't keep that session running.
  */
-export class FollowedSets implements Disposable {
-  readonly #deps: FollowedSetsDeps;
+class FollowedSets implements Disposable {
+  readonly #deps: Services;
   readonly #store = new DisposableStore();
   readonly #update: Coalescer;
   readonly #deadline: DeadlineTimer;
@@ -30,7 +29,7 @@ export class FollowedSets implements Disposable {
   #sent = '[]';
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
 
-  constructor(deps: FollowedSetsDeps) {
+  constructor(deps: Services) {
     this.#deps = deps;
     this.#update = this.#store.add(new Coalescer(deps.clock, INTERVAL, () => this.#send()));
     this.#deadline = this.#store.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
@@ -55,7 +54,7 @@ export class FollowedSets implements Disposable {
     const text = JSON.stringify(found);
     if (text === this.#sent) return;
     this.#sent = text;
-    this.#deps.send(found);
+    this.#deps.router.notify(followedSetsChanged, found);
   }
 
   #find(wanted: NamedSet, session: Session | undefined): FollowedSet {
@@ -66,7 +65,7 @@ export class FollowedSets implements Disposable {
     const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
     if (!set) return { set: wanted };
     const expectChange = (at: number): void => this.#deadline.request(at);
-    return { set: wanted, row: setRow(set, { ...this.#deps.sources(session), expectChange }) };
+    return { set: wanted, row: setRow(set, { ...this.#deps.rows.of(session).sources, expectChange }) };
   }
 
   #watch(session: Session | undefined): void {

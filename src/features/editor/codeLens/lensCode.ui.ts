@@ -4,19 +4,20 @@ import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { KubeObject } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
-import type { FollowedSet, NamedSet } from '../../../rpc/protocol.ts';
+import type { NamedSet } from '../../../state/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
+import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
 import { actionsFor } from './setActions.ui.ts';
-import { fileLenses, lensesOf, setsIn } from './setLenses.ui.ts';
 import { commandsOf } from './setCommands.ts';
+import { fileLenses, lensesOf, setsIn } from './setLenses.ui.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;
 
 export interface SetLensesDeps {
   readonly documents: Documents;
-  readonly worker: Pick<WorkerClient, 'follow' | 'onFollowed' | 'onDidDie'>;
+  readonly worker: Pick<WorkerClient, 'publish' | 'on' | 'onDidDie'>;
   readonly cluster: Pick<LiveCluster, 'live' | 'placementPreview' | 'onDidChange'>;
   isEnabled(document: vscode.TextDocument): boolean;
   changed(): void;
@@ -35,7 +36,7 @@ export class SetLenses implements Disposable {
   constructor(deps: SetLensesDeps) {
     this.#deps = deps;
     this.#store.add(vscode.window.onDidChangeVisibleTextEditors(() => this.follow()));
-    this.#store.add(deps.worker.onFollowed((sets) => this.#update(sets)));
+    this.#store.add(deps.worker.on(followedSetsChanged, (sets) => this.#update(sets)));
     this.#store.add(deps.cluster.onDidChange(() => deps.changed()));
     this.#store.add(deps.worker.onDidDie(() => this.#update([])));
   }
@@ -91,7 +92,7 @@ export class SetLenses implements Disposable {
     const following = JSON.stringify([...named.keys()]);
     if (following === this.#following) return;
     this.#following = following;
-    this.#deps.worker.follow([...named.values()]);
+    this.#deps.worker.publish(followSets, [...named.values()]);
   }
 
   #update(sets: readonly FollowedSet[]): void {

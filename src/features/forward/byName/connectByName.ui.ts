@@ -5,10 +5,11 @@ import type { MakeCommand, CommandDeps } from '../../../host/command.ts';
 import { pick, pickMany } from '../../../host/quickInput.ts';
 import { rowsOf } from '../../../host/selection.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import { requests } from '../../../rpc/protocol.ts';
 import { clusterRef, type ClusterRef } from '../../../state/objects/refs.ts';
+import { stateRequests } from '../../../state/protocol.ts';
 import { present } from '../../../state/rows/present.ts';
 import type { NamesRow, Row } from '../../../state/rows/rows.ts';
+import { forwardRequests } from '../protocol.ts';
 import { nameRequests } from './protocol.ts';
 
 /** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
@@ -60,8 +61,8 @@ function environment(at: string, apiServer: string): Record<string, string> {
 
 /** Returns a proxy of the window's context. */
 async function chooseProxy(deps: CommandDeps): Promise<NamesRow> {
-  const { context } = await deps.worker.request(requests.where);
-  const rows = await deps.worker.request(requests.forwards);
+  const { context } = await deps.worker.request(stateRequests.where);
+  const rows = await deps.worker.request(forwardRequests.forwards);
   const open = rows
     .filter((row) => row.kind === 'names')
     .filter((row) => row.context === context && row.state.is !== 'closed');
@@ -73,15 +74,18 @@ async function chooseProxy(deps: CommandDeps): Promise<NamesRow> {
   return (await pick(items, { placeHolder })).row;
 }
 
-async function start({ worker, choices, views }: CommandDeps, rows: readonly Row[]): Promise<NamesRow> {
-  const where = await worker.request(requests.where);
+async function start(
+  { worker, forwards, choices, views }: CommandDeps,
+  rows: readonly Row[],
+): Promise<NamesRow> {
+  const where = await worker.request(stateRequests.where);
   const selected = rows.flatMap(locationOf);
   const namespaces =
     selected.length > 0
       ? [...new Set(selected.map(({ namespace }) => namespace))]
       : await chooseNamespaces(worker, choices.namespaces ?? [where.namespace]);
   const [only, ...others] = namespaces;
-  const row = await worker.connectByName({
+  const row = await forwards.connectByName({
     ...clusterRef(selected[0]?.target ?? where),
     namespaces,
     namespace: only !== undefined && others.length === 0 ? only : where.namespace,
@@ -103,7 +107,7 @@ async function chooseNamespaces(
   worker: WorkerClient,
   current: readonly string[],
 ): Promise<readonly string[]> {
-  const names = await worker.request(requests.namespaces).catch((error: unknown) => {
+  const names = await worker.request(stateRequests.namespaces).catch((error: unknown) => {
     if (error instanceof UserError && error.code === 'forbidden') return current;
     throw error;
   });

@@ -1,6 +1,7 @@
-import type { ConnectionString, Request } from '../../../rpc/protocol.ts';
+import { request } from '../../../rpc/messages.ts';
 import type { SetRef, ClusterRef } from '../../../state/objects/refs.ts';
 import type { NamesRow } from '../../../state/rows/rows.ts';
+import type { ConnectionString } from '../protocol.ts';
 
 /** The parameters for a proxy that connects to Services and pods by their cluster DNS names. */
 export interface ConnectByName extends ClusterRef {
@@ -28,8 +29,6 @@ export interface ProxyCredentials {
   readonly password: string;
 }
 
-const request = <P, R>(method: string): Request<P, R> => ({ method });
-
 /** The requests of *Connect by Name*. Proxies are listed in the Port Forwards view, and `stopForward` stops them. */
 export const nameRequests = {
   start: request<ConnectByName, StartedByName>('names/start'),
@@ -43,4 +42,4 @@ export const nameRequests = {
   connectionString: request<{ id: string; set: SetRef; address: string }, ConnectionString>(
     'names/connectionString',
   ),
-} as const;
+};

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Details } from '../../../../src/features/details/details.ts';
 import { formatKey } from '../../../../src/state/rows/keys.ts';
-import { requests, type RowRef } from '../../../../src/rpc/protocol.ts';
 import { detailsText } from '../../../../src/features/details/detailsText.ts';
 import type { Handler } from '../../../../src/rpc/requestRouter.ts';
 import { serveDetails } from '../../../../src/features/details/details.worker.ts';
@@ -13,6 +12,7 @@ import { RowService } from '../../../../src/state/session/rowService.ts';
 import { Sessions } from '../../../../src/state/session/sessions.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
+import { type RowRef, detailsRequests } from '../../../../src/features/details/protocol.ts';
 
 const NODE = { key: formatKey({ kind: 'node', context: 'c', name: 'n1' }) };
 const POD = { key: formatKey({ kind: 'ordinal', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
@@ -88,11 +88,9 @@ async function serve() {
   const session = await sessions.own();
   const rows = new RowService(session, clock, () => undefined);
   const handlers = new Map<unknown, unknown>();
-  serveDetails(
-    { on: (type, handler) => void handlers.set(type, handler) },
-    { sessions, clock, rows: () => rows },
-  );
-  const details = handlers.get(requests.details) as Handler<RowRef, Details>;
+  const router = { on: (type: unknown, handler: unknown) => void handlers.set(type, handler) };
+  serveDetails({ router, sessions, clock, rows: { of: () => rows } } as never);
+  const details = handlers.get(detailsRequests.details) as Handler<RowRef, Details>;
   const ticks = setInterval(() => clock.advance(20), 10);
   return {
     cluster,

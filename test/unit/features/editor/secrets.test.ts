@@ -7,9 +7,9 @@ import { after, test } from 'node:test';
 import { systemClock } from '../../../../src/base/timers.ts';
 import { LiveFacts } from '../../../../src/features/editor/diagnostics/liveFacts.ui.ts';
 import { LiveCluster } from '../../../../src/host/liveCluster.ts';
-import { requests, type ConnectionString } from '../../../../src/rpc/protocol.ts';
 import { eventually, TestWorker } from '../../../support/worker.ts';
 import { FakeApiServer } from '../../kube/support.ts';
+import { type ConnectionString, forwardRequests } from '../../../../src/features/forward/protocol.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-secrets-'));
 after(() => rm(folder, { recursive: true }));
@@ -99,7 +99,7 @@ async function world(readSecrets: boolean | undefined, run: (world: World) => Pr
 }
 
 async function copied({ worker }: World): Promise<ConnectionString> {
-  const { id } = await worker.client.startForward({
+  const { id } = await worker.forwards.start({
     identity: {
       context: 'c',
       namespace: 'default',
@@ -108,7 +108,7 @@ async function copied({ worker }: World): Promise<ConnectionString> {
     },
     localPort: 0,
   });
-  return worker.client.request(requests.connectionString, { id, address: 'localhost:1' });
+  return worker.client.request(forwardRequests.connectionString, { id, address: 'localhost:1' });
 }
 
 test('checks an open manifest without reading the contents of a Secret', async () => {

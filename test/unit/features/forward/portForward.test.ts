@@ -33,19 +33,21 @@ const known = {
   localPort: 8080,
 } as const;
 
-function deps(forwards: ReadonlyMap<string, StartForward> = new Map(), members: readonly object[] = []) {
+function deps(running: ReadonlyMap<string, StartForward> = new Map(), members: readonly object[] = []) {
   const started: StartForward[] = [];
   const stopped: string[] = [];
   const restored: unknown[] = [];
   const worker = {
-    forwards,
     request: () => Promise.resolve({ set, ports: declared(80), members }),
-    startForward: (forward: StartForward) => {
+  };
+  const forwards = {
+    started: running,
+    start: (forward: StartForward) => {
       started.push(forward);
       return Promise.resolve({ kind: 'forwardSet', forwards: [], key: 'key', id: 'id' });
     },
-    stopForward: (id: string) => Promise.resolve(stopped.push(id)),
-    restoreForwards: (saved: unknown) => {
+    stop: (id: string) => Promise.resolve(stopped.push(id)),
+    restore: (saved: unknown) => {
       restored.push(saved);
       return Promise.resolve({ forwards: 0, lost: [{ forward: known, error: new Error('No such server') }] });
     },
@@ -56,7 +58,7 @@ function deps(forwards: ReadonlyMap<string, StartForward> = new Map(), members: 
     get: (key: string) => memory.get(key),
     update: (key: string, value: unknown) => Promise.resolve(void memory.set(key, value)),
   } as never);
-  const all = { worker, choices, views: { reveal: () => Promise.resolve() } } as never;
+  const all = { worker, forwards, choices, views: { reveal: () => Promise.resolve() } } as never;
   return { all, started, stopped, restored, choices };
 }
 

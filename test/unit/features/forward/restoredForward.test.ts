@@ -36,17 +36,17 @@ test('restores port forwards while the API server is unavailable, unless permiss
   await writeFile(kubeconfig, JSON.stringify(config));
   const worker = new TestWorker({ kubeconfig: [kubeconfig] });
   try {
-    await assert.rejects(worker.client.startForward(forward), { code: 'forbidden' });
+    await assert.rejects(worker.forwards.start(forward), { code: 'forbidden' });
     reviews = 'unavailable';
-    await assert.rejects(worker.client.startForward(forward));
+    await assert.rejects(worker.forwards.start(forward));
     reviews = 'allowed';
-    const { localPort } = await worker.client.startForward(forward);
-    const names = await worker.client.connectByName(byName);
+    const { localPort } = await worker.forwards.start(forward);
+    const names = await worker.forwards.connectByName(byName);
 
     const restartWith = async (next: typeof reviews): Promise<number> => {
       reviews = next;
       const restored = new Promise<number>((resolve) =>
-        worker.client.onDidRestore(({ forwards }) => resolve(forwards)),
+        worker.forwards.onDidRestore(({ forwards }) => resolve(forwards)),
       );
       worker.thread?.terminate();
       return restored;

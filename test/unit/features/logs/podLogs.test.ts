@@ -19,8 +19,7 @@ async function open() {
     tabGroups: { onDidChangeTabs: ignore },
   });
   const worker = {
-    onStreamData: ignore,
-    onStreamEnd: ignore,
+    on: ignore,
     onDidDie: ignore,
     request: () => Promise.resolve(),
   };

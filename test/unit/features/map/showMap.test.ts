@@ -4,6 +4,7 @@ import type { MapMessage, MapRequest } from '../../../../src/features/map/map.ts
 import { setRef } from '../../../../src/state/objects/refs.ts';
 import { Uri, window } from '../../../support/fakeVscode.ts';
 import { statefulSet } from '../../state/support.ts';
+import { connectionChanged } from '../../../../src/state/protocol.ts';
 
 const { showMap } = await import('../../../../src/features/map/showMap.ui.ts');
 
@@ -24,8 +25,7 @@ test('a map shows the error if it is opened while the cluster is unreachable', a
   };
   Object.assign(window, { createWebviewPanel: () => panel });
   const worker = {
-    onMapChanged: () => undefined,
-    onConnection: (run: typeof connect) => (connect = run),
+    on: (type: unknown, run: typeof connect) => type === connectionChanged && (connect = run),
     onDidRestore: () => undefined,
     show: () => Promise.resolve(),
     request: () => Promise.resolve(undefined),
@@ -50,7 +50,7 @@ test('reuses the open map for a re-created set', async () => {
   Object.assign(window, { createWebviewPanel: (_: string, title: string) => opened.push(title) && panel });
   const ignore = (): void => undefined;
   const worker = {
-    ...{ onMapChanged: ignore, onConnection: ignore, onDidRestore: ignore },
+    ...{ on: ignore, onDidRestore: ignore },
     show: () => Promise.resolve(),
   };
   const verb = showMap({ worker, extensionUri: new Uri('/extension') } as never);

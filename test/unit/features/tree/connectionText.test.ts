@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorData } from '../../../../src/base/errors.ts';
-import type { ConnectionState } from '../../../../src/rpc/protocol.ts';
 import { connectionText } from '../../../../src/features/tree/connectionText.ts';
+import type { ConnectionState } from '../../../../src/state/protocol.ts';
 
 const now = Date.UTC(2026, 0, 1, 12);
 

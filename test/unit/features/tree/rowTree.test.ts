@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
-import type { RowChange, ViewName } from '../../../../src/rpc/protocol.ts';
 import '../../../support/fakeVscode.ts';
+import type { RowChange, ViewName } from '../../../../src/state/protocol.ts';
 
 const { RowTree } = await import('../../../../src/features/tree/rowTree.ui.ts');
 
@@ -16,7 +16,7 @@ const setIn = (namespace: string): Row => {
 test('finds a set by its context, namespace and kind, not by its name alone', async () => {
   const never = () => ({ dispose: () => undefined });
   const request = () => Promise.resolve([setIn('old'), setIn('shop')]);
-  const worker = { running: true, request, onRowsChanged: never, onDidDie: never };
+  const worker = { running: true, request, on: never, onDidDie: never };
   const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
   await tree.getChildren();
   const wanted = { context: 'test', kind: 'StatefulSet', namespace: 'shop', name: 'web' } as const;
@@ -31,7 +31,7 @@ test('sends updates at least 200 ms apart, because VS Code delays updates that f
   const worker = {
     running: true,
     request: () => Promise.resolve(rows),
-    onRowsChanged: changed.event,
+    on: (_: unknown, listener: () => void) => changed.event(listener),
     onDidDie: () => ({ dispose: () => undefined }),
   };
   const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
@@ -57,7 +57,7 @@ test('reports the current number of problems when the root is loaded', async () 
   const worker = {
     running: true,
     request: () => Promise.resolve(lists.shift()),
-    onRowsChanged: never,
+    on: never,
     onDidDie: never,
   };
   const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
@@ -83,7 +83,7 @@ test('lists problems first, but keeps workloads in place while their pods start'
   const worker = {
     running: true,
     request: (_: unknown, { key }: { key: string }) => Promise.resolve(rows[key]),
-    onRowsChanged: changed.event,
+    on: (_: unknown, listener: () => void) => changed.event(listener),
     onDidDie: () => ({ dispose: () => undefined }),
   };
   const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
-import type { ConnectionState } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import type { ConnectionState } from '../../../../src/state/protocol.ts';
 
 const { StatusItem } = await import('../../../../src/features/tree/statusItem.ui.ts');
 
 test('shows the context, and offers to refresh after the kubeconfig has changed', () => {
   const changed = new Emitter<ConnectionState>();
-  const item = new StatusItem({ onConnection: changed.event, onDidDie: new Emitter<never>().event });
+  const item = new StatusItem({
+    on: (_, listener) => changed.event(listener as () => void),
+    onDidDie: new Emitter<never>().event,
+  });
   const state = { context: 'kind', namespace: 'shop', watch: { is: 'live' } } as ConnectionState;
   const shown = (more: Partial<ConnectionState>): readonly string[] => {
     changed.fire({ ...state, ...more });

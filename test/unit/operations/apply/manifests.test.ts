@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import { type ApplyRequest, requests } from '../../../../src/rpc/protocol.ts';
 import { fake, Uri } from '../../../support/fakeVscode.ts';
+import { type ApplyRequest, applyRequests } from '../../../../src/operations/apply/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
+import { volumeRequests } from '../../../../src/operations/volumes/protocol.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
 
@@ -15,13 +18,13 @@ function deps(fails: (name: string, time: number) => boolean = () => false) {
   const found: [string, number][] = [];
   const revealed: unknown[] = [];
   const request = ({ method }: { method: string }, params: ApplyRequest): Promise<unknown> => {
-    if (method === requests.where.method) {
+    if (method === stateRequests.where.method) {
       return Promise.resolve({ context: 'test', server: 'https://test', namespace: 'shop' });
     }
-    if (method === requests.checkChange.method) return Promise.resolve(false);
-    if (method === requests.planReplace.method) return Promise.resolve(null);
-    if (method === requests.diff.method) return Promise.resolve([]);
-    if (method === requests.kustomize.method) {
+    if (method === planRequests.checkChange.method) return Promise.resolve(false);
+    if (method === volumeRequests.planReplace.method) return Promise.resolve(null);
+    if (method === applyRequests.diff.method) return Promise.resolve([]);
+    if (method === applyRequests.kustomize.method) {
       const { folder } = params as unknown as { folder: string };
       return Promise.resolve(configMap(`built-${folder.slice(1)}`));
     }

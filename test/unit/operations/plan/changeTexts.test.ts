@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { explainChange } from '../../../../src/operations/plan/explainChange.worker.ts';
 import { changeText } from '../../../../src/operations/plan/changeText.ts';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
+import { rolloutRequests } from '../../../../src/operations/rollout/protocol.ts';
+import { nodeRequests } from '../../../../src/operations/nodes/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 
 const { previewDrain, uncordonNode } = await import('../../../../src/operations/nodes/cordon.ui.ts');
 const { showRevisions } = await import('../../../../src/operations/rollout/revisions.ui.ts');
@@ -21,7 +24,7 @@ async function run(
 ): Promise<string> {
   fake.reset(...answers);
   const request = ({ method }: { method: string }): Promise<unknown> =>
-    Promise.resolve(method === requests.terminatingClaims.method ? { names: [] } : results[method]);
+    Promise.resolve(method === planRequests.terminatingClaims.method ? { names: [] } : results[method]);
   const row =
     make === previewDrain ? { kind: 'node', context: 'ctx', name: 'n1' } : { kind: 'statefulset', set };
   const verb = make({ worker: { request }, settings: {}, ...more } as never);
@@ -37,7 +40,7 @@ test('Scale lists the pods that will be deleted, and warns of the consequences',
     deletesClaims: true,
     autoscaler: 'load',
   };
-  const down = await run(scaleSet, { [requests.setSpec.method]: spec }, ['4']);
+  const down = await run(scaleSet, { [planRequests.setSpec.method]: spec }, ['4']);
   assert.match(down, /^Scale StatefulSet db from 9 to 4\?/);
   assert.match(down, /These pods will be deleted: db-9 to db-5\./);
   assert.match(down, /Their volume claims will be deleted, too/);
@@ -46,7 +49,7 @@ test('Scale lists the pods that will be deleted, and warns of the consequences',
   assert.match(down, /HorizontalPodAutoscaler load may revert this change/);
   const little = await run(
     scaleSet,
-    { [requests.setSpec.method]: { ...spec, deletesClaims: false, parallel: true } },
+    { [planRequests.setSpec.method]: { ...spec, deletesClaims: false, parallel: true } },
     ['7'],
   );
   assert.match(
@@ -57,7 +60,7 @@ test('Scale lists the pods that will be deleted, and warns of the consequences',
 
 test('Scale can reduce a set with billions of replicas', async () => {
   const spec = { pods: 2e9, firstOrdinal: 0, claimTemplates: [] };
-  const dialog = await run(scaleSet, { [requests.setSpec.method]: spec }, ['2']);
+  const dialog = await run(scaleSet, { [planRequests.setSpec.method]: spec }, ['2']);
   assert.match(dialog, /will be deleted: db-1999999999 to db-2\./);
 });
 
@@ -90,12 +93,14 @@ test('Show Revisions lists the changes and pods of each revision, and compares t
     show: (title: string, [{ comparison }]: [{ comparison: { live: string; after: string } }]) =>
       Promise.resolve(void compared.push(`${title}: ${comparison.live} ${comparison.after}`)),
   };
-  await run(showRevisions, { [requests.revisions.method]: revisions }, ['Revision 3', 'Revision 1'], {
+  await run(showRevisions, { [rolloutRequests.revisions.method]: revisions }, ['Revision 3', 'Revision 1'], {
     differences,
   });
   assert.deepEqual(compared, ['db: revision 1 ↔ revision 3: v1 v3']);
   assert.match(fake.texts('pick')[0] ?? '', /Revision 3\nRevision 2\nRevision 1/);
-  await run(showRevisions, { [requests.revisions.method]: [revision(1)] }, ['Revision 1'], { differences });
+  await run(showRevisions, { [rolloutRequests.revisions.method]: [revision(1)] }, ['Revision 1'], {
+    differences,
+  });
   assert.equal(compared[1], 'db: revision 1: v1 v1');
 });
 
@@ -103,7 +108,7 @@ test('Preview Drain lists disruption budgets that block the drain, and sets that
   const owner = { kind: 'StatefulSet', name: 'db' };
   const blocked = 'The disruption budget db needs 2 healthy pods';
   const eviction = { namespace: 'shop', name: 'db-0', owner, blocked, remaining: { ready: 1, replicas: 3 } };
-  const drain = await run(previewDrain, { [requests.drainPreview.method]: [eviction] }, []);
+  const drain = await run(previewDrain, { [nodeRequests.drainPreview.method]: [eviction] }, []);
   assert.match(drain, /at the moment:\nshop\/db-0: The disruption budget db/);
   assert.match(drain, /StatefulSet db would have 1 of 3 pods ready, which isn't a majority\./);
 });
@@ -122,8 +127,8 @@ test('Uncordon changes all selected nodes, or asks for a cordoned node', async (
   }));
   const changed: string[] = [];
   const request = ({ method }: { method: string }, node: { name: string }): Promise<unknown> => {
-    if (method === requests.cordon.method) changed.push(node.name);
-    return Promise.resolve(method === requests.nodes.method && nodes);
+    if (method === nodeRequests.cordon.method) changed.push(node.name);
+    return Promise.resolve(method === stateRequests.nodes.method && nodes);
   };
   const verb = uncordonNode({ worker: { request } } as never);
   const rows = nodes.slice(1).map((row) => ({ row }));

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
-import type { DeletePlan } from '../../../../src/operations/delete/protocol.ts';
+import { type DeletePlan, deleteRequests } from '../../../../src/operations/delete/protocol.ts';
 import type { Permission } from '../../../../src/kube/api/types.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
 
 const { deleteObjects } = await import('../../../../src/operations/delete/deleteObjects.ui.ts');
 
@@ -27,9 +27,9 @@ const plan: DeletePlan = {
 async function run(answers: readonly string[], denied = '', found = plan): Promise<readonly unknown[]> {
   const sent: unknown[] = [];
   const request = ({ method }: { method: string }, params: never): Promise<unknown> => {
-    if (method === requests.planDelete.method) return Promise.resolve(found);
-    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
-    if (method === requests.checkChange.method) {
+    if (method === deleteRequests.planDelete.method) return Promise.resolve(found);
+    if (method === planRequests.terminatingClaims.method) return Promise.resolve({ names: [] });
+    if (method === planRequests.checkChange.method) {
       const { needs } = params as { needs: readonly Permission[] };
       return needs.some(({ resource }) => resource === denied)
         ? Promise.reject(new UserError({ code: 'forbidden', message: denied }))
@@ -39,7 +39,7 @@ async function run(answers: readonly string[], denied = '', found = plan): Promi
     sent.push(dryRun ? `try ${claims}` : claims);
     return Promise.resolve(undefined);
   };
-  const worker = { request, onDeleteProgress: () => ({ dispose: () => undefined }) };
+  const worker = { request, on: () => ({ dispose: () => undefined }) };
   fake.reset(...answers);
   await deleteObjects({ worker, settings: { cluster: { kubeconfig: [] } } } as never, []);
   return sent;

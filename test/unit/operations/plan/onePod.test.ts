@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import { nodeRequests } from '../../../../src/operations/nodes/protocol.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 
 const { previewDrain } = await import('../../../../src/operations/nodes/cordon.ui.ts');
 const { forceDeletePod } = await import('../../../../src/operations/pods/forceDeletePod.ui.ts');
@@ -18,7 +20,7 @@ async function dialogOf(
 ): Promise<string> {
   fake.reset();
   const request = ({ method }: { method: string }): Promise<unknown> =>
-    Promise.resolve(method === requests.terminatingClaims.method ? { names: [] } : answers[method]);
+    Promise.resolve(method === planRequests.terminatingClaims.method ? { names: [] } : answers[method]);
   const verb = make({ worker: { request }, settings: {} } as never);
   await verb.run({ row }).catch((error: { code?: string }) => assert.equal(error.code, 'cancelled'));
   return fake.texts('dialog').join();
@@ -29,15 +31,15 @@ test('the dialogs for a drain and a restart use the singular for one pod', async
   const drain = await dialogOf(
     previewDrain,
     { kind: 'node', context: 'ctx', name: 'n1' },
-    { [requests.drainPreview.method]: evictions },
+    { [nodeRequests.drainPreview.method]: evictions },
   );
   assert.match(drain, /Draining it would evict 1 pod: shop\/db-0\./);
   const restart = await dialogOf(
     restartSet,
     { kind: 'statefulset', set },
     {
-      [requests.setSpec.method]: { updatesOnDelete: true },
-      [requests.members.method]: {
+      [planRequests.setSpec.method]: { updatesOnDelete: true },
+      [stateRequests.members.method]: {
         members: [{ kind: 'ordinal', state: 'ready', reasons: [], pod: { ref } }],
       },
     },
@@ -47,6 +49,6 @@ test('the dialogs for a drain and a restart use the singular for one pod', async
 
 test("warns that a forced deletion can damage data, even if the user can't list StatefulSets", async () => {
   const row = { kind: 'nodePod', state: 'ready', pod: { ref } };
-  const answers = { [requests.podNode.method]: { name: 'n1', is: 'gone' } };
+  const answers = { [nodeRequests.podNode.method]: { name: 'n1', is: 'gone' } };
   assert.match(await dialogOf(forceDeletePod, row, answers), /may write to the same volume and damage data/);
 });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import { nodeRequests } from '../../../../src/operations/nodes/protocol.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
 
 const { forceDeletePod } = await import('../../../../src/operations/pods/forceDeletePod.ui.ts');
 
@@ -15,9 +16,9 @@ async function run(
     { method }: { method: string },
     { pod }: { pod: { name: string }; force?: boolean },
   ): Promise<unknown> => {
-    if (method === requests.podNode.method) return Promise.resolve({ name: 'n1', is: nodes[pod.name] });
-    if (method === requests.checkChange.method) return Promise.resolve(false);
-    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
+    if (method === nodeRequests.podNode.method) return Promise.resolve({ name: 'n1', is: nodes[pod.name] });
+    if (method === planRequests.checkChange.method) return Promise.resolve(false);
+    if (method === planRequests.terminatingClaims.method) return Promise.resolve({ names: [] });
     deleted.push(pod.name);
     return Promise.resolve({});
   };

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
+import { podRequests } from '../../../../src/operations/pods/protocol.ts';
 
 const { restartSet } = await import('../../../../src/operations/rollout/restart.ui.ts');
 
@@ -20,23 +22,23 @@ async function restart(...states: readonly string[]): Promise<readonly string[]>
       ...(state === 'waiting' ? {} : { pod: { ref: { ...set, name: `db-${i}` }, node: `n${i}` } }),
     }));
   const request = ({ method }: { method: string }, params: { pod: { name: string } }): Promise<unknown> => {
-    if (method === requests.setSpec.method) return Promise.resolve({ updatesOnDelete: true });
-    if (method === requests.members.method) return Promise.resolve({ members: members() });
-    if (method === requests.firstUnready.method) {
+    if (method === planRequests.setSpec.method) return Promise.resolve({ updatesOnDelete: true });
+    if (method === stateRequests.members.method) return Promise.resolve({ members: members() });
+    if (method === podRequests.firstUnready.method) {
       const result = members().find((_, i) => current[i] !== 'ready');
       // Simulate the controller, which makes all pods ready.
       if (sent.length > 0) current.fill('ready');
       return Promise.resolve(result);
     }
-    if (method === requests.checkChange.method) return Promise.resolve(false);
-    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
+    if (method === planRequests.checkChange.method) return Promise.resolve(false);
+    if (method === planRequests.terminatingClaims.method) return Promise.resolve({ names: [] });
     const { name } = params.pod;
     if (current[Number(name.slice(3))] === 'starting') {
       current.fill('ready');
       return Promise.resolve(false);
     }
     sent.push(`${method} ${name} (${current.join()})`);
-    if (method === requests.deletePod.method) current[Number(name.slice(3))] = 'missing';
+    if (method === podRequests.deletePod.method) current[Number(name.slice(3))] = 'missing';
     return Promise.resolve({});
   };
   fake.reset('Restart');

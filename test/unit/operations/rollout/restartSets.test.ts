@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { fake } from '../../../support/fakeVscode.ts';
+import { planRequests } from '../../../../src/operations/plan/protocol.ts';
+import { rolloutRequests } from '../../../../src/operations/rollout/protocol.ts';
 
 const { restartSet } = await import('../../../../src/operations/rollout/restart.ui.ts');
 
@@ -10,10 +11,10 @@ async function restart(...onDelete: readonly boolean[]): Promise<readonly string
   const restarted: string[] = [];
   const spec = { pods: 1, firstOrdinal: 0, partition: 0, maxUnavailable: '1', unready: [] };
   const request = ({ method }: { method: string }, { set }: { set: { name: string } }): Promise<unknown> => {
-    if (method === requests.setSpec.method)
+    if (method === planRequests.setSpec.method)
       return Promise.resolve({ ...spec, updatesOnDelete: onDelete[Number(set.name.slice(3))] });
-    if (method === requests.terminatingClaims.method) return Promise.resolve({ names: [] });
-    if (method === requests.restartSet.method) restarted.push(set.name);
+    if (method === planRequests.terminatingClaims.method) return Promise.resolve({ names: [] });
+    if (method === rolloutRequests.restartSet.method) restarted.push(set.name);
     return Promise.resolve(false);
   };
   const rows = onDelete.map((_, i) => ({

@@ -4,9 +4,9 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { eventually, TestWorker } from '../../../support/worker.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 
 const setIn = (namespace: string): object => ({
   metadata: { uid: `web-${namespace}`, name: 'web', namespace, resourceVersion: '1' },
@@ -51,7 +51,9 @@ class Bench implements AsyncDisposable {
   }
 
   async names(): Promise<readonly string[]> {
-    return (await this.worker.client.request(requests.sets)).map((set) => `${set.namespace}/${set.name}`);
+    return (await this.worker.client.request(stateRequests.sets)).map(
+      (set) => `${set.namespace}/${set.name}`,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -90,5 +92,5 @@ test('palette commands report missing permissions instead of an empty list', asy
   bench.fail = (response) => answerStatus(response, 403, 'Forbidden');
   await assert.rejects(bench.names(), { code: 'forbidden' });
   const web = { kind: 'StatefulSet', namespace: 'default', name: 'web' } as const;
-  await assert.rejects(bench.worker.client.request(requests.members, web), { code: 'forbidden' });
+  await assert.rejects(bench.worker.client.request(stateRequests.members, web), { code: 'forbidden' });
 });

@@ -4,7 +4,6 @@ import { describe, test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { Node, Pod, SetObject } from '../../../../src/state/objects/objects.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
-import type { RowChange } from '../../../../src/rpc/protocol.ts';
 import { present } from '../../../../src/state/rows/present.ts';
 import type { ResourceName, WatchedObject } from '../../../../src/state/store/resources.ts';
 import { RowService } from '../../../../src/state/session/rowService.ts';
@@ -12,6 +11,7 @@ import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { NOW, claim, daemonSet, node, pod, statefulSet, warning } from '../support.ts';
+import type { RowChange } from '../../../../src/state/protocol.ts';
 
 /** A store that records which pods are read. Computing the rows of a set reads its pods once. */
 class CountingStore extends Store {

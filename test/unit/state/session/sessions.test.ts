@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../../src/base/timers.ts';
-import type { WorkerSettings } from '../../../../src/rpc/protocol.ts';
 import { Sessions } from '../../../../src/state/session/sessions.ts';
+import type { WorkerSettings } from '../../../../src/state/protocol.ts';
 
 // No server listens here. The tests only check which address would be used.
 const A = 'http://127.0.0.1:1';

@@ -3,9 +3,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requests } from '../../../../src/rpc/protocol.ts';
 import { eventually, TestWorker } from '../../../support/worker.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 
 test('reruns a failed credential plugin only after user actions', posix, async () => {
   const exec = await plugin('echo please log in >&2; exit 1');
@@ -40,11 +40,11 @@ test('reruns a failed credential plugin only after user actions', posix, async (
     }
     await client.show('forwards', false);
     await runs(1);
-    await client.request(requests.refresh);
+    await client.request(stateRequests.refresh);
     await runs(2);
     await client.show('nodes', true);
     await runs(3);
-    await assert.rejects(client.request(requests.namespaces), { code: 'credentials' });
+    await assert.rejects(client.request(stateRequests.namespaces), { code: 'credentials' });
     await runs(4);
   } finally {
     worker.dispose();

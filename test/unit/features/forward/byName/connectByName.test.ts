@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nameRequests } from '../../../../../src/features/forward/byName/protocol.ts';
-import { requests } from '../../../../../src/rpc/protocol.ts';
 import { fake, window } from '../../../../support/fakeVscode.ts';
+import { forwardRequests } from '../../../../../src/features/forward/protocol.ts';
+import { stateRequests } from '../../../../../src/state/protocol.ts';
 
 const { openNamesTerminal } = await import('../../../../../src/features/forward/byName/connectByName.ui.ts');
 
@@ -25,9 +26,9 @@ const proxy = (context: string, localPort: number): object => ({
 /** Runs the command from the palette in the context `staging`. A new proxy gets port 2000. */
 async function open(...running: readonly object[]): Promise<Terminal> {
   const answers = new Map<unknown, unknown>([
-    [requests.forwards, running],
-    [requests.where, { context: 'staging', namespace: 'shop' }],
-    [requests.namespaces, ['shop']],
+    [forwardRequests.forwards, running],
+    [stateRequests.where, { context: 'staging', namespace: 'shop' }],
+    [stateRequests.namespaces, ['shop']],
     [nameRequests.credentials, { username: 'u', password: 'p' }],
   ]);
   const worker = {

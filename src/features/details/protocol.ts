@@ -1,0 +1,19 @@
+import { request } from '../../rpc/messages.ts';
+import type { ClusterRef } from '../../state/objects/refs.ts';
+import type { Details } from './details.ts';
+
+/** Identifies the object that a row represents, even after the object is re-created. */
+export interface RowRef {
+  readonly target: ClusterRef;
+  readonly key: string;
+  /** The object's namespace. Absent for nodes. */
+  readonly namespace?: string;
+  /** Whether this is an automatic refresh, which never opens a login page. */
+  readonly isRefresh: boolean;
+}
+
+export const detailsRequests = {
+  details: request<RowRef, Details>('object/details'),
+  /** Returns the object without its managed fields. */
+  yaml: request<RowRef, string>('object/yaml'),
+};

@@ -1,0 +1,167 @@
+import * as l10n from '@vscode/l10n';
+import type { Event } from '../../base/emitter.ts';
+import { UserError } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
+import { sentence } from '../../base/text.ts';
+import { visible } from '../../base/visible.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import { rowsChanged } from '../../state/protocol.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import { nameRequests, type ConnectByName, type StartedByName } from './byName/protocol.ts';
+import { forwardRequests, type StartForward } from './protocol.ts';
+
+export interface Restored {
+  readonly forwards: number;
+  /** Forwards that couldn't be restarted, with the reason. */
+  readonly lost: readonly { readonly forward: { readonly localPort: number }; readonly error: unknown }[];
+}
+
+/** Starts and stops port forwards and proxies. After a crash of the worker, starts them again with the same ports and passwords. */
+export class ForwardClient {
+  readonly #worker: WorkerClient;
+  readonly #log: Log;
+  readonly #forwards = new Map<string, StartForward>();
+  readonly #proxies = new Map<string, StartedByName['again']>();
+  #crashes = 0;
+  #restored: Restored = { forwards: 0, lost: [] };
+
+  /** Fires when a restarted worker has restored views and port forwards. */
+  readonly onDidRestore: Event<Restored> = (listener) =>
+    this.#worker.onDidRestore(() => listener(this.#restored));
+
+  constructor(worker: WorkerClient, log: Log) {
+    this.#worker = worker;
+    this.#log = log;
+    worker.onDidDie(() => this.#crashes++);
+    worker.keep({
+      isUsed: () => this.#forwards.size + this.#proxies.size > 0,
+      restore: () => this.#restoreAll(),
+    });
+    // Keep track of a set's ports as pods are added and removed.
+    worker.on(rowsChanged, ({ changes }) => {
+      for (const { row } of changes) {
+        if (row?.kind !== 'forwardSet') continue;
+        const known = this.#forwards.get(row.id);
+        if (known) this.#remember(known, row);
+      }
+    });
+  }
+
+  /** The running forwards by ID. */
+  get started(): ReadonlyMap<string, StartForward> {
+    return this.#forwards;
+  }
+
+  /** @throws UserError */
+  async start(forward: StartForward): Promise<ForwardRow | ForwardSetRow> {
+    const row = await this.#worker.request(forwardRequests.startForward, forward);
+    this.#remember(forward, row);
+    return row;
+  }
+
+  /** Starts a proxy for names in the cluster. @throws UserError */
+  async connectByName(wanted: ConnectByName): Promise<NamesRow> {
+    const { row, again } = await this.#worker.request(nameRequests.start, wanted);
+    this.#proxies.set(row.id, again);
+    return row;
+  }
+
+  async stop(id: string): Promise<void> {
+    this.#forwards.delete(id);
+    this.#proxies.delete(id);
+    await this.#worker.request(forwardRequests.stopForward, { id });
+  }
+
+  /** Prevents a restarting worker from starting anything again. */
+  forget(): void {
+    this.#forwards.clear();
+    this.#proxies.clear();
+  }
+
+  /** Restores earlier forwards, but only on the same server and as the same user. @throws UserError if the worker can't start */
+  async restore(forwards: ReadonlyMap<string, StartForward>): Promise<Restored> {
+    await this.#worker.start();
+    return this.#restoreForwards(forwards);
+  }
+
+  #remember({ identity }: StartForward, row: ForwardRow | ForwardSetRow): void {
+    const ports = row.kind === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
+    this.#forwards.set(row.id, { identity, localPort: row.localPort, ...ports });
+  }
+
+  async #restoreAll(): Promise<void> {
+    const crashes = this.#crashes;
+    const [forwards, proxies] = await Promise.all([
+      this.#restoreForwards(this.#forwards),
+      this.#restoreProxies(),
+    ]);
+    if (crashes !== this.#crashes) return;
+    this.#restored = {
+      forwards: forwards.forwards + proxies.forwards,
+      lost: [...forwards.lost, ...proxies.lost],
+    };
+  }
+
+  async #restoreForwards(forwards: ReadonlyMap<string, StartForward>): Promise<Restored> {
+    const crashes = this.#crashes;
+    const all = [...forwards];
+    for (const [id, forward] of all) this.#forwards.set(id, forward);
+    const lost: Restored['lost'][number][] = [];
+    const reserved = all.flatMap(([, { identity, localPort, memberPorts = {} }]) =>
+      identity.member.kind === 'set' ? Object.values(memberPorts) : [localPort],
+    );
+    const restore = async (some: typeof all, isExact: boolean): Promise<typeof all> => {
+      const taken: typeof all = [];
+      const start = async ([id, forward]: (typeof all)[number]): Promise<void> => {
+        if (crashes !== this.#crashes) return;
+        try {
+          await this.#startAgain(id, { ...forward, isExact, reserved });
+        } catch (error) {
+          if (isExact && error instanceof UserError && error.code === 'port-taken') taken.push([id, forward]);
+          // If the worker has ended, the next one tries again.
+          else if (crashes === this.#crashes && this.#forwards.delete(id)) lost.push({ forward, error });
+        }
+      };
+      await Promise.all(some.map(start));
+      return taken;
+    };
+    // First restore each forward on its previous port. Then let the remaining forwards use other ports.
+    await restore(await restore(all, true), false);
+    for (const { error } of lost) this.#log('error', `A port forward was lost: ${String(error)}`);
+    return { forwards: all.length - lost.length, lost };
+  }
+
+  async #restoreProxies(): Promise<Restored> {
+    const crashes = this.#crashes;
+    const lost: Restored['lost'][number][] = [];
+    const start = async ([id, again]: [string, StartedByName['again']]): Promise<void> => {
+      try {
+        await this.#worker.request(nameRequests.start, { ...again, restores: id });
+        // The user stopped the proxy while the worker was restarting.
+        if (!this.#proxies.has(id)) await this.#worker.request(forwardRequests.stopForward, { id });
+      } catch (error) {
+        if (crashes === this.#crashes && this.#proxies.delete(id)) lost.push({ forward: again, error });
+      }
+    };
+    await Promise.all([...this.#proxies].map(start));
+    return { forwards: this.#proxies.size, lost };
+  }
+
+  async #startAgain(id: string, forward: StartForward): Promise<void> {
+    const row = await this.#worker.request(forwardRequests.startForward, { ...forward, restores: id });
+    // The user stopped the forward while the worker was restarting.
+    if (!this.#forwards.delete(id)) await this.#worker.request(forwardRequests.stopForward, { id: row.id });
+    else this.#remember(forward, row);
+  }
+}
+
+export function lostForwardsText(lost: Restored['lost']): string {
+  const texts = lost.map(({ forward, error }) =>
+    l10n.t(
+      "Can't restore the port forward on port {0}: {1}",
+      forward.localPort,
+      sentence(error instanceof Error ? visible(error.message) : String(error)),
+    ),
+  );
+  return texts.join(' ');
+}

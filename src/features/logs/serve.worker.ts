@@ -1,0 +1,49 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { Services } from '../../state/session/services.ts';
+import { Stream } from '../../state/session/stream.ts';
+import type { LogPart } from './logs.ts';
+import { LogStream } from './logStream.worker.ts';
+import { logData, logRequests } from './protocol.ts';
+
+export function serveLogs(services: Services): void {
+  const { router, clock, disposables, counters } = services;
+  /** Logs that have ended stay here, because their lines can still be filtered and saved. */
+  const logs = new Map<string, { readonly stream: Stream; log?: LogStream }>();
+  const close = (id: string): void => {
+    logs.get(id)?.stream.dispose();
+    logs.get(id)?.log?.dispose();
+    logs.delete(id);
+  };
+  const logOf = (id: string): LogStream => {
+    const log = logs.get(id)?.log;
+    if (log) return log;
+    const message = l10n.t('This log is no longer available. Open it again from the pod.');
+    throw new UserError({ code: 'not-found', message });
+  };
+  disposables.add({ dispose: () => [...logs.keys()].forEach(close) });
+  counters.push(() => ({ streams: [...logs.values()].filter(({ stream }) => !stream.isDisposed).length }));
+
+  router.on(logRequests.openLog, async (request) => {
+    const { id, of } = request;
+    close(id);
+    const followed = 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
+    const [first] = followed;
+    if (!first) return;
+    const stream = new Stream(services, id);
+    logs.set(id, { stream });
+    const send = (part: LogPart): Promise<void> => stream.send(logData, { id, ...part });
+    const onEnd = (error: UserError | undefined): void => void stream.end(error?.toData());
+    await stream.open(first, new Set(followed.map(({ namespace }) => namespace)), async (session) => {
+      const log = await LogStream.open({ session, clock, signal: stream.signal, send, onEnd }, request);
+      if (stream.isDisposed) return log.dispose();
+      logs.set(id, { stream, log });
+      stream.add({ dispose: () => log.stop() });
+      stream.flush = () => log.flush();
+      log.start();
+    });
+  });
+  router.on(logRequests.viewLog, ({ id, view }) => logOf(id).show(view));
+  router.on(logRequests.saveLog, ({ id, path }) => logOf(id).save(path));
+  router.on(logRequests.closeLog, ({ id }) => close(id));
+}

@@ -1,0 +1,15 @@
+import { request } from '../../rpc/messages.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+
+export const shellRequests = {
+  openShell: request<
+    { id: string; pod: PodRef; container: string | undefined; columns: number; rows: number },
+    void
+  >('shell/open'),
+  writeShell: request<{ id: string; text: string }, void>('shell/write'),
+  resizeShell: request<{ id: string; columns: number; rows: number }, void>('shell/resize'),
+  closeShell: request<{ id: string }, void>('shell/close'),
+};
+
+/** Worker to main: the next output of a shell. The worker waits for the response before it sends more. */
+export const shellData = request<{ id: string; text: string }, void>('shell/data');

@@ -1,0 +1,31 @@
+import type { DeniedOperations } from '../../operations/plan/deniedOperations.worker.ts';
+import { rowCollapsed, stateRequests } from '../../state/protocol.ts';
+import { parseKey } from '../../state/rows/keys.ts';
+import type { Row } from '../../state/rows/rows.ts';
+import { loadPodWarnings } from '../../state/session/podWarnings.ts';
+import type { Services } from '../../state/session/services.ts';
+
+export function serveTree(
+  { router, sessions, rows, log }: Services,
+  operations: DeniedOperations,
+  forwardRows: { children(key: string): readonly Row[] },
+): void {
+  router.on(stateRequests.children, ({ view, key }) => {
+    if (view === 'forwards') return forwardRows.children(key);
+    const service = rows.service;
+    if (!service) return [];
+    // Don't wait for the events. They are pushed when they arrive.
+    if (sessions.current) {
+      void loadPodWarnings(sessions.current, key, log);
+      const parsed = parseKey(key);
+      const namespace = parsed?.kind === 'namespace' ? parsed.name : '';
+      if (namespace !== '' || view === 'nodes') {
+        operations.load(sessions.current, namespace).catch((error: unknown) => log('debug', String(error)));
+      }
+    }
+    return service.children(view, key);
+  });
+  router.onNotification(rowCollapsed, ({ view, key }) => {
+    if (view !== 'forwards') rows.service?.forget(view, key);
+  });
+}

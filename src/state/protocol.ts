@@ -1,0 +1,157 @@
+import type { ErrorData } from '../base/errors.ts';
+import type { WatchState } from '../kube/api/types.ts';
+import type { ContextInfo } from '../kube/auth/types.ts';
+import { request, notification } from '../rpc/messages.ts';
+import type {
+  KeyedKind,
+  KindRef,
+  ObjectKeys,
+  NodeLabel,
+  PlacementPreview,
+  Listing,
+} from './objects/lookups.ts';
+import type { PortFacts } from './objects/objects.ts';
+import type { SetRef, ClusterRef } from './objects/refs.ts';
+import type { NodeRow, NodeMemberRow, Row, OrdinalRow } from './rows/rows.ts';
+
+export type ViewName = 'sets' | 'nodes' | 'forwards';
+
+/** The settings that the worker needs. Sent at start and after every change. */
+export interface WorkerSettings {
+  /** The kubeconfig paths. If the list is empty, KUBECONFIG or ~/.kube/config is used. */
+  readonly kubeconfig: readonly string[];
+  /** The window's context. If undefined, the kubeconfig's current context is used. */
+  readonly context: string | undefined;
+  /** The window's namespaces. Undefined means all namespaces, or the context's namespace if the user lacks cluster-wide access. */
+  readonly namespaces: readonly string[] | undefined;
+  /** The address on which port forwards listen. */
+  readonly forwardAddress: string;
+  /** If false, clients of *Connect by Name* need no password. */
+  readonly requirePassword?: boolean;
+  /** The cluster's DNS domain, for *Connect by Name*. */
+  readonly clusterDomain?: string;
+  /** Patterns to match against the context, cluster and server. On a match, the user must type a name to confirm destructive operations. */
+  readonly protectedContexts?: readonly string[];
+  /** Patterns to match against the context, cluster and server. On a match, all changes are rejected. */
+  readonly readOnlyContexts?: readonly string[];
+  /** If false, the contents of Secrets are never read, not even for key completion or connection strings. */
+  readonly readSecrets?: boolean;
+}
+
+/** Operations that are hidden from menus if the user lacks permission for them. */
+export const OPERATIONS = [
+  'scale',
+  'updateStatefulSet',
+  'updateDaemonSet',
+  'deleteStatefulSet',
+  'deleteDaemonSet',
+  'deleteClaim',
+  'grow',
+  'cordon',
+  'deletePod',
+  'shell',
+  'logs',
+] as const;
+
+export type Operation = (typeof OPERATIONS)[number];
+
+export interface ConnectionState {
+  readonly context: string | undefined;
+  readonly server: string | undefined;
+  readonly namespaces: readonly string[] | undefined;
+  /** The namespace for objects that don't specify one. Undefined if there is no context. */
+  readonly namespace: string | undefined;
+  /** The worst state among the watches that the views depend on. */
+  readonly watch: WatchState;
+  /** An error that leaves the views with nothing to show. It determines which welcome view appears. */
+  readonly error: ErrorData | undefined;
+  /** True if the kubeconfig has changed and _Refresh_ would switch to a different context, namespace, server or user. */
+  readonly isOutdated?: boolean;
+  /** Whether the `readOnlyContexts` setting blocks changes. */
+  readonly readOnly?: boolean;
+  /** Whether the `protectedContexts` setting applies. If so, the user must type a name to confirm destructive commands. */
+  readonly isProtected?: boolean;
+  /** For each namespace, the operations that the user isn't allowed to perform. Incomplete until permissions have been checked. */
+  readonly denied?: Readonly<Record<string, readonly Operation[]>>;
+  /** True if listing has finished and found no sets. */
+  readonly empty: boolean;
+  /** When the data was last known to be live (ms since 1970). */
+  readonly liveAt: number | undefined;
+  /** The time until the next attempt in ms, while `watch` is `retrying`. It isn't a timestamp, because the threads' clocks differ. */
+  readonly retryIn?: number;
+}
+
+export interface Where extends ClusterRef {
+  readonly server: string;
+  readonly namespace: string;
+}
+
+export interface RowChange {
+  readonly key: string;
+  /** The new row. Absent if the row itself hasn't changed. */
+  readonly row?: Row;
+  /** Whether the row's children were added, removed or reordered. The key '' stands for the root of the view. */
+  readonly children: boolean;
+}
+
+/** A set in a manifest. If `namespace` is missing, the set is in the namespace to which the manifest would be applied. */
+export interface NamedSet {
+  readonly kind: SetRef['kind'];
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+/** The result of a {@link lookups} request. Null if no cluster is connected or the user lacks permission. */
+export type Lookup<T> = T | null;
+
+/**
+ * Requests that help users to edit manifests. They return data only while the window is connected, and never start a connection. Results
+ * are cached for a few seconds.
+ */
+export const lookups = {
+  /** The API server's version, e.g. `v1.34.4` */
+  version: request<void, Lookup<string>>('lookup/version'),
+  /** Lists the names of all objects of a kind, without reading their contents. For a namespaced kind, lists one namespace. */
+  names: request<KindRef & { namespace: string | undefined }, Lookup<Listing<string>>>('lookup/names'),
+  keys: request<{ kind: KeyedKind; namespace: string; name: string }, Lookup<ObjectKeys>>('lookup/keys'),
+  nodeLabels: request<void, Lookup<Listing<NodeLabel>>>('lookup/nodeLabels'),
+  /** Returns the nodes on which a DaemonSet would run. `podSpec` is its `spec.template.spec` as JSON. Returns null for an invalid spec. */
+  placementPreview: request<{ podSpec: unknown }, Lookup<PlacementPreview>>('lookup/placement'),
+};
+
+export const stateRequests = {
+  configure: request<WorkerSettings, void>('configure'),
+  /** Returns the cluster that commands use, and the default namespace for objects. */
+  where: request<void, Where>('where'),
+  contexts: request<void, readonly ContextInfo[]>('contexts'),
+  namespaces: request<void, readonly string[]>('namespaces'),
+  /** Tells the worker whether a view is visible. `maps` counts as visible while any map is shown. Watches run only for visible views. */
+  show: request<{ view: ViewName | 'maps'; visible: boolean }, void>('show'),
+  /** Returns the children of `key` ('' is the root). Their changes are pushed from now on. */
+  children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),
+  /** Reads the kubeconfig and lists everything again. */
+  refresh: request<void, void>('refresh'),
+  sets: request<void, readonly SetRef[]>('sets'),
+  /** Returns the pods and nodes of a set. If a target is given, the set must be on that server. */
+  members: request<
+    NamedSet & Partial<ClusterRef>,
+    {
+      set: SetRef;
+      ports: readonly PortFacts[];
+      containers: readonly string[];
+      members: readonly (OrdinalRow | NodeMemberRow)[];
+    }
+  >('members'),
+  nodes: request<void, readonly NodeRow[]>('nodes'),
+  /** Returns counts of open resources, used to test for leaks. */
+  counts: request<void, Readonly<Record<string, number>>>('counts'),
+};
+
+export const connectionChanged = notification<ConnectionState>('connection');
+
+export const rowsChanged = notification<{ view: ViewName; changes: readonly RowChange[] }>('rows/changed');
+
+/** Main to worker: changes below the row aren't pushed any more. */
+export const rowCollapsed = notification<{ view: ViewName; key: string }>('rows/collapsed');
+
+export const streamEnded = notification<{ id: string; error: ErrorData | undefined }>('stream/end');

@@ -1,0 +1,88 @@
+import { UserError } from '../../base/errors.ts';
+import { Coalescer } from '../../base/timers.ts';
+import { listAll, type RawObject } from '../../kube/api/list.ts';
+import type { Client } from '../../kube/client.ts';
+import { matchesContext } from '../objects/contexts.ts';
+import { compareNames } from '../objects/names.ts';
+import { clusterRef, setRef } from '../objects/refs.ts';
+import { connectionChanged, stateRequests, type ConnectionState } from '../protocol.ts';
+import { everyMemberRow } from '../rows/memberRows.ts';
+import { nodeRows } from '../rows/nodeRows.ts';
+import { allSets, findSet, setResources } from './findSet.ts';
+import { sameCluster } from './sameCluster.ts';
+import type { Services } from './services.ts';
+import type { Session } from './session.ts';
+
+/** Serves the settings, the state of the connection and the watched objects. Returns a function that sends the state again. */
+export function serveState(
+  { router, sessions, rows, clock, disposables, counters }: Services,
+  deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,
+): () => void {
+  const push = disposables.add(
+    new Coalescer(clock, 100, () => {
+      const { current, state, settings } = sessions;
+      const isProtected =
+        !!current && matchesContext(settings.protectedContexts ?? [], current.target.context);
+      router.notify(connectionChanged, { ...state, denied: current ? deniedIn(current) : {}, isProtected });
+    }),
+  );
+  disposables.add(sessions.onDidChange(() => push.request()));
+  const visible = new Set<string>();
+  router.on(stateRequests.show, async ({ view, visible: shown }) => {
+    if (shown) visible.add(view);
+    else visible.delete(view);
+    if (view === 'sets' || view === 'nodes') rows.show(view, shown);
+    await sessions.setVisible(visible.has('sets') || visible.has('nodes') || visible.has('maps'));
+    if (shown) sessions.current?.allowSignIn();
+    push.request();
+  });
+  router.on(stateRequests.configure, (settings) => sessions.configure(settings));
+  router.on(stateRequests.refresh, () => sessions.refresh());
+  router.on(stateRequests.contexts, () => sessions.contexts());
+  router.on(stateRequests.namespaces, async (_, signal) =>
+    namespaceNames((await sessions.own()).client, signal),
+  );
+  router.on(stateRequests.where, async () => {
+    const session = await sessions.own();
+    const { server } = session.client;
+    return { ...clusterRef(session.store), server, namespace: sessions.defaultNamespace(session) };
+  });
+  router.on(stateRequests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
+  router.on(stateRequests.nodes, async (_, signal) => {
+    const session = await sessions.live(['nodes'], signal);
+    const failure = session.failure('nodes');
+    if (failure) throw new UserError(failure);
+    return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
+  });
+  router.on(stateRequests.members, async (wanted, signal) => {
+    const session = await sessions.live([...setResources, 'pods'], signal);
+    const { context } = wanted;
+    if (context !== undefined) sameCluster(session, { ...wanted, context });
+    const set = findSet(session, wanted, sessions.defaultNamespace(session));
+    const sources = rows.of(session).sources;
+    const { ports, containers } = set;
+    return { set: setRef(set, session.store), ports, containers, members: everyMemberRow(set, sources) };
+  });
+  router.on(stateRequests.counts, () => ({
+    ...total(counters.map((count) => count())),
+    ...total(
+      sessions.all.map(({ client }) => client.counts()),
+      'api.',
+    ),
+    sessions: sessions.all.length,
+  }));
+  return () => push.request();
+}
+
+async function namespaceNames(client: Client, signal: AbortSignal): Promise<readonly string[]> {
+  const trim = (raw: unknown): string => (raw as RawObject).metadata?.name ?? '';
+  const { objects } = await listAll({ client, path: '/api/v1/namespaces', trim, signal });
+  return [...objects].sort(compareNames);
+}
+
+function total(all: readonly object[], prefix = ''): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const [name, count] of all.flatMap((one) => Object.entries(one) as [string, number][]))
+    sums[`${prefix}${name}`] = (sums[`${prefix}${name}`] ?? 0) + count;
+  return sums;
+}

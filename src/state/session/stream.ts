@@ -1,0 +1,80 @@
+import * as l10n from '@vscode/l10n';
+import { DisposableStore } from '../../base/disposable.ts';
+import { cancelled, toErrorData, type ErrorData } from '../../base/errors.ts';
+import type { Request } from '../../rpc/messages.ts';
+import type { ClusterRef } from '../objects/refs.ts';
+import { streamEnded } from '../protocol.ts';
+import type { Services } from './services.ts';
+import type { Session } from './session.ts';
+
+/** Output that flows from a cluster to the main thread. Disposing a stream closes it, even while it is being opened. */
+export class Stream extends DisposableStore {
+  readonly #services: Services;
+  readonly #id: string;
+  readonly #abort = new AbortController();
+  readonly signal = this.#abort.signal;
+  /** Resolves when everything received so far was sent. */
+  flush: (() => Promise<void>) | undefined;
+
+  /** The main thread chooses `id`. */
+  constructor(services: Services, id: string) {
+    super();
+    this.#services = services;
+    this.#id = id;
+    this.add({ dispose: () => this.#abort.abort(cancelled()) });
+  }
+
+  /**
+   * Calls `start` with the cluster's session, and closes the stream if that fails. While the stream is open, the session keeps running
+   * and watches `namespaces`. If the session ends, so does the stream.
+   */
+  async open(
+    cluster: ClusterRef,
+    namespaces: Iterable<string | undefined>,
+    start: (session: Session) => Promise<void>,
+  ): Promise<void> {
+    const { sessions } = this.#services;
+    try {
+      const session = await sessions.of(cluster);
+      if (this.isDisposed) throw cancelled();
+      for (const namespace of namespaces) this.add(sessions.pin(session, namespace));
+      this.add(
+        sessions.onDidReplace(() => {
+          const now = sessions.get(session.store);
+          if (now !== session) void this.end(now ? renewed() : replaced());
+        }),
+      );
+      await start(session);
+    } catch (error) {
+      this.dispose();
+      throw error;
+    }
+  }
+
+  /** Resolves when the main thread has processed the output. If that fails, the stream ends. */
+  send<P>(type: Request<P, void>, params: P): Promise<void> {
+    return this.#services.router
+      .request(type, params)
+      .catch((error: unknown) => void this.end(toErrorData(error)));
+  }
+
+  /** Reports the end of the stream after all its output was sent. */
+  async end(error: ErrorData | undefined): Promise<void> {
+    await this.flush?.();
+    if (this.isDisposed) return;
+    this.dispose();
+    this.#services.router.notify(streamEnded, { id: this.#id, error });
+  }
+}
+
+function replaced(): ErrorData {
+  return { code: 'unreachable', message: l10n.t('The context now points to another server or user.') };
+}
+
+function renewed(): ErrorData {
+  return {
+    code: 'unreachable',
+    message: l10n.t("Disconnected because the context's credentials were renewed."),
+    remedy: l10n.t('Run the command again to reconnect.'),
+  };
+}

@@ -1,3 +1,5 @@
+import type { SetKind } from '../state/objects/setKinds.ts';
+
 // The IDs declared in package.json. A test checks that the two files match.
 
 export const commandIds = [
@@ -80,7 +82,7 @@ export type Problem = (typeof problems)[number];
 /** The argument that a command receives when it is run from a manifest. The manifest's object might not exist in the cluster. */
 export interface ManifestSelection {
   readonly manifest: {
-    readonly kind: 'StatefulSet' | 'DaemonSet';
+    readonly kind: SetKind;
     readonly namespace: string | undefined;
     readonly name: string;
     readonly ordinal?: number;

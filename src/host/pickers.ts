@@ -2,9 +2,10 @@ import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import type { Permission } from '../kube/api/types.ts';
 import { clusterRef, type SetRef } from '../state/objects/refs.ts';
+import { setKinds, type SetKind } from '../state/objects/setKinds.ts';
 import { stateRequests } from '../state/protocol.ts';
 import { present } from '../state/rows/present.ts';
-import type { NodePodRow, NodeMemberRow, PodFacts, Row, OrdinalRow } from '../state/rows/rows.ts';
+import { isSetRow, type NodePodRow, type NodeMemberRow, type PodFacts, type Row, type OrdinalRow } from '../state/rows/rows.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
 import { pick } from './quickInput.ts';
@@ -37,7 +38,7 @@ async function selectedMember(
 ): Promise<SelectedMember> {
   const row = rowOf(arg);
   if (row && isMember(row)) return row;
-  if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return pickMember(worker, row.set, filter);
+  if (isSetRow(row)) return pickMember(worker, row.set, filter);
   if (isManifestSelection(arg)) return pickMember(worker, arg.manifest, filter);
   return pickMember(worker, await pickSet(worker, filter.title), filter);
 }
@@ -56,7 +57,7 @@ export async function selectedMembers(
     const members = rows.filter(isMember);
     const chosen = members.filter((row) => filter.accepts(row));
     for (const row of rows) {
-      if (row.kind !== 'statefulset' && row.kind !== 'daemonset') continue;
+      if (!isSetRow(row)) continue;
       if (members.some((member) => member.set?.uid === row.set.uid)) continue;
       chosen.push(await pickMember(worker, row.set, filter));
     }
@@ -70,10 +71,10 @@ export async function selectedSet(
   worker: WorkerClient,
   arg: unknown,
   title: string,
-  kind?: SetRef['kind'],
+  kind?: SetKind,
 ): Promise<SetRef> {
   const row = rowOf(arg);
-  if (row?.kind === 'statefulset' || row?.kind === 'daemonset') return row.set;
+  if (isSetRow(row)) return row.set;
   if (isManifestSelection(arg)) return (await worker.request(stateRequests.members, arg.manifest)).set;
   return pickSet(worker, title, kind);
 }
@@ -88,7 +89,7 @@ export async function selectedSets(
 }
 
 export function setOf(row: Row): readonly SetRef[] {
-  return row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [];
+  return isSetRow(row) ? [row.set] : [];
 }
 
 /** Returns a set's name for kubectl: `statefulset/web`. */
@@ -97,7 +98,7 @@ export function setPath({ kind, name }: SetRef): string {
 }
 
 export function setPermission(set: SetRef, verb: string, subresource?: string): Permission {
-  const resource = set.kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets';
+  const { resource } = setKinds[set.kind];
   const permission = { verb, group: 'apps', resource, namespace: set.namespace, name: set.name };
   return subresource === undefined ? permission : { ...permission, subresource };
 }
@@ -134,7 +135,7 @@ export function isMember(row: Row): row is SelectedMember {
   return row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod';
 }
 
-async function pickSet(worker: WorkerClient, title: string, kind?: SetRef['kind']): Promise<SetRef> {
+async function pickSet(worker: WorkerClient, title: string, kind?: SetKind): Promise<SetRef> {
   const choices = async () => {
     const all = await worker.request(stateRequests.sets);
     const sets = all.filter((set) => kind === undefined || set.kind === kind);

@@ -7,27 +7,17 @@ import type { Api } from '../../kube/api/api.ts';
 import { listFirst, type Page, type RawObject } from '../../kube/api/list.ts';
 import { getObject } from '../../kube/api/objects.ts';
 import { ZONE } from '../../state/objects/names.ts';
+import { setResources } from '../../state/objects/setKinds.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { formatKey, parseKey } from '../../state/rows/keys.ts';
 import type { NodeRow, Row } from '../../state/rows/rows.ts';
 import { childRows, rowOf } from '../../state/rows/rowTree.ts';
 import type { RowSources } from '../../state/rows/storeView.ts';
-import { setResources } from '../../state/session/findSet.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
-import {
-  containerDetails,
-  nodeDetails,
-  dnsNames,
-  eventDetails,
-  podIps,
-  volumeDetails,
-  type ContainerDetails,
-  type Details,
-  type Part,
-} from './details.ts';
-import { type RowRef, detailsRequests } from './protocol.ts';
+import { containerDetails, nodeDetails, dnsNames, eventDetails, podIps, volumeDetails, type ContainerDetails, type Details, type Part } from './details.ts';
+import { detailsRequests, type RowRef } from './protocol.ts';
 
 type Deps = Pick<Services, 'sessions' | 'rows' | 'clock'>;
 

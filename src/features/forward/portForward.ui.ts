@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { showStatus } from '../../host/notify.ts';
-import { selectedMembers, selectedSet, type SelectedMember } from '../../host/pickers.ts';
+import { selectedMembers, selectedSet, setOf, type SelectedMember } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
@@ -47,9 +47,7 @@ export const portForwardAll: MakeCommand = (deps) => ({
   id: 'kubesets.portForwardAll',
   async run(...args) {
     const title = vscode.l10n.t('Port Forward All');
-    const selected = rowsOf(args[0], args[1]).flatMap((row) =>
-      row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [],
-    );
+    const selected = rowsOf(args[0], args[1]).flatMap(setOf);
     const sets = selected.length > 0 ? selected : [await selectedSet(deps.worker, args[0], title)];
     return startAll(deps, sets, setLabel, async (ref) => {
       const { set, ports: declared } = await deps.worker.request(stateRequests.members, ref);

@@ -5,6 +5,7 @@ import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
 import { isOutage, placementOn as placeOn } from '../../state/members/placement.ts';
 import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import { setKinds } from '../../state/objects/setKinds.ts';
 import type { ForwardSetRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
@@ -225,8 +226,7 @@ function membersOf(
 ): SetMembers | undefined {
   const { setKind, set: name } = member;
   const { store } = session;
-  const resource = setKind === 'StatefulSet' ? 'statefulsets' : 'daemonsets';
-  if (!session.listed([resource, 'pods'], namespace)) return undefined;
+  if (!session.listed([setKinds[setKind].resource, 'pods'], namespace)) return undefined;
   const set = store.setNamed(setKind, namespace, name);
   if (!set) return undefined;
   const pods = store.podsOf(set.meta.uid);

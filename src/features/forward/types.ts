@@ -2,6 +2,7 @@ import type { WebSocket } from 'ws';
 import type { Event } from '../../base/emitter.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
+import type { SetKind } from '../../state/objects/setKinds.ts';
 
 /** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
 export type ForwardMember =
@@ -11,7 +12,7 @@ export type ForwardMember =
 
 export interface AllMembers {
   readonly kind: 'set';
-  readonly setKind: 'StatefulSet' | 'DaemonSet';
+  readonly setKind: SetKind;
   readonly set: string;
 }
 

@@ -2,13 +2,13 @@ import * as vscode from 'vscode';
 import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { containersPicker } from '../../host/pickContainer.ts';
-import { isMember, selectedPods, selectedSet } from '../../host/pickers.ts';
+import { isMember, selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
-import type { PodFacts, Row } from '../../state/rows/rows.ts';
+import type { PodFacts } from '../../state/rows/rows.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice =
@@ -31,10 +31,6 @@ export const showPodLogs: MakeCommand = ({ worker, podLogs }) => ({
     }
   },
 });
-
-function setOf(row: Row): readonly SetRef[] {
-  return row.kind === 'statefulset' || row.kind === 'daemonset' ? [row.set] : [];
-}
 
 async function contentOf(worker: CommandDeps['worker'], set: SetRef) {
   const { kind, namespace, name } = set;

@@ -1,8 +1,8 @@
 import type { PodHistory } from '../../state/members/podHistory.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { setKinds } from '../../state/objects/setKinds.ts';
 import type { RowSources, StoreView } from '../../state/rows/storeView.ts';
-import { resourceOf } from '../../state/session/findSet.ts';
 import type { StoreChange } from '../../state/store/storeChange.ts';
 import type { MapChange, MapContent, MapQuery, Tile, Timeline } from './map.ts';
 import { daemonSetTiles, groupLabels, nodeTile, timelines } from './mapItems.ts';
@@ -110,7 +110,7 @@ export class MapView {
     const wanted = this.#query.set;
     const set = this.#set;
     const { now, unlisted } = sources;
-    const resource = wanted ? resourceOf[wanted.kind] : 'nodes';
+    const resource = wanted ? setKinds[wanted.kind].resource : 'nodes';
     const denied = unlisted?.(resource, wanted?.namespace) === 'unknown' && sources.problem?.(resource);
     if (denied) return { now, isGone: false, problem: denied.message };
     const isLoading = unlisted?.(resource) === 'loading';

@@ -1,13 +1,14 @@
+import { DeadlineTimer } from '../../base/deadlineTimer.ts';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Coalescer } from '../../base/timers.ts';
-import { formatKey } from '../../state/rows/keys.ts';
-import type { MapContent, MapQuery } from './map.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
-import { DeadlineTimer } from '../../base/deadlineTimer.ts';
-import { currentSet, MapView } from './mapView.worker.ts';
-import type { ResourceName } from '../../state/store/resources.ts';
-import type { Session } from '../../state/session/session.ts';
+import { setResources } from '../../state/objects/setKinds.ts';
+import { formatKey } from '../../state/rows/keys.ts';
 import type { Services } from '../../state/session/services.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { ResourceName } from '../../state/store/resources.ts';
+import type { MapContent, MapQuery } from './map.ts';
+import { currentSet, MapView } from './mapView.worker.ts';
 import { mapChanged, mapClosed, mapRequests } from './protocol.ts';
 
 /** The interval (ms) between updates. */
@@ -130,4 +131,4 @@ export class Maps implements Disposable {
 }
 
 /** The resources that must be listed before a map is complete. */
-const RESOURCES: readonly ResourceName[] = ['nodes', 'pods', 'statefulsets', 'daemonsets'];
+const RESOURCES: readonly ResourceName[] = ['nodes', 'pods', ...setResources];

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { timeText } from '../../base/timeText.ts';
 import type { MakeCommand } from '../../host/command.ts';
+import { setOf } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
@@ -44,9 +45,7 @@ export const showMap: MakeCommand = (deps) => {
     async run(...[clicked, selected]) {
       requireTrust();
       const rows = rowsOf(clicked, selected);
-      const sets = rows.flatMap((row) =>
-        row.kind === 'statefulset' || row.kind === 'daemonset' ? row.set : [],
-      );
+      const sets = rows.flatMap(setOf);
       if (sets.length > 0) for (const set of sets) await show(set);
       else await show(rows.length > 0 ? undefined : await choose());
     },

@@ -12,7 +12,7 @@ import {
   rowCollapsed,
 } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
-import type { Row } from '../../state/rows/rows.ts';
+import { isSetRow, type Row } from '../../state/rows/rows.ts';
 import type { Action } from './actions.ts';
 import { comesFirst, onlyProblems, problemRank } from './problems.ts';
 
@@ -208,7 +208,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Finds a loaded set that can be expanded. Doesn't need the UID, which is still unknown right after a manifest is applied. */
   findSet({ context, kind, namespace, name }: Omit<SetRef, 'uid'>): RowNode | undefined {
     return [...this.#nodes.values()].find(({ row }) => {
-      if ((row.kind !== 'statefulset' && row.kind !== 'daemonset') || !row.expandable) return false;
+      if (!isSetRow(row) || !row.expandable) return false;
       const { set } = row;
       return set.name === name && set.namespace === namespace && set.kind === kind && set.context === context;
     });

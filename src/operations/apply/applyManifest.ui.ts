@@ -5,7 +5,8 @@ import { notify, showDialog, showStatus, withStatus } from '../../host/notify.ts
 import { listNames } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { type Where, stateRequests } from '../../state/protocol.ts';
+import { isSetKind } from '../../state/objects/setKinds.ts';
+import { stateRequests, type Where } from '../../state/protocol.ts';
 import { changeText } from '../plan/changeText.ts';
 import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
 import { confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
@@ -13,17 +14,11 @@ import { kubectlText, specPatch, type KubectlCommand } from '../plan/kubectl.ui.
 import { objectLabel } from '../plan/objectLabel.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { replaceCommands, replacePermissions, replaceSet } from '../volumes/growVolumes.ui.ts';
-import { type ReplacePlan, volumeRequests } from '../volumes/protocol.ts';
-import {
-  affectedPods,
-  conflictLines,
-  isScaleConflict,
-  showFindings,
-  throwIfFailed,
-} from './applyOutcomes.ui.ts';
+import { volumeRequests, type ReplacePlan } from '../volumes/protocol.ts';
+import { affectedPods, conflictLines, isScaleConflict, showFindings, throwIfFailed } from './applyOutcomes.ui.ts';
 import { showDiff } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
-import { type ApplyOutcome, applyRequests } from './protocol.ts';
+import { applyRequests, type ApplyOutcome } from './protocol.ts';
 
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'Namespace',
@@ -91,7 +86,7 @@ export const applyManifest: MakeCommand = (deps) => ({
     );
     const sets: readonly Omit<SetRef, 'uid'>[] = objects.flatMap(
       ({ kind, name, namespace = where.namespace }) =>
-        kind === 'StatefulSet' || kind === 'DaemonSet'
+        isSetKind(kind)
           ? [{ context: where.context, kind, namespace, name }]
           : [],
     );

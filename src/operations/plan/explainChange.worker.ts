@@ -1,4 +1,5 @@
 import type { RawObject } from '../../kube/api/list.ts';
+import { isSetKind } from '../../state/objects/setKinds.ts';
 import { trimDaemonSet, trimStatefulSet } from '../../state/objects/trim.ts';
 import type { ObjectChange } from './protocol.ts';
 
@@ -24,7 +25,7 @@ export function explainChange(before: RawObject, after: RawObject): readonly Obj
       ? { is: 'field', path }
       : { is: 'field', path, from, to };
   });
-  if (after.kind !== 'StatefulSet' && after.kind !== 'DaemonSet') return rest;
+  if (!isSetKind(after.kind ?? '')) return rest;
   const others = rest.filter((change) => change.is === 'field' && change.path !== 'spec.replicas');
   const replaces = fields.some(({ path }) => path.startsWith('spec.template.'));
   return [...replicasChange(before, after), ...others, ...(replaces ? [rollout(after)] : [])];

@@ -6,6 +6,7 @@ import { withProgress, type ReportProgress } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
+import { setKinds } from '../../state/objects/setKinds.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
@@ -13,7 +14,7 @@ import { confirmChange } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { deletions } from '../rollout/rollout.ui.ts';
-import { type Recovery, podRequests } from './protocol.ts';
+import { podRequests, type Recovery } from './protocol.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
 export const failoverDrill: MakeCommand = (deps) => ({
@@ -80,8 +81,7 @@ export function replacementCommands(
 }
 
 export function waitCommand(set: SetRef, pods: number): KubectlCommand {
-  const ready = set.kind === 'StatefulSet' ? 'readyReplicas' : 'numberReady';
-  const condition = `--for=jsonpath={.status.${ready}}=${pods}`;
+  const condition = `--for=jsonpath={.status.${setKinds[set.kind].readyField}}=${pods}`;
   return ['-n', set.namespace, 'wait', condition, setPath(set), '--timeout=-1s'];
 }
 

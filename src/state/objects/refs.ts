@@ -1,4 +1,5 @@
 import type { Pod, SetObject } from './objects.ts';
+import type { SetKind } from './setKinds.ts';
 
 export function clusterRef({ context, clusterId }: ClusterRef): ClusterRef {
   return clusterId === undefined ? { context } : { context, clusterId };
@@ -26,7 +27,7 @@ export interface ClusterRef {
 
 /** A StatefulSet or DaemonSet, identified by its UID. The names are for display and for API paths. */
 export interface SetRef extends ClusterRef {
-  readonly kind: 'StatefulSet' | 'DaemonSet';
+  readonly kind: SetKind;
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;

@@ -1,3 +1,4 @@
+import { setResources } from '../objects/setKinds.ts';
 import { childRowsOfPod, problemRow, retainedGroup, retainedInNamespace, retainedRows } from './childRows.ts';
 import { formatKey, parseKey, type RowKey } from './keys.ts';
 import type { SetObject } from '../objects/objects.ts';
@@ -16,7 +17,7 @@ export function rootRows(
   namespaces: readonly string[] | undefined,
 ): readonly Row[] {
   if (tree === 'nodes') return nodeRows(sources);
-  const problems = ['statefulsets', 'daemonsets', 'pods'].flatMap((what) => problemRow(sources, '', what));
+  const problems = [...setResources, 'pods'].flatMap((what) => problemRow(sources, '', what));
   return [...problems, ...namespaceRows(sources, namespaces)];
 }
 

@@ -175,6 +175,12 @@ export interface DaemonSetRow extends WorkloadRow {
   readonly ports: readonly PortFacts[];
 }
 
+export type SetRow = StatefulSetRow | DaemonSetRow;
+
+export function isSetRow(row: Row | undefined): row is SetRow {
+  return row?.kind === 'statefulset' || row?.kind === 'daemonset';
+}
+
 /** An ordinal of a StatefulSet, with or without a pod. */
 export interface OrdinalRow extends WorkloadRow {
   readonly kind: 'ordinal';

@@ -17,15 +17,9 @@ import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
 import { compareNames, parseOrdinal } from '../objects/names.ts';
 import type { Claim, DaemonSet, SetObject, StatefulSet } from '../objects/objects.ts';
 import { setRef, type SetRef } from '../objects/refs.ts';
+import { desiredPods } from '../objects/setKinds.ts';
 import { formatKey } from './keys.ts';
-import {
-  WORST_FIRST,
-  type DaemonSetRow,
-  type NamespaceRow,
-  type MemberState,
-  type StatefulSetRow,
-  type UnreadyMember,
-} from './rows.ts';
+import { WORST_FIRST, type DaemonSetRow, type NamespaceRow, type MemberState, type StatefulSetRow, type UnreadyMember, type SetRow } from './rows.ts';
 import type { RowSources, StoreView, TimedRow } from './storeView.ts';
 
 export function setKey(set: SetRef): string {
@@ -128,7 +122,7 @@ export function unused(claims: readonly Claim[], sources: RowSources): readonly 
 }
 
 function isReady(set: SetObject): boolean {
-  return set.status.ready >= (set.kind === 'StatefulSet' ? set.replicas : set.status.desired);
+  return set.status.ready >= desiredPods(set);
 }
 
 /**
@@ -150,13 +144,13 @@ function setsInOutage(view: StoreView): ReadonlySet<string> {
   return found;
 }
 
-export function setRows(sources: RowSources, namespace: string): readonly (StatefulSetRow | DaemonSetRow)[] {
+export function setRows(sources: RowSources, namespace: string): readonly SetRow[] {
   const sets = [...sources.view.sets([namespace])];
   sets.sort((a, b) => compareNames(a.meta.name, b.meta.name) || -compareNames(a.kind, b.kind));
   return sets.map((set) => setRow(set, sources));
 }
 
-export function setRow(set: SetObject, sources: RowSources): StatefulSetRow | DaemonSetRow {
+export function setRow(set: SetObject, sources: RowSources): SetRow {
   const known = sources.setRows?.get(set.meta.uid);
   const current = known && known.until > sources.now ? known : timedRow(set, sources);
   sources.setRows?.set(set.meta.uid, current);
@@ -164,7 +158,7 @@ export function setRow(set: SetObject, sources: RowSources): StatefulSetRow | Da
   return current.row;
 }
 
-function timedRow(set: SetObject, sources: RowSources): TimedRow<StatefulSetRow | DaemonSetRow> {
+function timedRow(set: SetObject, sources: RowSources): TimedRow<SetRow> {
   let until = Infinity;
   const timed = { ...sources, expectChange: (at: number) => (until = Math.min(until, at)) };
   const row = set.kind === 'StatefulSet' ? statefulSetRow(set, timed) : daemonSetRow(set, timed);

@@ -1,11 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { DaemonSetRow, StatefulSetRow, UnreadyMember } from './rows.ts';
+import type { UnreadyMember, SetRow } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
 import { contextValue, errorIcon, join, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
-
-type SetRow = StatefulSetRow | DaemonSetRow;
 
 /** For example `2/3 ready`. */
 export function readyText(row: SetRow): string {

@@ -3,7 +3,8 @@ import type { NodeMembers } from '../members/nodeMembers.ts';
 import type { OrdinalMembers } from '../members/ordinalMembers.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
 import type { ClusterRef } from '../objects/refs.ts';
-import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from './rows.ts';
+import type { SetKind } from '../objects/setKinds.ts';
+import type { NodeRow, Row, SetRow } from './rows.ts';
 
 /** The objects of one cluster, indexed for rows. The cost of each method depends only on the size of its result. */
 export interface StoreView extends ClusterRef {
@@ -12,7 +13,7 @@ export interface StoreView extends ClusterRef {
   /** Returns the sets in `namespaces`, unsorted. If `namespaces` is omitted, returns all sets. */
   sets(namespaces?: readonly string[]): readonly SetObject[];
   set(uid: string): SetObject | undefined;
-  setNamed(kind: SetObject['kind'], namespace: string, name: string): SetObject | undefined;
+  setNamed(kind: SetKind, namespace: string, name: string): SetObject | undefined;
   pod(uid: string): Pod | undefined;
   podNamed(namespace: string, name: string): Pod | undefined;
   podsOf(setUid: string): readonly Pod[];
@@ -41,7 +42,7 @@ export interface RowSources {
   /** Returns how long the last re-creation of a pod took (ms). `key` is the key of the pod's row. */
   recreatedIn?(key: string): number | undefined;
   /** A cache of set rows, keyed by UID. The worker removes outdated entries. */
-  readonly setRows?: Map<string, TimedRow<StatefulSetRow | DaemonSetRow>>;
+  readonly setRows?: Map<string, TimedRow<SetRow>>;
   /** A cache of node rows, keyed by name. */
   readonly nodeRows?: Map<string, NodeRow>;
   /** A temporary cache of each set's pods, used while a batch of rows is computed. */

@@ -3,13 +3,9 @@ import { UserError } from '../../base/errors.ts';
 import { compareNames } from '../objects/names.ts';
 import type { SetObject } from '../objects/objects.ts';
 import { setRef, type SetRef } from '../objects/refs.ts';
+import { setKinds, setResources } from '../objects/setKinds.ts';
 import type { NamedSet } from '../protocol.ts';
 import type { Session } from './session.ts';
-
-export const resourceOf = { StatefulSet: 'statefulsets', DaemonSet: 'daemonsets' } as const;
-
-/** The resources that {@link allSets} and {@link findSet} need. */
-export const setResources = Object.values(resourceOf);
 
 /**
  * Returns all sets in the visible namespaces, sorted by name.
@@ -39,7 +35,7 @@ export function findSet(session: Session, wanted: NamedSet, defaultNamespace: st
       remedy: l10n.t('To add it, run Select Namespaces.'),
     });
   }
-  const failure = session.failure(resourceOf[wanted.kind], namespace);
+  const failure = session.failure(setKinds[wanted.kind].resource, namespace);
   if (failure) throw new UserError(failure);
   throw new UserError({
     code: 'no-such-member',

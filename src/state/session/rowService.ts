@@ -8,9 +8,10 @@ import { podState } from '../members/podState.ts';
 import { Recreations } from '../members/recreations.ts';
 import { parseOrdinal } from '../objects/names.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
+import { setResources } from '../objects/setKinds.ts';
 import type { RowChange } from '../protocol.ts';
 import { formatKey, parseKey } from '../rows/keys.ts';
-import type { DaemonSetRow, NodeRow, Row, StatefulSetRow } from '../rows/rows.ts';
+import { isSetRow, type NodeRow, type Row, type SetRow } from '../rows/rows.ts';
 import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../rows/rowTree.ts';
 import type { RowSources, StoreView, TimedRow } from '../rows/storeView.ts';
 import type { ResourceName } from '../store/resources.ts';
@@ -55,7 +56,7 @@ export class RowService implements Disposable {
   readonly #clock: Clock;
   readonly #shown: Readonly<Record<TreeName, Map<string, Shown>>> = { sets: new Map(), nodes: new Map() };
   readonly #recreations = new Recreations();
-  readonly #setRows = new Map<string, TimedRow<StatefulSetRow | DaemonSetRow>>();
+  readonly #setRows = new Map<string, TimedRow<SetRow>>();
   readonly #nodeRows = new Map<string, NodeRow>();
   /** Rows as JSON, cached. */
   readonly #texts = new WeakMap<Row, string>();
@@ -113,7 +114,7 @@ export class RowService implements Disposable {
         for (const view of TREES) this.#stale.add(view);
         const isEmpty = this.#shown.sets.get('')?.rows.size === 0;
         // Don't delay the first sets.
-        if (isEmpty && session.hasAnswered && !session.isLoading(['statefulsets', 'daemonsets']))
+        if (isEmpty && session.hasAnswered && !session.isLoading(setResources))
           this.#flush();
         else this.#push.request();
       }),
@@ -308,8 +309,7 @@ function unready(row: Row): readonly Unready[] {
     if (!row.pod || row.state === 'ready') return [];
     return [{ key, uid: row.pod.ref.uid, unexplained: needsEvents(row.state, row.reasons) }];
   }
-  if (row.kind !== 'statefulset' && row.kind !== 'daemonset') return [];
-  if (!row.unready?.podUid) return [];
+  if (!isSetRow(row) || !row.unready?.podUid) return [];
   const { state, reason, podUid } = row.unready;
   if (!needsEvents(state, reason ? [reason] : [])) return [];
   const isAwaited = row.kind === 'statefulset' && row.blocked?.pod === row.unready.member;
@@ -318,8 +318,7 @@ function unready(row: Row): readonly Unready[] {
 
 /** The resources that must be listed before rows are complete. */
 const RESOURCES: readonly ResourceName[] = [
-  'statefulsets',
-  'daemonsets',
+  ...setResources,
   'pods',
   'persistentvolumeclaims',
   'nodes',

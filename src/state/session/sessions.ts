@@ -7,6 +7,7 @@ import type { ContextInfo, Env, Kubeconfig } from '../../kube/auth/types.ts';
 import { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import type { ClusterRef } from '../objects/refs.ts';
+import { setResources } from '../objects/setKinds.ts';
 import type { ConnectionState, WorkerSettings } from '../protocol.ts';
 import type { ResourceName } from '../store/resources.ts';
 import { isSameDefinition, KubeconfigFiles, leadsTo, identityIn } from './kubeconfigFiles.ts';
@@ -150,7 +151,7 @@ export class Sessions implements Disposable {
 
   /** Resolves when a session has listed the sets and pods of a namespace. */
   async listed(session: Session, namespace: string, signal: AbortSignal): Promise<void> {
-    while (!session.listed(['statefulsets', 'daemonsets', 'pods'], namespace))
+    while (!session.listed([...setResources, 'pods'], namespace))
       await next(session.onDidChange, signal);
   }
 

@@ -5,6 +5,7 @@ import type { Delta } from '../../kube/api/types.ts';
 import { isNodeReady } from '../members/podState.ts';
 import { claimBase, compareNames } from '../objects/names.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
+import type { SetKind } from '../objects/setKinds.ts';
 import type { StoreView } from '../rows/storeView.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
 import { isPlacementChanged, sameFacts, MutableStoreChange, type StoreChange } from './storeChange.ts';
@@ -122,7 +123,7 @@ export class Store implements StoreView, Disposable {
     return this.#sets.get(uid);
   }
 
-  setNamed(kind: SetObject['kind'], namespace: string, name: string): SetObject | undefined {
+  setNamed(kind: SetKind, namespace: string, name: string): SetObject | undefined {
     return this.#setsByName.get(`${kind}/${namespace}/${name}`);
   }
 

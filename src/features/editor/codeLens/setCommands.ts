@@ -11,6 +11,7 @@ import {
   type Path,
 } from '../../../manifests/yaml/nodes.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
+import { isSetKind } from '../../../state/objects/setKinds.ts';
 
 /** A command in the lightbulb, and its target in the manifest. */
 export interface SetCommand {
@@ -92,7 +93,7 @@ type SetSelection = ManifestSelection['manifest'];
 
 export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetSelection | undefined {
   if (!apiVersion.startsWith('apps/') || name === undefined) return undefined;
-  return kind === 'StatefulSet' || kind === 'DaemonSet' ? { kind, namespace, name } : undefined;
+  return isSetKind(kind) ? { kind, namespace, name } : undefined;
 }
 
 export function firstMember(object: KubeObject, set: SetSelection): SetSelection {

@@ -8,7 +8,7 @@ import type { WorkerClient } from '../../../host/workerClient.ts';
 import { clusterRef, type ClusterRef } from '../../../state/objects/refs.ts';
 import { stateRequests } from '../../../state/protocol.ts';
 import { present } from '../../../state/rows/present.ts';
-import type { NamesRow, Row } from '../../../state/rows/rows.ts';
+import { isSetRow, type NamesRow, type Row } from '../../../state/rows/rows.ts';
 import { forwardRequests } from '../protocol.ts';
 import { nameRequests } from './protocol.ts';
 
@@ -97,7 +97,7 @@ async function start(
 
 function locationOf(row: Row): readonly { readonly namespace: string; readonly target: ClusterRef }[] {
   if (row.kind === 'namespace') return [{ namespace: row.name, target: { context: row.context } }];
-  if (row.kind === 'statefulset' || row.kind === 'daemonset')
+  if (isSetRow(row))
     return [{ namespace: row.set.namespace, target: row.set }];
   return [];
 }

@@ -33,7 +33,7 @@ export class Emitter<T> implements Disposable {
 }
 
 /** Resolves when the event fires. Rejects when the signal aborts. */
-export function next(event: Event<void>, signal: AbortSignal): Promise<void> {
+export function next(event: Event<unknown>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const abort = (): void => {
       subscription.dispose();

@@ -5,7 +5,14 @@ import { clusterRef, type SetRef } from '../state/objects/refs.ts';
 import { setKinds, type SetKind } from '../state/objects/setKinds.ts';
 import { stateRequests } from '../state/protocol.ts';
 import { present } from '../state/rows/present.ts';
-import { isSetRow, type NodePodRow, type NodeMemberRow, type PodFacts, type Row, type OrdinalRow } from '../state/rows/rows.ts';
+import {
+  isSetRow,
+  type NodePodRow,
+  type NodeMemberRow,
+  type PodFacts,
+  type Row,
+  type OrdinalRow,
+} from '../state/rows/rows.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
 import { pick } from './quickInput.ts';

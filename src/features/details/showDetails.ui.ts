@@ -3,12 +3,13 @@ import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { yamlScheme } from '../../host/contributions.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
+import { positionOf } from '../../state/members/member.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
-import { formatKey } from '../../state/rows/keys.ts';
+import { formatKey, memberRowKey } from '../../state/rows/keys.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import { detailsText } from './detailsText.ts';
 import { LiveDocuments } from './liveDocuments.ui.ts';
-import { type RowRef, detailsRequests } from './protocol.ts';
+import { detailsRequests, type RowRef } from './protocol.ts';
 
 export const showDetails: MakeCommand = ({ worker }) => {
   const documents = new LiveDocuments('kubesets-details');
@@ -69,15 +70,10 @@ function shownObject(row: Row): ShownObject | undefined {
     case 'nodeMember':
       return shown(row.pod?.ref.name ?? row.node, row.key, row.set);
     case 'nodePod': {
-      const { set, ordinal, pod } = row;
-      if (!set) return shown(pod.ref.name, row.key, pod.ref);
+      const { set, member, pod } = row;
+      if (!set || member.kind === 'pod') return shown(pod.ref.name, row.key, pod.ref);
       // Unlike the row's key, this key still identifies the pod after it is re-created.
-      const { context, uid } = set;
-      const key =
-        ordinal === undefined
-          ? formatKey({ kind: 'nodeMember', context, uid, node: pod.node ?? '' })
-          : formatKey({ kind: 'ordinal', context, uid, ordinal });
-      return shown(pod.ref.name, key, set);
+      return shown(pod.ref.name, memberRowKey(set, positionOf(member)), set);
     }
     case 'node':
       return { name: row.name, key: row.key, ref: { target: clusterRef(row), key: row.key } };
@@ -90,6 +86,6 @@ function ofSet(set: SetRef): ShownObject {
   return shown(set.name, formatKey({ kind: 'set', context: set.context, uid: set.uid }), set);
 }
 
-function shown(name: string, key: string, member: Omit<SetRef, 'kind'>): ShownObject {
-  return { name, key, ref: { target: clusterRef(member), namespace: member.namespace, key } };
+function shown(name: string, key: string, object: Omit<SetRef, 'kind'>): ShownObject {
+  return { name, key, ref: { target: clusterRef(object), namespace: object.namespace, key } };
 }

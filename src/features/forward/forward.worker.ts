@@ -5,11 +5,12 @@ import { Emitter, type Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import { memberLabel } from '../../state/members/member.ts';
 import type { ForwardState } from '../../state/rows/rows.ts';
 import { Connections, type ForwardLimits } from './connections.worker.ts';
 import { countingClock, type CountingClock } from './counting.worker.ts';
 import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
-import { Occupancy, memberLabel } from './member.worker.ts';
+import { Occupancy } from './member.worker.ts';
 import { Carriers } from './tunnel/carriers.worker.ts';
 import type { ForwardCounts, ForwardIdentity, Occupant, MemberWatch, PodConnector } from './types.ts';
 

@@ -4,9 +4,9 @@ import { toErrorData, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { accessReview } from '../../kube/api/objects.ts';
 import type { Client } from '../../kube/client.ts';
+import { memberLabel, podsAt } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
-import { podName } from '../../state/objects/names.ts';
-import type { Pod, SetObject } from '../../state/objects/objects.ts';
+import type { Pod } from '../../state/objects/objects.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
 import { clusterChanged } from '../../state/session/sameCluster.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -127,7 +127,7 @@ export async function assertMayForward(
 export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
   const { store } = session;
   if (!session.listed(['pods', ...SETS[identity.member.kind]], identity.namespace)) return undefined;
-  const pods = podsAt(store, identity);
+  const pods = podsAt(store, identity.namespace, identity.member);
   const staying = pods.find((pod) => pod.meta.deleting === undefined);
   const leaving = pods.filter((pod) => pod.meta.deleting !== undefined);
   const found: Occupant = staying
@@ -138,37 +138,13 @@ export function occupantAt(session: Session, identity: ForwardIdentity, now: num
 
 const SETS = { ordinal: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
 
-/**
- * Returns the pods that match a forward's ordinal or node, oldest first.
- * A DaemonSet's old and new pods can briefly exist on the same node.
- */
-function podsAt(store: Store, { namespace, member }: ForwardIdentity): readonly Pod[] {
-  if (member.kind === 'node') {
-    return store
-      .podsOn(member.node)
-      .filter((pod) => isOf(pod, 'DaemonSet', namespace, member.set))
-      .sort((a, b) => a.meta.created - b.meta.created);
-  }
-  const name = member.kind === 'pod' ? member.name : podName(member.set, member.ordinal);
-  const pod = store.podNamed(namespace, name);
-  return pod && (member.kind === 'pod' || isOf(pod, 'StatefulSet', namespace, member.set)) ? [pod] : [];
-}
-
-/** Matches the set by name rather than UID. A set that is deleted and applied again gets a new UID, but its pods keep their identities. */
-function isOf({ meta, revision }: Pod, kind: SetObject['kind'], namespace: string, set: string): boolean {
-  if (meta.namespace !== namespace) return false;
-  // Pods have no owner while their StatefulSet is re-created to change its immutable fields.
-  if (!meta.owner) return kind === 'StatefulSet' && revision.startsWith(`${set}-`);
-  return meta.owner.kind === kind && meta.owner.name === set;
-}
-
 function whyAbsent(store: Store, { namespace, member }: ForwardIdentity, leaving: Pod | undefined): string {
   if (leaving) return l10n.t('pod {0} is terminating', leaving.meta.name);
   if (member.kind === 'pod') return l10n.t("pod {0} doesn't exist", member.name);
   const kind = member.kind === 'ordinal' ? 'StatefulSet' : 'DaemonSet';
   if (!store.setNamed(kind, namespace, member.set)) return l10n.t("{0} {1} doesn't exist", kind, member.set);
   return member.kind === 'ordinal'
-    ? l10n.t("pod {0} doesn't exist", podName(member.set, member.ordinal))
+    ? l10n.t("pod {0} doesn't exist", memberLabel(member))
     : l10n.t('{0} has no pod on {1}', member.set, member.node);
 }
 

@@ -1,32 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import type {
-  AllMembers,
-  ForwardIdentity,
-  ForwardMember,
-  Occupant,
-  MemberWatch,
-  PresentPod,
-} from './types.ts';
-
-/** Returns the name to show: `mongodb-0`, `fluentd on node-3` */
-export function memberLabel(member: ForwardMember): string {
-  switch (member.kind) {
-    case 'ordinal':
-      return `${member.set}-${member.ordinal}`;
-    case 'node':
-      return l10n.t('{0} on {1}', member.set, member.node);
-    case 'pod':
-      return member.name;
-  }
-}
+import { positionOf, type Member } from '../../state/members/member.ts';
+import type { AllMembers, ForwardIdentity, Occupant, MemberWatch, PresentPod } from './types.ts';
 
 /**
  * Returns a key that identifies a forward.
  * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
  */
-export function identityKey(identity: ForwardIdentity<ForwardMember | AllMembers>): string {
+export function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
   const { context, clusterId, namespace, member, remotePort, memberOf } = identity;
   return JSON.stringify([
     context,
@@ -39,17 +21,9 @@ export function identityKey(identity: ForwardIdentity<ForwardMember | AllMembers
   ]);
 }
 
-function partsOf(member: ForwardMember | AllMembers): readonly (string | number)[] {
-  switch (member.kind) {
-    case 'ordinal':
-      return [member.set, member.ordinal];
-    case 'node':
-      return [member.set, member.node];
-    case 'pod':
-      return [member.name];
-    case 'set':
-      return [member.setKind, member.set];
-  }
+function partsOf(member: Member | AllMembers): readonly (string | number)[] {
+  if (member.kind === 'set') return [member.setKind, member.set];
+  return member.kind === 'pod' ? [member.name] : [member.set, positionOf(member)];
 }
 
 /** Selects the pod for new connections, or waits until there is one. */

@@ -5,6 +5,7 @@ import { showStatus } from '../../host/notify.ts';
 import { selectedMembers, selectedSet, setOf, type SelectedMember } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { completeStep } from '../../host/walkthrough.ts';
+import { memberAt } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
@@ -115,19 +116,11 @@ function portsOf(target: SelectedMember): readonly PortFacts[] {
   return target.kind === 'nodePod' ? target.pod.ports : (target.pod?.ports ?? target.ports);
 }
 
-function identityOf(target: SelectedMember): Omit<Identity, 'remotePort'> {
-  const ref = target.kind === 'nodePod' ? target.pod.ref : target.set;
-  return { ...clusterRef(ref), namespace: ref.namespace, member: memberOf(target) };
+function identityOf(row: SelectedMember): Omit<Identity, 'remotePort'> {
+  const ref = row.kind === 'nodePod' ? row.pod.ref : row.set;
+  const member =
+    row.kind === 'nodePod'
+      ? row.member
+      : memberAt(row.set.kind, row.set.name, row.kind === 'ordinal' ? row.ordinal : row.node);
+  return { ...clusterRef(ref), namespace: ref.namespace, member };
 }
-
-function memberOf(target: SelectedMember): Identity['member'] {
-  if (target.kind === 'ordinal') return atOrdinal(target.set, target.ordinal);
-  if (target.kind === 'nodeMember') return node(target.set, target.node);
-  const { set, pod, ordinal } = target;
-  if (set && ordinal !== undefined) return atOrdinal(set, ordinal);
-  if (set && pod.node !== undefined) return node(set, pod.node);
-  return { kind: 'pod', name: pod.ref.name };
-}
-
-const atOrdinal = ({ name }: SetRef, ordinal: number) => ({ kind: 'ordinal', set: name, ordinal }) as const;
-const node = ({ name }: SetRef, node: string) => ({ kind: 'node', set: name, node }) as const;

@@ -1,9 +1,10 @@
 import { request } from '../../rpc/messages.ts';
+import type { Member } from '../../state/members/member.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
 import type { AllMembers, ForwardIdentity, ForwardMember } from './types.ts';
 
 export interface StartForward {
-  readonly identity: ForwardIdentity<ForwardMember | AllMembers>;
+  readonly identity: ForwardIdentity<Member | AllMembers>;
   /** The local port, or 0 for any free port. If the requested port is in use, the next free port is used. */
   readonly localPort: number;
   /** If true, fail when the local port is in use. Otherwise, use the next free port. */

@@ -3,19 +3,13 @@ import { Emitter, type Event } from '../../base/emitter.ts';
 import { cancelled } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import type { Member } from '../../state/members/member.ts';
 import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { ForwardLimits } from './connections.worker.ts';
 import { Forward } from './forward.worker.ts';
 import { LOOPBACK, type WantedPort } from './listener.worker.ts';
 import { identityKey } from './member.worker.ts';
-import type {
-  AllMembers,
-  ForwardCounts,
-  ForwardIdentity,
-  ForwardMember,
-  MemberWatch,
-  PodConnector,
-} from './types.ts';
+import type { AllMembers, ForwardCounts, ForwardIdentity, MemberWatch, PodConnector } from './types.ts';
 
 export interface ForwardsHost {
   readonly clock: Clock;
@@ -158,14 +152,14 @@ export class Forwards implements Disposable {
 }
 
 export function forwardId(
-  identity: ForwardIdentity<ForwardMember | AllMembers>,
+  identity: ForwardIdentity<Member | AllMembers>,
   localPort: number | string,
 ): string {
   return `${identityKey(identity)}@${localPort}`;
 }
 
 /** Returns whether the ID belongs to a forward with this identity, on any local port. */
-export function isForwardId(id: string, identity: ForwardIdentity<ForwardMember | AllMembers>): boolean {
+export function isForwardId(id: string, identity: ForwardIdentity<Member | AllMembers>): boolean {
   return id.startsWith(forwardId(identity, ''));
 }
 

@@ -3,15 +3,16 @@ import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { isOutage, placementOn as placeOn } from '../../state/members/placement.ts';
-import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import { memberAt, podsByNode, podsByOrdinal, positionOf, type Member } from '../../state/members/member.ts';
+import { isOutage, placementOn } from '../../state/members/placement.ts';
+import { compareNames } from '../../state/objects/names.ts';
 import { setKinds } from '../../state/objects/setKinds.ts';
 import type { ForwardSetRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { StartForward } from './protocol.ts';
 import { forwardId, type Forwards } from './registry.worker.ts';
-import type { AllMembers, ForwardIdentity, ForwardMember } from './types.ts';
+import type { AllMembers, ForwardIdentity } from './types.ts';
 
 /** The maximum number of pods to forward to. Each one needs a local port. */
 const MAX_PODS = 100;
@@ -132,9 +133,9 @@ class SetForward implements Disposable {
   }
 
   async start(isExact: boolean): Promise<void> {
+    const { setKind, set } = this.#wanted.identity.member;
     // Don't wait until the set is listed, because other forwards could take these ports in the meantime.
-    for (const key of this.#saved.keys())
-      await this.#add(memberAt(this.#wanted.identity.member, key), isExact);
+    for (const key of this.#saved.keys()) await this.#add(memberAt(setKind, set, key), isExact);
     this.#isRestoring = false;
     await this.#align(isExact && this.#saved.size === 0);
     this.#followLater(INTERVAL);
@@ -170,7 +171,7 @@ class SetForward implements Disposable {
     for (const member of members.values()) await this.#add(member, isExact);
   }
 
-  async #add(member: ForwardMember, isExact: boolean): Promise<void> {
+  async #add(member: Member, isExact: boolean): Promise<void> {
     const { forwards } = this.#deps;
     const { identity, reserved } = this.#wanted;
     const key = memberKey(member);
@@ -197,24 +198,11 @@ class SetForward implements Disposable {
   }
 }
 
-/** Returns the ordinal or node. Unlike a label, it doesn't depend on the display language. */
-function memberKey(member: ForwardMember): string {
-  return member.kind === 'ordinal'
-    ? String(member.ordinal)
-    : member.kind === 'node'
-      ? member.node
-      : member.name;
-}
-
-/** Reverses {@link memberKey}. */
-function memberAt({ setKind, set }: AllMembers, key: string): ForwardMember {
-  return setKind === 'StatefulSet'
-    ? { kind: 'ordinal', set, ordinal: Number(key) }
-    : { kind: 'node', set, node: key };
-}
+/** Unlike a label, the key doesn't depend on the display language. */
+const memberKey = (member: Member): string => String(positionOf(member));
 
 interface SetMembers {
-  readonly all: readonly ForwardMember[];
+  readonly all: readonly Member[];
   /** Whether all nodes of a DaemonSet are known. If not, a node without a pod may still belong to the set. */
   readonly isComplete: boolean;
 }
@@ -230,29 +218,20 @@ function membersOf(
   const set = store.setNamed(setKind, namespace, name);
   if (!set) return undefined;
   const pods = store.podsOf(set.meta.uid);
+  const at = (position: number | string): Member => memberAt(setKind, name, position);
   if (set.kind === 'StatefulSet') {
     const range = Array.from({ length: Math.min(set.replicas, MAX_PODS) }, (_, i) => set.start + i);
     // A removed pod keeps its connections while it terminates.
-    const existing = pods.flatMap((pod) => parseOrdinal(name, pod.meta.name) ?? []);
-    const ordinals = [...new Set([...range, ...existing])].sort((a, b) => a - b);
-    return {
-      all: ordinals.map((ordinal) => ({ kind: 'ordinal', set: name, ordinal })),
-      isComplete: true,
-    };
+    const ordinals = [...new Set([...range, ...podsByOrdinal(set, pods).keys()])].sort((a, b) => a - b);
+    return { all: ordinals.map(at), isComplete: true };
   }
   const eligible = (store.nodes ?? []).filter((node) => {
-    const { shouldRun, reasons } = placeOn(set.placement, node);
+    const { shouldRun, reasons } = placementOn(set.placement, node);
     // A failed node keeps its port. Otherwise, another node could get it.
     return shouldRun || isOutage(reasons);
   });
-  const nodes = new Set([
-    ...eligible.map(({ meta }) => meta.name),
-    ...pods.flatMap(({ targetNode }) => targetNode ?? []),
-  ]);
-  return {
-    all: [...nodes].sort(compareNames).map((node) => ({ kind: 'node', set: name, node })),
-    isComplete: store.nodes !== undefined,
-  };
+  const nodes = new Set([...eligible.map(({ meta }) => meta.name), ...podsByNode(pods).keys()]);
+  return { all: [...nodes].sort(compareNames).map(at), isComplete: store.nodes !== undefined };
 }
 
 function tooMany(set: string, count: number): UserError {

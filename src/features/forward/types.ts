@@ -1,14 +1,9 @@
 import type { WebSocket } from 'ws';
 import type { Event } from '../../base/emitter.ts';
+import type { Member } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { SetKind } from '../../state/objects/setKinds.ts';
-
-/** Identifies a forward's pod by ordinal, node or name. Unlike a UID, these stay the same when the pod is re-created. */
-export type ForwardMember =
-  | { readonly kind: 'ordinal'; readonly set: string; readonly ordinal: number }
-  | { readonly kind: 'node'; readonly set: string; readonly node: string }
-  | { readonly kind: 'pod'; readonly name: string };
 
 export interface AllMembers {
   readonly kind: 'set';
@@ -16,7 +11,7 @@ export interface AllMembers {
   readonly set: string;
 }
 
-export interface ForwardIdentity<P extends ForwardMember | AllMembers = ForwardMember> extends ClusterRef {
+export interface ForwardIdentity<P extends Member | AllMembers = Member> extends ClusterRef {
   readonly namespace: string;
   readonly member: P;
   /** A port number or the name of a container port. A name is looked up in the current pod. */

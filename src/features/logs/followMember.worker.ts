@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { cancelled, type UserError } from '../../base/errors.ts';
+import { memberOf, successor, type Member } from '../../state/members/member.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -37,7 +38,7 @@ export async function followMember(
   const { onLines, range } = log;
   let { pod } = log;
   for (let fromStart = false; ; fromStart = true) {
-    const { last, error } = await followPod(session, { ...log, pod, fromStart }, signal);
+    const { member, error } = await followPod(session, { ...log, pod, fromStart }, signal);
     if (error) {
       if (!log.onError) throw error;
       await log.onError(error, pod);
@@ -45,30 +46,35 @@ export async function followMember(
     if (range?.previous || range?.until !== undefined) return;
     if (!error)
       await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its replacement…', pod.name))]);
-    const next = await successor(session, pod, last, signal);
+    const next = await successor(session.store, pod, member, signal);
     log.onSuccessor?.();
     pod = { ...pod, name: next.meta.name, uid: next.meta.uid };
     await onLines([noticeLine(l10n.t('Pod {0} was re-created.', pod.name))]);
   }
 }
 
-/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns the pod's last known state. */
+/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns its member. */
 async function followPod(
   session: Session,
   log: PodLog,
   signal: AbortSignal,
-): Promise<{ last: Pod | undefined; error: UserError | undefined }> {
+): Promise<{ member: Member; error: UserError | undefined }> {
   const { store } = session;
   const { pod, container, fromStart, tail, range } = log;
   const gone = new AbortController();
-  let last = store.pod(pod.uid);
+  let member: Member | undefined;
+  const note = (known: Pod | undefined): void => {
+    // An orphaned pod of a DaemonSet no longer names its set.
+    if (known && member?.kind !== 'node') member = memberOf(known);
+  };
+  note(store.pod(pod.uid));
   let isActive = true;
   let isWriting = false;
   let error: UserError | undefined;
   // If a node is lost, the logs of its deleted pods don't end by themselves. End them when no more lines arrive.
   const check = setInterval(() => {
     // While the pods are being listed again, a missing pod may still exist.
-    const isGone = last && !store.pod(pod.uid) && session.listed(['pods'], pod.namespace);
+    const isGone = member && !store.pod(pod.uid) && session.listed(['pods'], pod.namespace);
     if (isGone && !isActive && !isWriting) gone.abort(cancelled());
     isActive = !isGone;
   }, CHECK_INTERVAL);
@@ -85,7 +91,7 @@ async function followPod(
     store.onDidChange(({ pods }) => {
       const now = pods.find(({ meta }) => meta.uid === pod.uid);
       if (!now) return;
-      last = now;
+      note(now);
       changed();
     });
   try {
@@ -97,41 +103,8 @@ async function followPod(
     clearInterval(check);
   }
   if (signal.aborted) throw cancelled();
-  return { last, error: error?.code === 'not-found' ? undefined : error };
-}
-
-/** Resolves with the replacement for a deleted pod: the pod with the same name (StatefulSet) or on the same node (DaemonSet). */
-export function successor(
-  { store }: Session,
-  { namespace, name, uid }: PodRef,
-  last: Pod | undefined,
-  signal: AbortSignal,
-): Promise<Pod> {
-  const find = (): Pod | undefined => {
-    const named = store.podNamed(namespace, name);
-    if (named && named.meta.uid !== uid) return named;
-    const set = store.set(last?.meta.owner?.uid ?? '');
-    if (set?.kind !== 'DaemonSet') return undefined;
-    return store.podsOf(set.meta.uid).find((p) => p.targetNode === last?.targetNode && p.meta.uid !== uid);
+  return {
+    member: member ?? { kind: 'pod', name: pod.name },
+    error: error?.code === 'not-found' ? undefined : error,
   };
-  return new Promise((resolve, reject) => {
-    const look = (): void => {
-      const found = find();
-      if (!found) return;
-      stop();
-      resolve(found);
-    };
-    const onAbort = (): void => {
-      stop();
-      reject(cancelled());
-    };
-    const subscription = store.onDidChange(look);
-    const stop = (): void => {
-      subscription.dispose();
-      signal.removeEventListener('abort', onAbort);
-    };
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
-    else look();
-  });
 }

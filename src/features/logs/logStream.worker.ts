@@ -2,7 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Pod, SetObject } from '../../state/objects/objects.ts';
+import { currentPods, memberOf, positionOf, type Member } from '../../state/members/member.ts';
+import type { SetObject } from '../../state/objects/objects.ts';
 import { podRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import { noticeLine } from './followLog.worker.ts';
@@ -27,13 +28,14 @@ interface Deps {
   readonly onEnd: (error: UserError | undefined) => void;
 }
 
-interface LogMember {
-  /** An identifier that stays the same when the pod is re-created. */
+/** The log of one container, across all pods of a member. */
+interface LogSource {
   readonly key: string;
+  /** The first pod. */
   readonly pod: PodRef;
   readonly container: string | undefined;
-  /** For a DaemonSet pod, the node that it runs on. If the node is deleted, the pod isn't re-created. */
-  readonly node?: string | undefined;
+  /** Set only in the log of a whole set. */
+  readonly member: Member | undefined;
 }
 
 /** The merged log of the given pods, or of all current and future pods of a set. */
@@ -43,9 +45,9 @@ export class LogStream implements Disposable {
   readonly #own = new DisposableStore();
   readonly #viewer: LogViewer;
   readonly #merge: LogMerge;
-  readonly #members = new Map<string, LogMember & { readonly own: AbortController }>();
-  /** The places whose logs are still being followed. The merged log ends when none are left. */
-  readonly #running = new Set<LogMember>();
+  readonly #sources = new Map<string, LogSource & { readonly own: AbortController }>();
+  /** The logs that are still being followed. The merged log ends when none are left. */
+  readonly #running = new Set<LogSource>();
   #error: UserError | undefined;
   /** The text of the last line if it was a notice. */
   #notice = '';
@@ -104,8 +106,8 @@ export class LogStream implements Disposable {
       follow();
       return;
     }
-    const members = of.pods.flatMap(({ pod, containers }) => membersOf(pod.uid, pod, containers));
-    this.#follow(members);
+    const sources = of.pods.flatMap(({ pod, containers }) => sourcesOf(pod.uid, pod, containers));
+    this.#follow(sources);
   }
 
   #followSet(wanted: SetRef, containers: readonly string[]): void {
@@ -113,26 +115,26 @@ export class LogStream implements Disposable {
     const { store } = session;
     if (!session.listed(['pods'], wanted.namespace)) {
       const failure = session.failure('pods', wanted.namespace);
-      if (failure && this.#members.size === 0) this.#report(failure.message);
+      if (failure && this.#sources.size === 0) this.#report(failure.message);
       return;
     }
     const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
     const pods = set ? store.podsOf(set.meta.uid) : [];
+    const current = currentPods(pods, (pod) => positionOf(memberOf(pod)));
     this.#follow(
-      pods.flatMap((pod) => {
-        const node = wanted.kind === 'DaemonSet' ? pod.targetNode : undefined;
-        return membersOf(memberKey(pod, wanted), podRef(pod, store), containers, node);
-      }),
+      [...current].flatMap(([position, pod]) =>
+        sourcesOf(String(position), podRef(pod, store), containers, memberOf(pod)),
+      ),
     );
-    if (this.#members.size === 0) this.#report(whyEmpty(wanted, set, session));
+    if (this.#sources.size === 0) this.#report(whyEmpty(wanted, set, session));
   }
 
-  #follow(members: readonly LogMember[]): void {
-    const added = members.filter(({ key }) => !this.#members.has(key));
-    const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, members.length)));
-    if (this.#members.size + added.length > MAX_CONTAINERS) this.#leaveGone(members);
-    for (const member of added) {
-      if (this.#members.size === MAX_CONTAINERS) {
+  #follow(sources: readonly LogSource[]): void {
+    const added = sources.filter(({ key }) => !this.#sources.has(key));
+    const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, sources.length)));
+    if (this.#sources.size + added.length > MAX_CONTAINERS) this.#leaveGone(sources);
+    for (const source of added) {
+      if (this.#sources.size === MAX_CONTAINERS) {
         this.#report(
           l10n.t(
             'Only the first {0} logs are shown. To see other logs, select only their pods.',
@@ -142,45 +144,45 @@ export class LogStream implements Disposable {
         return;
       }
       const own = new AbortController();
-      this.#members.set(member.key, { ...member, own });
-      void this.#run(member, tail, AbortSignal.any([this.#deps.signal, own.signal]));
+      this.#sources.set(source.key, { ...source, own });
+      void this.#run(source, tail, AbortSignal.any([this.#deps.signal, own.signal]));
     }
   }
 
   /** Stops waiting for pods on deleted nodes, to make room for other logs. */
-  #leaveGone(present: readonly LogMember[]): void {
+  #leaveGone(present: readonly LogSource[]): void {
     const keys = new Set(present.map(({ key }) => key));
-    for (const { key, node, own } of this.#members.values()) {
-      if (node === undefined || keys.has(key) || this.#deps.session.store.node(node)) continue;
+    for (const { key, member, own } of this.#sources.values()) {
+      if (member?.kind !== 'node' || keys.has(key) || this.#deps.session.store.node(member.node)) continue;
       own.abort(cancelled());
-      this.#members.delete(key);
+      this.#sources.delete(key);
     }
   }
 
-  async #run(member: LogMember, tail: number, signal: AbortSignal): Promise<void> {
-    const { pod, container } = member;
+  async #run(source: LogSource, tail: number, signal: AbortSignal): Promise<void> {
+    const { pod, container } = source;
     const { session } = this.#deps;
     const { range, of } = this.#request;
-    const source = this.#merge.add();
+    const input = this.#merge.add();
     const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
-    const begin = (): void => void this.#running.add(member);
+    const begin = (): void => void this.#running.add(source);
     const end = (): void => {
-      if (this.#running.delete(member) && this.#running.size === 0) this.#deps.onEnd(this.#error);
+      if (this.#running.delete(source) && this.#running.size === 0) this.#deps.onEnd(this.#error);
     };
     const onError = async (error: UserError, { name }: PodRef): Promise<void> => {
-      if (this.#members.size > 1) await source.write([noticeLine(`${name}${suffix}: ${error.message}`)]);
+      if (this.#sources.size > 1) await input.write([noticeLine(`${name}${suffix}: ${error.message}`)]);
       else this.#error = error;
       end();
     };
-    const listener = { onLines: source.write, onError, onSuccessor: begin };
+    const listener = { onLines: input.write, onError, onSuccessor: begin };
     begin();
     try {
       await followMember(session, { pod, container, tail, range, suffix, ...listener }, signal);
     } catch (error) {
-      this.#running.delete(member);
+      this.#running.delete(source);
       if (!signal.aborted) throw error;
     } finally {
-      source.dispose();
+      input.dispose();
     }
     end();
   }
@@ -209,18 +211,14 @@ export class LogStream implements Disposable {
   }
 }
 
-function membersOf(
+function sourcesOf(
   key: string,
   pod: PodRef,
   containers: readonly string[],
-  node?: string,
-): readonly LogMember[] {
-  if (containers.length === 0) return [{ key, pod, container: undefined, node }];
-  return containers.map((container) => ({ key: `${key}/${container}`, pod, container, node }));
-}
-
-function memberKey(pod: Pod, { kind }: SetRef): string {
-  return kind === 'StatefulSet' ? pod.meta.name : `${pod.meta.owner?.uid}/${pod.targetNode}`;
+  member?: Member,
+): readonly LogSource[] {
+  if (containers.length === 0) return [{ key, pod, container: undefined, member }];
+  return containers.map((container) => ({ key: `${key}/${container}`, pod, container, member }));
 }
 
 /** Returns whether each line must be labeled with its container. */

@@ -1,3 +1,4 @@
+import { memberAt, podsAt } from '../../state/members/member.ts';
 import type { Phase, Tile, Timeline } from './map.ts';
 import { ZONE } from '../../state/objects/names.ts';
 import { podStateOnNode } from '../../state/rows/nodeRows.ts';
@@ -120,8 +121,8 @@ export function timelines(set: StatefulSet, sources: RowSources, history: PodHis
 }
 
 /** Returns the pod left behind by an earlier, deleted set of the same name, if there is one. The new set will adopt this pod. */
-function orphan(set: StatefulSet, { name }: OrdinalMember, sources: RowSources): Partial<OrdinalMember> {
+function orphan(set: StatefulSet, { ordinal }: OrdinalMember, sources: RowSources): Partial<OrdinalMember> {
   const { view, now } = sources;
-  const pod = view.podNamed(set.meta.namespace, name);
+  const [pod] = podsAt(view, set.meta.namespace, memberAt(set.kind, set.meta.name, ordinal));
   return pod ? { pod, ...explainPod(pod, set.minReadySeconds, podSources(view), now) } : {};
 }

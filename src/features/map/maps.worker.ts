@@ -3,7 +3,7 @@ import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Coalescer } from '../../base/timers.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import { setResources } from '../../state/objects/setKinds.ts';
-import { formatKey } from '../../state/rows/keys.ts';
+import { formatKey, memberRowKey } from '../../state/rows/keys.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { ResourceName } from '../../state/store/resources.ts';
@@ -72,11 +72,8 @@ export class Maps implements Disposable {
     const set = currentSet(query.set, store);
     if (!set) return undefined;
     const { kind, meta } = set;
-    if (kind === 'DaemonSet') return formatKey({ kind: 'nodeMember', context, uid: meta.uid, node: name });
-    const ordinal = parseOrdinal(meta.name, name);
-    return ordinal === undefined
-      ? undefined
-      : formatKey({ kind: 'ordinal', context, uid: meta.uid, ordinal });
+    const position = kind === 'DaemonSet' ? name : parseOrdinal(meta.name, name);
+    return position === undefined ? undefined : memberRowKey({ context, uid: meta.uid }, position);
   }
 
   #content(query: MapQuery): MapContent | undefined {

@@ -86,9 +86,7 @@ export const applyManifest: MakeCommand = (deps) => ({
     );
     const sets: readonly Omit<SetRef, 'uid'>[] = objects.flatMap(
       ({ kind, name, namespace = where.namespace }) =>
-        isSetKind(kind)
-          ? [{ context: where.context, kind, namespace, name }]
-          : [],
+        isSetKind(kind) ? [{ context: where.context, kind, namespace, name }] : [],
     );
     if (sets.length === 0) return;
     await vscode.commands.executeCommand('kubesets.sets.focus', { preserveFocus: true });

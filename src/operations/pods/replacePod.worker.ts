@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import { memberLabel } from '../../features/forward/member.worker.ts';
 import type { Forwards } from '../../features/forward/registry.worker.ts';
-import { successor } from '../../features/logs/followMember.worker.ts';
 import type { RawObject } from '../../kube/api/list.ts';
 import { watchResource } from '../../kube/api/watch.ts';
+import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
@@ -52,7 +51,7 @@ export async function replacePod(
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
     await deletePod(client, ref, { signal });
-    const next = await successor(session, ref, pod, signal);
+    const next = await successor(store, ref, memberOf(pod), signal);
     const ready = await untilReady(session, next, 0, signal);
     const now = client.clock.now();
     const recovery = {
@@ -201,9 +200,9 @@ class Waits {
   readonly #rows: () => readonly ForwardRow[];
   readonly #connections: number | undefined;
 
-  constructor(forwards: Forwards, { client }: Session, { meta, nodeName: node = '' }: Pod) {
-    const { owner, name, namespace } = meta;
-    const member = owner?.kind === 'DaemonSet' ? memberLabel({ kind: 'node', set: owner.name, node }) : name;
+  constructor(forwards: Forwards, { client }: Session, pod: Pod) {
+    const { namespace } = pod.meta;
+    const member = memberLabel(memberOf(pod));
     this.#rows = () =>
       forwards
         .list()

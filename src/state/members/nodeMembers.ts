@@ -1,4 +1,5 @@
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
+import { podsByNode } from './member.ts';
 import { isOutage, placementOn } from './placement.ts';
 import { explainPod, type PodSources } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';
@@ -75,25 +76,6 @@ type Groups = Record<MemberState, NodeMember[]>;
 type Counts = Record<MemberState, number>;
 
 const NODE_GONE: Reason = { code: 'nodeGone' };
-
-/** Returns one pod for each node. Prefers pods that aren't being deleted, then scheduled pods, then the oldest pod. */
-function podsByNode(pods: readonly Pod[]): Map<string, Pod> {
-  const found = new Map<string, Pod>();
-  for (const pod of pods) {
-    if (pod.targetNode === undefined) continue;
-    const other = found.get(pod.targetNode);
-    if (!other || isPreferred(pod, other)) found.set(pod.targetNode, pod);
-  }
-  return found;
-}
-
-function isPreferred(a: Pod, b: Pod): boolean {
-  const order =
-    Number(a.meta.deleting !== undefined) - Number(b.meta.deleting !== undefined) ||
-    Number(a.nodeName === undefined) - Number(b.nodeName === undefined) ||
-    a.meta.created - b.meta.created;
-  return order === 0 ? a.meta.name < b.meta.name : order < 0;
-}
 
 function onNode(
   set: DaemonSet,

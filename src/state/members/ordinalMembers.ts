@@ -1,6 +1,7 @@
 import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
 import type { Claim, Pod, StatefulSet } from '../objects/objects.ts';
 import { explainPod, type PodSources } from '../causes/podReasons.ts';
+import { podsByOrdinal } from './member.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
 import type { Reason } from '../rows/rows.ts';
 import { creationFailure } from '../causes/warnings.ts';
@@ -72,18 +73,6 @@ function listedOrdinals(set: StatefulSet, existing: Iterable<number>): readonly 
 
 export function isInRange(set: StatefulSet, ordinal: number): boolean {
   return ordinal >= set.start && ordinal < set.start + set.replicas;
-}
-
-function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): ReadonlyMap<number, Pod> {
-  const found = new Map<number, Pod>();
-  for (const pod of pods) {
-    // Skip pods whose names don't match the set, as the controller does.
-    const ordinal = parseOrdinal(set.meta.name, pod.meta.name);
-    if (ordinal === undefined) continue;
-    const other = found.get(ordinal);
-    if (!other || other.meta.created <= pod.meta.created) found.set(ordinal, pod);
-  }
-  return found;
 }
 
 function vacant(

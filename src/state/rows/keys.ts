@@ -1,3 +1,4 @@
+import type { SetRef } from '../objects/refs.ts';
 import type { MemberState } from './rows.ts';
 
 /** Sets and pods are identified by UID, because their names can be reused. */
@@ -21,6 +22,16 @@ export type GroupName = 'retainedVolumes' | 'leftoverPods';
 /** Returns a string that is unique within a view and doesn't change during the lifetime of the object. */
 export function formatKey(key: RowKey): string {
   return partsOf(key).map(encodeURIComponent).join('/');
+}
+
+/** Returns the key of the row at an ordinal or on a node. */
+export function memberRowKey(
+  { context, uid }: Pick<SetRef, 'context' | 'uid'>,
+  position: number | string,
+): string {
+  return typeof position === 'number'
+    ? formatKey({ kind: 'ordinal', context, uid, ordinal: position })
+    : formatKey({ kind: 'nodeMember', context, uid, node: position });
 }
 
 function partsOf(key: RowKey): readonly string[] {

@@ -6,7 +6,7 @@ import { podFacts } from '../members/podState.ts';
 import type { DaemonSet, Pod, SetObject, StatefulSet } from '../objects/objects.ts';
 import { setRef, type SetRef } from '../objects/refs.ts';
 import { problemRow } from './childRows.ts';
-import { formatKey, type GroupName } from './keys.ts';
+import { formatKey, memberRowKey, type GroupName } from './keys.ts';
 import {
   WORST_FIRST,
   type FoldRow,
@@ -126,7 +126,7 @@ function ordinalRow(
   atOrdinal: OrdinalMember,
   sources: RowSources,
 ): OrdinalRow {
-  const key = formatKey({ kind: 'ordinal', context: ref.context, uid: ref.uid, ordinal: atOrdinal.ordinal });
+  const key = memberRowKey(ref, atOrdinal.ordinal);
   return {
     kind: 'ordinal',
     key,
@@ -143,7 +143,7 @@ function ordinalRow(
 }
 
 function nodeMemberRow(set: DaemonSet, ref: SetRef, member: NodeMember, sources: RowSources): NodeMemberRow {
-  const key = formatKey({ kind: 'nodeMember', context: ref.context, uid: ref.uid, node: member.node });
+  const key = memberRowKey(ref, member.node);
   return {
     kind: 'nodeMember',
     key,

@@ -1,6 +1,7 @@
+import { memberOf } from '../members/member.ts';
 import { problemRow } from './childRows.ts';
 import { formatKey } from './keys.ts';
-import { compareNames, parseOrdinal } from '../objects/names.ts';
+import { compareNames } from '../objects/names.ts';
 import type { Node, Pod, SetObject } from '../objects/objects.ts';
 import { placementOn } from '../members/placement.ts';
 import { isUpdated } from './memberRows.ts';
@@ -57,7 +58,6 @@ export function nodePodRows(node: string, sources: RowSources): readonly NodePod
 
 function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): NodePodRow {
   const { view } = sources;
-  const ordinal = set?.kind === 'StatefulSet' ? parseOrdinal(set.meta.name, pod.meta.name) : undefined;
   const facts = podStateOnNode(pod, set, sources);
   expectStateChange(facts, sources);
   return {
@@ -65,7 +65,7 @@ function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): 
     key: formatKey({ kind: 'nodePod', context: view.context, uid: pod.meta.uid }),
     expandable: false,
     ...(set ? { set: setRef(set, view) } : {}),
-    ...(ordinal === undefined ? {} : { ordinal }),
+    member: memberOf(pod),
     ...facts,
     ...terminatingClaim([{ pod }], view),
     pod: podFacts(pod, view, set ? isUpdated(set, pod) : true),

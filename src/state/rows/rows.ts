@@ -1,4 +1,5 @@
 import type { ErrorData } from '../../base/errors.ts';
+import type { Member } from '../members/member.ts';
 import type { PortFacts } from '../objects/objects.ts';
 import type { SetRef, PodRef, NodeRef } from '../objects/refs.ts';
 import type { Usage } from '../objects/usage.ts';
@@ -275,7 +276,7 @@ export interface NodeRow extends MeasuredRow, NodeRef {
 export interface NodePodRow extends WorkloadRow {
   readonly kind: 'nodePod';
   readonly set?: SetRef;
-  readonly ordinal?: number;
+  readonly member: Member;
   readonly state: MemberState;
   readonly reasons: readonly Reason[];
   readonly pod: PodFacts;

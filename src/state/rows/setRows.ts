@@ -19,7 +19,15 @@ import type { Claim, DaemonSet, SetObject, StatefulSet } from '../objects/object
 import { setRef, type SetRef } from '../objects/refs.ts';
 import { desiredPods } from '../objects/setKinds.ts';
 import { formatKey } from './keys.ts';
-import { WORST_FIRST, type DaemonSetRow, type NamespaceRow, type MemberState, type StatefulSetRow, type UnreadyMember, type SetRow } from './rows.ts';
+import {
+  WORST_FIRST,
+  type DaemonSetRow,
+  type NamespaceRow,
+  type MemberState,
+  type StatefulSetRow,
+  type UnreadyMember,
+  type SetRow,
+} from './rows.ts';
 import type { RowSources, StoreView, TimedRow } from './storeView.ts';
 
 export function setKey(set: SetRef): string {

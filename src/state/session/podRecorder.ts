@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/disposable.ts';
 import type { Clock } from '../../base/timers.ts';
-import { parseOrdinal } from '../objects/names.ts';
+import { memberOf } from '../members/member.ts';
 import type { Node, Pod, StatefulSet } from '../objects/objects.ts';
 import { PodHistory, podKey, type PodPhase } from '../members/podHistory.ts';
 import { effectiveState, isNodeReady } from '../members/podState.ts';
@@ -70,10 +70,10 @@ export class PodRecorder implements Disposable {
   }
 
   #ordinalOf(pod: Pod): { readonly set: StatefulSet; readonly ordinal: number } | undefined {
-    const { owner, name } = pod.meta;
-    const set = owner?.kind === 'StatefulSet' ? this.#store.set(owner.uid) : undefined;
-    const ordinal = set && parseOrdinal(set.meta.name, name);
-    return set?.kind === 'StatefulSet' && ordinal !== undefined ? { set, ordinal } : undefined;
+    const set = this.#store.set(pod.meta.owner?.uid ?? '');
+    if (set?.kind !== 'StatefulSet') return undefined;
+    const member = memberOf(pod);
+    return member.kind === 'ordinal' ? { set, ordinal: member.ordinal } : undefined;
   }
 
   dispose(): void {

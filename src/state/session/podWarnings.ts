@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { podName } from '../objects/names.ts';
+import { memberAt, podsAt } from '../members/member.ts';
 import type { Pod } from '../objects/objects.ts';
 import { trimWarning } from '../objects/trim.ts';
 import { parseKey } from '../rows/keys.ts';
@@ -76,7 +76,7 @@ export class PodWarnings implements Disposable {
 
 /** Reads the Warning events of a pod when its row is expanded. Never fails. */
 export async function loadPodWarnings(session: Session, key: string, log: Log): Promise<void> {
-  const pod = podAt(session, key);
+  const pod = podOfRow(session, key);
   if (pod) await readWarnings(session, pod, log);
 }
 
@@ -100,13 +100,11 @@ async function readWarnings(session: Session, { meta }: Pod, log: Log): Promise<
   }
 }
 
-function podAt(session: Session, key: string): Pod | undefined {
+function podOfRow({ store }: Session, key: string): Pod | undefined {
   const parsed = parseKey(key);
   if (parsed?.kind !== 'ordinal' && parsed?.kind !== 'nodeMember') return undefined;
-  const set = session.store.set(parsed.uid);
+  const set = store.set(parsed.uid);
   if (!set) return undefined;
-  const pods = session.store.podsOf(parsed.uid);
-  return parsed.kind === 'ordinal'
-    ? pods.find((pod) => pod.meta.name === podName(set.meta.name, parsed.ordinal))
-    : pods.find((pod) => pod.targetNode === parsed.node);
+  const member = memberAt(set.kind, set.meta.name, parsed.kind === 'ordinal' ? parsed.ordinal : parsed.node);
+  return podsAt(store, set.meta.namespace, member).find(({ meta }) => meta.owner?.uid === parsed.uid);
 }

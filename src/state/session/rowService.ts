@@ -4,13 +4,14 @@ import { Emitter } from '../../base/emitter.ts';
 import type { Log } from '../../base/log.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
 import { needsEvents } from '../causes/podReasons.ts';
+import { memberOf, positionOf } from '../members/member.ts';
 import { podState } from '../members/podState.ts';
 import { Recreations } from '../members/recreations.ts';
-import { parseOrdinal } from '../objects/names.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
+import { setRef } from '../objects/refs.ts';
 import { setResources } from '../objects/setKinds.ts';
 import type { RowChange } from '../protocol.ts';
-import { formatKey, parseKey } from '../rows/keys.ts';
+import { parseKey, memberRowKey } from '../rows/keys.ts';
 import { isSetRow, type NodeRow, type Row, type SetRow } from '../rows/rows.ts';
 import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../rows/rowTree.ts';
 import type { RowSources, StoreView, TimedRow } from '../rows/storeView.ts';
@@ -114,8 +115,7 @@ export class RowService implements Disposable {
         for (const view of TREES) this.#stale.add(view);
         const isEmpty = this.#shown.sets.get('')?.rows.size === 0;
         // Don't delay the first sets.
-        if (isEmpty && session.hasAnswered && !session.isLoading(setResources))
-          this.#flush();
+        if (isEmpty && session.hasAnswered && !session.isLoading(setResources)) this.#flush();
         else this.#push.request();
       }),
     );
@@ -229,16 +229,10 @@ export class RowService implements Disposable {
   }
 
   #note(pod: Pod, run: (memberKey: string) => void): void {
-    const uid = pod.meta.owner?.uid;
-    const set = uid === undefined ? undefined : this.#session.store.set(uid);
-    if (!set || uid === undefined) return;
-    const { context } = this.#session.store;
-    if (set.kind === 'StatefulSet') {
-      const ordinal = parseOrdinal(set.meta.name, pod.meta.name);
-      if (ordinal !== undefined) run(formatKey({ kind: 'ordinal', context, uid, ordinal }));
-    } else if (pod.targetNode !== undefined) {
-      run(formatKey({ kind: 'nodeMember', context, uid, node: pod.targetNode }));
-    }
+    const { store } = this.#session;
+    const set = store.set(pod.meta.owner?.uid ?? '');
+    const member = memberOf(pod);
+    if (set && member.kind !== 'pod') run(memberRowKey(setRef(set, store), positionOf(member)));
   }
 
   #flush(): void {
@@ -317,12 +311,7 @@ function unready(row: Row): readonly Unready[] {
 }
 
 /** The resources that must be listed before rows are complete. */
-const RESOURCES: readonly ResourceName[] = [
-  ...setResources,
-  'pods',
-  'persistentvolumeclaims',
-  'nodes',
-];
+const RESOURCES: readonly ResourceName[] = [...setResources, 'pods', 'persistentvolumeclaims', 'nodes'];
 
 /** Returns a function that checks whether a change can affect the rows below a key. */
 function affectedBy(

@@ -151,8 +151,7 @@ export class Sessions implements Disposable {
 
   /** Resolves when a session has listed the sets and pods of a namespace. */
   async listed(session: Session, namespace: string, signal: AbortSignal): Promise<void> {
-    while (!session.listed([...setResources, 'pods'], namespace))
-      await next(session.onDidChange, signal);
+    while (!session.listed([...setResources, 'pods'], namespace)) await next(session.onDidChange, signal);
   }
 
   /**

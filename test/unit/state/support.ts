@@ -131,6 +131,12 @@ export function pod(name: string, owner: StatefulSet | DaemonSet, options: PodOp
   });
 }
 
+/** Returns a pod as it is after `kubectl delete --cascade=orphan` of its set. */
+export function orphaned(owned: Pod): Pod {
+  const { owner: _, ...meta } = owned.meta;
+  return { ...owned, meta: { ...meta, resourceVersion: `${meta.resourceVersion}0` } };
+}
+
 export function node(
   name: string,
   options: {

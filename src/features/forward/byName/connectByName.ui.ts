@@ -97,8 +97,7 @@ async function start(
 
 function locationOf(row: Row): readonly { readonly namespace: string; readonly target: ClusterRef }[] {
   if (row.kind === 'namespace') return [{ namespace: row.name, target: { context: row.context } }];
-  if (isSetRow(row))
-    return [{ namespace: row.set.namespace, target: row.set }];
+  if (isSetRow(row)) return [{ namespace: row.set.namespace, target: row.set }];
   return [];
 }
 

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ForwardMember, Occupant } from '../../../../src/features/forward/types.ts';
+import type { Occupant } from '../../../../src/features/forward/types.ts';
+import type { Member } from '../../../../src/state/members/member.ts';
 import type { DaemonSet, Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
 import { occupantAt } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { ResourceName } from '../../../../src/state/store/resources.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
-import { daemonSet, NOW, pod, statefulSet } from '../../state/support.ts';
+import { daemonSet, NOW, orphaned, pod, statefulSet } from '../../state/support.ts';
 
 /** Returns the occupant of a place. The store contains only `pods` and `set`. */
 function at(
-  member: Partial<ForwardMember>,
+  member: Partial<Member>,
   pods: readonly Pod[],
   set?: StatefulSet | DaemonSet,
   store = new Store('c'),
@@ -20,7 +21,7 @@ function at(
   if (set) put(set.kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets', set);
   for (const one of pods) put('pods', one);
   const session = { store, listed: () => true } as unknown as Session;
-  const identity = { context: 'c', namespace: 'shop', remotePort: 80, member: member as ForwardMember };
+  const identity = { context: 'c', namespace: 'shop', remotePort: 80, member: member as Member };
   return occupantAt(session, identity, NOW);
 }
 
@@ -69,11 +70,8 @@ test('ignores a pod with the same name but another owner', () => {
 
 test('keeps the pod while its StatefulSet is re-created', () => {
   const set = statefulSet();
-  const orphan = (revision: string): Pod => {
-    const found = pod('web-0', set, { uid: 'kept', labels: { 'controller-revision-hash': revision } });
-    const { owner: _, ...meta } = found.meta;
-    return { ...found, meta };
-  };
+  const orphan = (revision: string): Pod =>
+    orphaned(pod('web-0', set, { uid: 'kept', labels: { 'controller-revision-hash': revision } }));
   for (const now of [set, undefined]) {
     const found = at(atOrdinal, [orphan('web-5d8f')], now);
     assert.equal(found?.is === 'ready' && found.uid, 'kept');

@@ -7,7 +7,7 @@ import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeLog } from './fakeLog.ts';
 import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
-import { daemonSet, pod, statefulSet } from '../../state/support.ts';
+import { daemonSet, orphaned, pod, statefulSet } from '../../state/support.ts';
 
 /** Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node. Both belong to `owner`. */
 async function follow(owner: StatefulSet | DaemonSet, old: string, name: string) {
@@ -37,6 +37,10 @@ async function follow(owner: StatefulSet | DaemonSet, old: string, name: string)
       const source = owner.kind === 'DaemonSet' ? 'daemonsets' : 'statefulsets';
       store.apply('sets', source, { type: 'replace', objects: [owner] });
       store.apply('pods', 'pods', { type: 'replace', objects: pods });
+    },
+    /** Deletes the set, and creates `again` instead. */
+    applyAgain(again: StatefulSet | DaemonSet) {
+      owner = again;
     },
     forget() {
       isListed = false;
@@ -84,4 +88,44 @@ test('shows the whole log of a pod that was re-created while the connection was 
   followed.list(pod('web-0', set, { uid: 'b' }));
   await until('the last line is shown', () => followed.received().endsWith('line 5999\n'));
   assert.match(followed.received(), /was re-created\.\]\nline 0\nline 1\n/);
+});
+
+for (const [create, old, name] of [
+  [statefulSet, 'web-0', 'web-0'],
+  [daemonSet, 'web-x1', 'web-x2'],
+] as const) {
+  const [set, again] = [create(), create({ uid: 'again' })];
+  const first = pod(old, set, { uid: 'a', labels: { 'controller-revision-hash': 'web-5d8f' } });
+  for (const [how, versions] of [
+    ['deleted', [first]],
+    ['deleted before its orphaned pod', [first, orphaned(first)]],
+  ] as const) {
+    test(`follows the new pod of a ${set.kind} that was ${how}, and applied again`, async () => {
+      await using followed = await follow(set, old, name);
+      for (const version of versions) followed.list(version);
+      followed.first?.write('old', 1);
+      await until('the log is shown', () => followed.received() === 'old\n');
+      followed.applyAgain(again);
+      followed.list();
+      followed.replace().write('first line', 2);
+      await until('the end is noticed', () => followed.received().includes('has ended'));
+      followed.list(pod(name, again, { uid: 'b' }));
+      await until("the successor's log is shown", () => followed.received().endsWith('first line\n'));
+    });
+  }
+}
+
+test("doesn't return to a predecessor that is still terminating on the same node", async () => {
+  const set = daemonSet();
+  const stuck = pod('web-x0', set, { deleting: true, created: 600 });
+  await using followed = await follow(set, 'web-x1', 'web-x2');
+  followed.list(stuck, pod('web-x1', set, { uid: 'a' }));
+  followed.first?.write('old', 1);
+  await until('the log is shown', () => followed.received() === 'old\n');
+  followed.list(stuck);
+  followed.replace().write('first line', 2);
+  await until('the end is noticed', () => followed.received().includes('has ended'));
+  followed.list(stuck, pod('web-x2', set, { uid: 'b' }));
+  await until("the successor's log is shown", () => followed.received().endsWith('first line\n'));
+  assert.doesNotMatch(followed.received(), /web-x0/);
 });

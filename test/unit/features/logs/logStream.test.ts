@@ -55,6 +55,13 @@ async function openSet(range: LogRange = {}) {
       store.apply('sets', 'daemonsets', { type: 'replace', objects: [set] });
       store.apply('pods', 'pods', { type: 'replace', objects: pods });
     },
+    /** Deletes the set and applies it again. Its pods are all on `node`. */
+    applyAgain: (names: readonly string[], node: string): void => {
+      const again = daemonSet({ name: 'agent', uid: 'again' });
+      store.apply('sets', 'daemonsets', { type: 'replace', objects: [again] });
+      const pods = names.map((name) => pod(name, again, { uid: name, node }));
+      store.apply('pods', 'pods', { type: 'replace', objects: pods });
+    },
     replacePods: (name: string, node: string): void =>
       store.apply('pods', 'pods', { type: 'replace', objects: [pod(name, set, { uid: name, node })] }),
     async [Symbol.asyncDispose]() {
@@ -100,6 +107,20 @@ test("follows the successor of a pod whose log can't be read", async () => {
   opened.replacePods('agent-next', 'denied');
   await until('the successor is followed', () => opened.received.text.includes('I am agent-next.'));
   assert.doesNotMatch(opened.received.text, /agent-denied has ended/);
+});
+
+test('follows each node once, even if the set is applied again or has two pods on it', async () => {
+  await using opened = await openSet();
+  opened.show(['fine', 'denied']);
+  opened.log.start();
+  await until('the error is shown', () => opened.received.text.includes('[agent-denied: '));
+  opened.applyAgain(['agent-b', 'agent-a'], 'denied');
+  await until('the successor is followed', () => opened.received.text.includes('I am agent-a.'));
+  await opened.log.flush();
+  assert.deepEqual(opened.received.text.match(/I am agent-[ab]\.|agent-[ab] was re-created/g), [
+    'agent-a was re-created',
+    'I am agent-a.',
+  ]);
 });
 
 test('ends if no log can be read, so that the command can open it again', async () => {

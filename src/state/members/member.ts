@@ -1,0 +1,112 @@
+import * as l10n from '@vscode/l10n';
+import { next, type Event } from '../../base/emitter.ts';
+import { compareNames, parseOrdinal, parsePodName, podName } from '../objects/names.ts';
+import type { Pod, StatefulSet } from '../objects/objects.ts';
+import type { PodRef } from '../objects/refs.ts';
+import type { SetKind } from '../objects/setKinds.ts';
+import type { StoreView } from '../rows/storeView.ts';
+
+/**
+ * The identity that a pod passes on when it is re-created: an ordinal of a StatefulSet, or a node of a DaemonSet. A pod of neither has only
+ * its name. Members name their set instead of using its UID, so they survive when the set is deleted and applied again.
+ */
+export type Member =
+  | { readonly kind: 'ordinal'; readonly set: string; readonly ordinal: number }
+  | { readonly kind: 'node'; readonly set: string; readonly node: string }
+  | { readonly kind: 'pod'; readonly name: string };
+
+export function memberOf({ meta: { name, owner }, revision, targetNode }: Pod): Member {
+  if (owner?.kind === 'DaemonSet' && targetNode !== undefined)
+    return { kind: 'node', set: owner.name, node: targetNode };
+  const parts = parsePodName(name);
+  if (!parts) return { kind: 'pod', name };
+  const { parent: set, ordinal } = parts;
+  // Pods have no owner while their StatefulSet is re-created to change its immutable fields. Their revision still names the set.
+  const isOfSet = owner ? owner.kind === 'StatefulSet' && owner.name === set : revision.startsWith(`${set}-`);
+  return isOfSet ? { kind: 'ordinal', set, ordinal } : { kind: 'pod', name };
+}
+
+/** Returns the ordinal or node, which is unique within a set. For other pods, returns the name. */
+export function positionOf(member: Member): number | string {
+  return member.kind === 'ordinal' ? member.ordinal : member.kind === 'node' ? member.node : member.name;
+}
+
+/** Reverses {@link positionOf}. Also accepts an ordinal as text. */
+export function memberAt(kind: SetKind, set: string, position: number | string): Member {
+  return kind === 'StatefulSet'
+    ? { kind: 'ordinal', set, ordinal: Number(position) }
+    : { kind: 'node', set, node: String(position) };
+}
+
+/** Returns the name to show: `mongodb-0`, `fluentd on node-3`. */
+export function memberLabel(member: Member): string {
+  return member.kind === 'node' ? l10n.t('{0} on {1}', member.set, member.node) : nameOf(member);
+}
+
+function nameOf(member: Exclude<Member, { kind: 'node' }>): string {
+  return member.kind === 'pod' ? member.name : podName(member.set, member.ordinal);
+}
+
+/**
+ * Returns the pods of a member, starting with its current pod. A node can have several, for example during an update with maxSurge.
+ * Doesn't read the other pods of the set.
+ */
+export function podsAt(view: StoreView, namespace: string, member: Member): readonly Pod[] {
+  const pods = member.kind === 'node' ? view.podsOn(member.node) : [view.podNamed(namespace, nameOf(member))];
+  const isAtMember = (pod: Pod | undefined): pod is Pod => {
+    if (pod?.meta.namespace !== namespace) return false;
+    const found = memberOf(pod);
+    return member.kind === 'pod' || (found.kind === member.kind && found.set === member.set);
+  };
+  return pods.filter(isAtMember).sort(currentFirst);
+}
+
+/** Returns the current pod of each ordinal. Like the controller, skips pods whose names don't match the set. */
+export function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): Map<number, Pod> {
+  return currentPods(pods, ({ meta }) => parseOrdinal(set.meta.name, meta.name));
+}
+
+/** Returns the current pod of each node, from the pods of one DaemonSet. */
+export function podsByNode(pods: readonly Pod[]): Map<string, Pod> {
+  return currentPods(pods, ({ targetNode }) => targetNode);
+}
+
+/** Returns the current pod for each key. The order of the keys is arbitrary. */
+export function currentPods<K>(pods: readonly Pod[], keyOf: (pod: Pod) => K | undefined): Map<K, Pod> {
+  const found = new Map<K, Pod>();
+  for (const pod of pods) {
+    const key = keyOf(pod);
+    if (key === undefined) continue;
+    const other = found.get(key);
+    if (!other || currentFirst(pod, other) < 0) found.set(key, pod);
+  }
+  return found;
+}
+
+/** Sorts the pods of one member. Like the DaemonSet controller, prefers pods that aren't being deleted, then scheduled pods, then the oldest. */
+function currentFirst(a: Pod, b: Pod): number {
+  return (
+    Number(a.meta.deleting !== undefined) - Number(b.meta.deleting !== undefined) ||
+    Number(a.nodeName === undefined) - Number(b.nodeName === undefined) ||
+    a.meta.created - b.meta.created ||
+    compareNames(a.meta.name, b.meta.name)
+  );
+}
+
+/** Resolves with the pod that replaces `previous` at its member. Rejects when the signal aborts. */
+export async function successor(
+  store: StoreView & { readonly onDidChange: Event<unknown> },
+  previous: PodRef,
+  member: Member,
+  signal: AbortSignal,
+): Promise<Pod> {
+  // On a node, a terminating pod can also be a predecessor.
+  const isSuccessor = ({ meta }: Pod): boolean =>
+    meta.uid !== previous.uid && (member.kind !== 'node' || meta.deleting === undefined);
+  for (;;) {
+    signal.throwIfAborted();
+    const found = podsAt(store, previous.namespace, member).find(isSuccessor);
+    if (found) return found;
+    await next(store.onDidChange, signal);
+  }
+}

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
+import { newestWarnings } from '../../state/causes/warnings.ts';
 import { currentPods, memberOf, positionOf, type Member } from '../../state/members/member.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { podRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
@@ -228,7 +229,7 @@ function isEachNamed(of: OpenLog['of']): boolean {
 
 function whyEmpty({ kind, name }: SetRef, set: SetObject | undefined, { store }: Session): string {
   if (!set) return l10n.t("{0} {1} doesn't exist. Waiting for it…", kind, name);
-  const latest = [...store.warningsOf(set.meta.uid)].sort((a, b) => b.last - a.last)[0];
+  const [latest] = newestWarnings(store.warningsOf(set.meta.uid), 1);
   if (latest) return l10n.t('{0} {1} has no pods: {2}', kind, name, latest.message);
   return l10n.t('{0} {1} has no pods.', kind, name);
 }

@@ -1,7 +1,7 @@
 import { memberAt, podsAt } from '../../state/members/member.ts';
 import type { Phase, Tile, Timeline } from './map.ts';
 import { ZONE } from '../../state/objects/names.ts';
-import { podStateOnNode } from '../../state/rows/nodeRows.ts';
+import { podStateOnNode, compareOnNode } from '../../state/rows/nodeRows.ts';
 import type { DaemonSet, Node, Pod, StatefulSet } from '../../state/objects/objects.ts';
 import { podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import { explainPod, isProblem } from '../../state/causes/podReasons.ts';
@@ -54,8 +54,9 @@ export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile
     const facts = podStateOnNode(pod, sources.view.set(pod.meta.owner?.uid ?? ''), sources);
     if (facts.state === 'ready') continue;
     expectStateChange(facts, sources);
-    if (!isProblem(facts) || (worst && rank(worst.facts) <= rank(facts))) continue;
-    worst = { pod, facts };
+    if (!isProblem(facts)) continue;
+    if (!worst || (rank(facts) - rank(worst.facts) || compareOnNode(pod, worst.pod)) < 0)
+      worst = { pod, facts };
   }
   if (worst) {
     const { pod, facts } = worst;
@@ -124,5 +125,8 @@ export function timelines(set: StatefulSet, sources: RowSources, history: PodHis
 function orphan(set: StatefulSet, { ordinal }: OrdinalMember, sources: RowSources): Partial<OrdinalMember> {
   const { view, now } = sources;
   const [pod] = podsAt(view, set.meta.namespace, memberAt(set.kind, set.meta.name, ordinal));
-  return pod ? { pod, ...explainPod(pod, set.minReadySeconds, podSources(view), now) } : {};
+  if (!pod) return {};
+  const facts = explainPod(pod, set.minReadySeconds, podSources(view), now);
+  expectStateChange(facts, sources);
+  return { pod, ...facts };
 }

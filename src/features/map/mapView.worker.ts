@@ -38,8 +38,6 @@ export class MapView {
   /** When each node's tile becomes outdated, even if the cluster doesn't change (ms since 1970). For a set's map, the only key is ''. */
   readonly #until = new Map<string, number>();
   #isDirty = false;
-  /** The UID of the set in the last result. '' if there was none. */
-  #uid = '';
   #sent: Facts | undefined;
 
   constructor(query: MapQuery, sources: () => RowSources, history: PodHistory) {
@@ -51,16 +49,10 @@ export class MapView {
   }
 
   /** Marks what must be computed again after a change in the store. */
-  touch({ sets, nodes, pods, gone }: StoreChange): void {
-    const { set } = this.#query;
-    if (set) {
-      const uid = this.#set?.meta.uid ?? '';
-      this.#isDirty ||= uid !== this.#uid || sets.has(uid) || (set.kind === 'DaemonSet' && nodes.size > 0);
-      return;
-    }
-    for (const name of nodes) this.#dirty.add(name);
-    for (const { targetNode } of [...pods, ...gone])
-      if (targetNode !== undefined) this.#dirty.add(targetNode);
+  touch({ nodes }: StoreChange): void {
+    // A set's map also shows nodes, and pods that the set doesn't own yet.
+    if (this.#query.set) this.#isDirty = true;
+    else for (const name of nodes) this.#dirty.add(name);
   }
 
   content(): MapContent {
@@ -120,7 +112,6 @@ export class MapView {
 
   #setItems(sources: RowSources): Items {
     const set = this.#set;
-    this.#uid = set?.meta.uid ?? '';
     this.#until.delete('');
     if (!set) return NONE;
     return this.#timed('', sources, (timed) =>

@@ -31,10 +31,11 @@ export function explainPod(
       : { state: 'misscheduled', reasons: [...exclusions, ...facts.reasons] };
   }
   if (isOutage(exclusions)) {
-    // The status of a pod on a failed node may be stale.
+    // The status of a pod on a failed node may be stale. `settling` stays, because it schedules the next update of the row.
+    const settling = facts.reasons.filter(({ code }) => code === 'settling');
     return facts.state === 'failing' || facts.state === 'terminating'
       ? { state: facts.state, reasons: causes(pod, facts, sources) }
-      : { state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
+      : { state: 'notReady', reasons: [{ code: 'nodeNotReady' }, ...settling] };
   }
   const state = exclusions.length > 0 && facts.state !== 'terminating' ? 'misscheduled' : facts.state;
   return { state, reasons: [...exclusions, ...causes(pod, facts, sources)] };

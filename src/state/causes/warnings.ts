@@ -33,8 +33,11 @@ export function creationFailure(
   );
 }
 
+/** Times are rounded to seconds. In a tie, the name decides: it ends with the time of the first occurrence, which is usually the cause. */
 export function newestWarnings(warnings: readonly Warning[], limit: number): readonly Warning[] {
-  return [...warnings].sort((a, b) => b.last - a.last).slice(0, limit);
+  return [...warnings]
+    .sort((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? -1 : 1))
+    .slice(0, limit);
 }
 
 /** Returns whether the pod has been scheduled or become Ready since the warning. The Ready timestamp is rounded down to seconds. */

@@ -1,3 +1,4 @@
+import { compareNames } from '../objects/names.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { podsByNode } from './member.ts';
 import { isOutage, placementOn } from './placement.ts';
@@ -13,7 +14,7 @@ export interface NodeMember extends StateFacts {
 }
 
 export interface NodeMembers {
-  /** Sorted by state ({@link MEMBER_ORDER}), then in the order of the given nodes. */
+  /** Sorted by state ({@link MEMBER_ORDER}), then in the order of the given nodes. Other nodes follow by name. */
   readonly members: readonly NodeMember[];
   /** Number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
   readonly eligible: number | undefined;
@@ -58,7 +59,7 @@ export function nodeMembers(set: DaemonSet, sources: NodeMemberSources, now: num
     groups[found.state].push(found);
   }
   // Add the remaining pods. Their nodes were deleted or can't be listed.
-  for (const [node, pod] of byNode) {
+  for (const [node, pod] of [...byNode].sort(([a], [b]) => compareNames(a, b))) {
     const found = onNode(set, pod, [], sources, now);
     const gone = sources.nodes !== undefined && found.state !== 'terminating';
     const shown = gone ? { ...found, state: 'misscheduled' as const, reasons: [NODE_GONE] } : found;

@@ -2,7 +2,7 @@ import { memberOf } from '../members/member.ts';
 import { problemRow } from './childRows.ts';
 import { formatKey } from './keys.ts';
 import { compareNames } from '../objects/names.ts';
-import type { Node, Pod, SetObject } from '../objects/objects.ts';
+import type { Node, Pod, SetObject, Meta } from '../objects/objects.ts';
 import { placementOn } from '../members/placement.ts';
 import { isUpdated } from './memberRows.ts';
 import { explainPod, terminatingClaim } from '../causes/podReasons.ts';
@@ -42,18 +42,16 @@ function newNodeRow(node: Node, { view, unlisted }: RowSources): NodeRow {
   };
 }
 
-/** Returns the pods on a node, sorted by name. Pods of DaemonSets come first. */
 export function nodePodRows(node: string, sources: RowSources): readonly NodePodRow[] {
   const { view } = sources;
-  const pods = view.podsOn(node).map((pod) => ({ pod, set: view.set(pod.meta.owner?.uid ?? '') }));
-  const rank = ({ pod }: { pod: Pod }): number => (pod.meta.owner?.kind === 'DaemonSet' ? 0 : 1);
-  pods.sort(
-    (a, b) =>
-      rank(a) - rank(b) ||
-      compareNames(a.pod.meta.name, b.pod.meta.name) ||
-      compareNames(a.pod.meta.namespace, b.pod.meta.namespace),
-  );
-  return pods.map(({ pod, set }) => nodePodRow(pod, set, sources));
+  const pods = view.podsOn(node).toSorted(compareOnNode);
+  return pods.map((pod) => nodePodRow(pod, view.set(pod.meta.owner?.uid ?? ''), sources));
+}
+
+/** Sorts the pods on a node by name. Pods of DaemonSets come first. */
+export function compareOnNode({ meta: a }: Pod, { meta: b }: Pod): number {
+  const rank = ({ owner }: Meta): number => (owner?.kind === 'DaemonSet' ? 0 : 1);
+  return rank(a) - rank(b) || compareNames(a.name, b.name) || compareNames(a.namespace, b.namespace);
 }
 
 function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): NodePodRow {

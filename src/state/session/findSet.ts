@@ -15,7 +15,10 @@ export function allSets(session: Session): readonly SetRef[] {
   const sets = session.store.sets(session.namespaces).map((set) => setRef(set, session.store));
   const failure = setResources.map((name) => session.failure(name)).find(Boolean);
   if (sets.length === 0 && failure) throw new UserError(failure);
-  return sets.sort((a, b) => compareNames(a.namespace, b.namespace) || compareNames(a.name, b.name));
+  return sets.sort(
+    (a, b) =>
+      compareNames(a.namespace, b.namespace) || compareNames(a.name, b.name) || compareNames(b.kind, a.kind),
+  );
 }
 
 /**

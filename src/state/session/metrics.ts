@@ -1,5 +1,6 @@
 import { UserError } from '../../base/errors.ts';
 import { intern } from '../objects/intern.ts';
+import { compareNames } from '../objects/names.ts';
 import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
 import type { Amount, NearLimit, Usage } from '../objects/usage.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
@@ -171,7 +172,7 @@ function sum(amounts: readonly Amount[]): Amount {
   };
 }
 
-/** Returns the container with the highest usage relative to its limit. */
+/** Returns the container with the highest usage relative to its limit. In a tie, the first member by name wins. */
 function nearest(measured: readonly Measured[]): NearLimit | undefined {
   let near: NearLimit | undefined;
   let highest = NEAR;
@@ -179,6 +180,7 @@ function nearest(measured: readonly Measured[]): NearLimit | undefined {
     for (const resource of RESOURCES) {
       const { used, limit } = container[resource];
       if (limit === undefined || used / limit < highest) continue;
+      if (near && used / limit === highest && compareNames(member, near.member) > 0) continue;
       highest = used / limit;
       near = { resource, used: Math.round(used), limit: Math.round(limit), member };
     }

@@ -213,7 +213,7 @@ export class Session implements Disposable {
     const source: Source = { resource, namespace, watched, subscriptions, listed: false };
     subscriptions.add(
       watched.onPage((objects) => {
-        // Apply only the first list page by page. With later lists, a re-created pod would appear next to its predecessor.
+        // Apply only the first list page by page. With later lists, a DaemonSet's new pod would appear next to its predecessor.
         if (!source.listed) this.store.apply(key, resource, { type: 'page', objects });
       }),
     );

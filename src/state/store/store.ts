@@ -5,7 +5,7 @@ import type { Delta } from '../../kube/api/types.ts';
 import { isNodeReady } from '../members/podState.ts';
 import { claimBase, compareNames } from '../objects/names.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
-import type { SetKind } from '../objects/setKinds.ts';
+import { isSetKind, type SetKind } from '../objects/setKinds.ts';
 import type { StoreView } from '../rows/storeView.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
 import { isPlacementChanged, sameFacts, MutableStoreChange, type StoreChange } from './storeChange.ts';
@@ -75,8 +75,10 @@ export class Store implements StoreView, Disposable {
         break;
       }
     }
-    if (resource === 'nodes' && delta.type === 'replace' && !this.#nodesKnown) {
-      this.#nodesKnown = true;
+    if (resource === 'nodes' && delta.type === 'replace' && this.#nodesKnown === forgotten) {
+      this.#nodesKnown = !forgotten;
+      // These also depend on whether all nodes are known.
+      for (const name of this.#nodes.keys()) touched.nodes.add(name);
       for (const set of this.#sets.values()) this.#touch(set, touched);
     }
     // Objects of a stopped watch may still exist, so don't report them as deleted.
@@ -88,7 +90,6 @@ export class Store implements StoreView, Disposable {
   forget(source: string, resource: ResourceName): void {
     this.#apply(source, resource, { type: 'replace', objects: [] }, true);
     this.#bySource.delete(source);
-    if (resource === 'nodes') this.#nodesKnown = false;
   }
 
   /** Replaces a pod's warnings. They are fetched on demand rather than watched. */
@@ -213,13 +214,24 @@ export class Store implements StoreView, Disposable {
     if (old) {
       this.#touch(old, touched);
       this.#unlink(old);
+    } else {
+      // Names are unique, so an object with the same name has been deleted, even if its watch hasn't reported that.
+      const replaced = this.#withNameOf(object);
+      if (replaced) this.#remove(replaced.meta.uid, owned, touched);
     }
     this.#objects.set(uid, object);
     this.#link(object);
     this.#touch(object, touched);
-    this.#touchNodes(old, object, touched);
+    this.#touchDependents(old, object, touched);
     if (object.kind === 'Pod') touched.pods.push(object);
     if (old?.kind === 'Pod') touched.before.set(uid, old);
+  }
+
+  #withNameOf({ kind, meta: { namespace, name } }: WatchedObject): WatchedObject | undefined {
+    if (kind === 'Pod') return this.podNamed(namespace, name);
+    if (kind === 'Node') return this.node(name);
+    if (kind === 'PersistentVolumeClaim') return this.claim(namespace, name);
+    return kind === 'Event' ? undefined : this.setNamed(kind, namespace, name);
   }
 
   #removeOthers(objects: readonly WatchedObject[], owned: Set<string>, touched: MutableStoreChange): void {
@@ -233,7 +245,7 @@ export class Store implements StoreView, Disposable {
     const old = this.#objects.get(uid);
     if (!old) return;
     this.#touch(old, touched);
-    this.#touchNodes(old, undefined, touched);
+    this.#touchDependents(old, undefined, touched);
     this.#objects.delete(uid);
     this.#unlink(old);
     if (old.kind !== 'Pod') return;
@@ -284,19 +296,17 @@ export class Store implements StoreView, Disposable {
       case 'Pod':
         this.#podsByOwner.remove(object.meta.owner?.uid, object);
         this.#podsByNode.remove(object.targetNode, object);
-        if (this.podNamed(namespace, name) === object) this.#podsIn(namespace).delete(name);
+        this.#podsIn(namespace).delete(name);
         for (const claim of ownClaims(object)) this.#podsByClaim.remove(`${namespace}/${claim}`, object);
         break;
       case 'Node':
-        if (this.#nodes.get(name) === object) this.#nodes.delete(name);
+        this.#nodes.delete(name);
         this.#sortedNodes = undefined;
         break;
-      case 'PersistentVolumeClaim': {
-        const key = `${namespace}/${name}`;
-        if (this.#claims.get(key) === object) this.#claims.delete(key);
+      case 'PersistentVolumeClaim':
+        this.#claims.delete(`${namespace}/${name}`);
         this.#claimsByBase.remove(claimKey(object), object);
         break;
-      }
       case 'Event':
         this.#warnings.remove(object.involved.uid, object);
         break;
@@ -316,8 +326,7 @@ export class Store implements StoreView, Disposable {
 
   #unlinkSet(set: SetObject): void {
     this.#sets.delete(set.meta.uid);
-    // Keep the entry if it belongs to a new set with the same name.
-    if (this.#setsByName.get(nameKey(set))?.meta.uid === set.meta.uid) this.#setsByName.delete(nameKey(set));
+    this.#setsByName.delete(nameKey(set));
   }
 
   #eachClaimBase(set: StatefulSet, run: (key: string) => void): void {
@@ -335,7 +344,7 @@ export class Store implements StoreView, Disposable {
         break;
       case 'Pod':
         if (object.meta.owner) touched.sets.add(object.meta.owner.uid);
-        else if (object.targetNode !== undefined) touched.nodes.add(object.targetNode);
+        if (object.targetNode !== undefined) touched.nodes.add(object.targetNode);
         break;
       case 'Node':
         break;
@@ -353,20 +362,18 @@ export class Store implements StoreView, Disposable {
     }
   }
 
-  /** Adds the nodes that a change affects. If a node has changed, also adds the sets that depend on it. */
-  #touchNodes(
+  /** Adds the sets that depend on a changed node, or the nodes whose pods depend on the changed spec of a set. */
+  #touchDependents(
     before: WatchedObject | undefined,
     after: WatchedObject | undefined,
     touched: MutableStoreChange,
   ): void {
-    const { kind } = (after ?? before) as WatchedObject;
+    const { kind, meta } = (after ?? before) as WatchedObject;
     if (kind === 'Node') this.#touchNode(before as Node | undefined, after as Node | undefined, touched);
-    if (kind !== 'Pod') return;
-    const left = (before as Pod | undefined)?.targetNode;
-    const entered = (after as Pod | undefined)?.targetNode;
-    if (left === entered) return;
-    if (left !== undefined) touched.nodes.add(left);
-    if (entered !== undefined) touched.nodes.add(entered);
+    if (!isSetKind(kind)) return;
+    if ((before as SetObject | undefined)?.generation === (after as SetObject | undefined)?.generation)
+      return;
+    for (const pod of this.#podsByOwner.get(meta.uid)) this.#touch(pod, touched);
   }
 
   #touchNode(before: Node | undefined, after: Node | undefined, touched: MutableStoreChange): void {

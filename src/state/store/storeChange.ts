@@ -8,7 +8,7 @@ export interface StoreChange {
   readonly sets: ReadonlySet<string>;
   /** Namespaces whose rows may have changed because they contain an affected set or retained claim. */
   readonly namespaces: ReadonlySet<string>;
-  /** Names of nodes that have changed, or whose pods have changed. */
+  /** Names of nodes that have changed, or whose pods may look different. */
   readonly nodes: ReadonlySet<string>;
   readonly pods: readonly Pod[];
   /** The previous versions of changed pods, by UID. */

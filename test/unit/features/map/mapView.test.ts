@@ -113,7 +113,7 @@ describe('the map of all nodes', () => {
     assert.deepEqual(shown(map.change()?.tiles), ['-/n2: nodeNotReady, Node not ready · no pods']);
     const next = pod('db-1', db, { node: 'n2' });
     cluster.put('pods', next);
-    cluster.put('pods', pod('db-0', db, { uid: 'other' }));
+    cluster.put('pods', pod('db-2', db));
     assert.deepEqual(shown(map.change()?.tiles), [
       '-/n2: nodeNotReady, Node not ready · 1 pod',
       '-/n1: ready, Ready · 2 pods',
@@ -223,7 +223,12 @@ describe('the map of a StatefulSet', () => {
 
   test('follows a set that is re-created without deleting its pods', () => {
     const small = { ...db, replicas: 1 };
-    const options = { uid: 'survivor', created: 300, readyFor: 290 };
+    const options = {
+      uid: 'survivor',
+      created: 300,
+      readyFor: 290,
+      labels: { 'controller-revision-hash': 'db-5d8f' },
+    };
     const cluster = new Cluster({
       nodes: [node('n1')],
       statefulsets: [small],

@@ -72,6 +72,13 @@ describe('usage of pods', () => {
     assert.equal(usageOf(new Map(), pods), undefined);
   });
 
+  test('names the same pod in any order, if several are equally near their limit', async () => {
+    const pods = [pod('web-0', web, { resources }), pod('web-1', web, { resources })];
+    const measured = await metrics({ 'web-0': ['1m', '250Mi'], 'web-1': ['1m', '250Mi'] });
+    for (const order of [pods, pods.toReversed()])
+      assert.equal(usageOf(measured, order)?.near?.member, 'web-0');
+  });
+
   test('ignores metrics from before the pod was re-created', async () => {
     const measured = await metrics({ 'web-0': ['100m', '80Mi'] }, ago(90));
     assert.equal(usageOf(measured, [pod('web-0', web, { created: 60 })]), undefined);

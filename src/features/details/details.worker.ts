@@ -16,7 +16,17 @@ import type { RowSources } from '../../state/rows/storeView.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
-import { containerDetails, nodeDetails, dnsNames, eventDetails, podIps, volumeDetails, type ContainerDetails, type Details, type Part } from './details.ts';
+import {
+  containerDetails,
+  nodeDetails,
+  dnsNames,
+  eventDetails,
+  podIps,
+  volumeDetails,
+  type ContainerDetails,
+  type Details,
+  type Part,
+} from './details.ts';
 import { detailsRequests, type RowRef } from './protocol.ts';
 
 type Deps = Pick<Services, 'sessions' | 'rows' | 'clock'>;

@@ -15,7 +15,13 @@ import { objectLabel } from '../plan/objectLabel.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { replaceCommands, replacePermissions, replaceSet } from '../volumes/growVolumes.ui.ts';
 import { volumeRequests, type ReplacePlan } from '../volumes/protocol.ts';
-import { affectedPods, conflictLines, isScaleConflict, showFindings, throwIfFailed } from './applyOutcomes.ui.ts';
+import {
+  affectedPods,
+  conflictLines,
+  isScaleConflict,
+  showFindings,
+  throwIfFailed,
+} from './applyOutcomes.ui.ts';
 import { showDiff } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { applyRequests, type ApplyOutcome } from './protocol.ts';

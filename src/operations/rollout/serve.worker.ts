@@ -1,7 +1,7 @@
 import { blockedRollout } from '../../state/members/rollout.ts';
+import { setResources } from '../../state/objects/setKinds.ts';
 import { everyMemberRow } from '../../state/rows/memberRows.ts';
 import { ordinalMembersOf } from '../../state/rows/setRows.ts';
-import { setResources } from '../../state/session/findSet.ts';
 import { sameCluster } from '../../state/session/sameCluster.ts';
 import type { Services } from '../../state/session/services.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';

@@ -56,7 +56,12 @@ const nodes = [node('n1'), node('n2', { ready: false })];
 
 test('reports a Ready pod on a failed node as a problem, regardless of kind and taints', () => {
   const web = statefulSet({ spec: { replicas: 2 }, status: { readyReplicas: 2 } });
-  const pods = [pod('web-0', web), pod('web-1', web, { node: 'n2' }), pod('a', set), pod('b', set, { node: 'n2' })];
+  const pods = [
+    pod('web-0', web),
+    pod('web-1', web, { node: 'n2' }),
+    pod('a', set),
+    pod('b', set, { node: 'n2' }),
+  ];
   const sources = rowSources({ statefulsets: [web], daemonsets: [set], nodes, pods });
   for (const row of [setRow(web, sources), setRow(set, sources)]) {
     assert.match(present(row).description, /Node (n2 )?is not ready · 1\/2 ready/);

@@ -264,7 +264,7 @@ describe('large sets', () => {
     assert.deepEqual(words(childRows(rows[1]?.key ?? '', from)), ['n7 notReady']);
     assert.equal(childRows(rows[3]?.key ?? '', from).length, 500);
     assert.deepEqual(words(childRows(key(wide), from)), ['1 missing', '200 waiting']);
-    assert.equal(parentKey(`place/ctx/${big.meta.uid}/n7`, from), rows[1]?.key);
+    assert.equal(parentKey(`nodeMember/ctx/${big.meta.uid}/n7`, from), rows[1]?.key);
   });
 
   test('groups pods only if a set has more than 200', () => {

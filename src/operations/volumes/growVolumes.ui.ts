@@ -7,6 +7,7 @@ import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
 import type { Permission } from '../../kube/api/types.ts';
+import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { confirmChange, confirmName, type Change } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
@@ -47,18 +48,11 @@ export const growVolumes: MakeCommand = (deps) => ({
 
 /** Accepts the current size, because some claims may still be smaller. */
 function sizeProblem(size: string, current: string): string | undefined {
-  const wanted = bytesOf(size);
-  if (wanted === undefined) return vscode.l10n.t('Enter a size such as 20Gi.');
-  return wanted < (bytesOf(current) ?? 0)
+  const wanted = parseQuantity(size);
+  if (!wanted) return vscode.l10n.t('Enter a size such as 20Gi.');
+  return wanted < (parseQuantity(current) ?? 0n)
     ? vscode.l10n.t("Volumes can't shrink. Enter at least {0}.", current)
     : undefined;
-}
-
-function bytesOf(size: string): number | undefined {
-  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?)([KMGTPE]i|[kMGTPE])?$/.exec(size) ?? [];
-  if (amount === undefined) return undefined;
-  const power = unit === '' ? 0 : 'KMGTPE'.indexOf(unit.charAt(0).toUpperCase()) + 1;
-  return Math.round(Number(amount) * (unit.endsWith('i') ? 1024 : 1000) ** power);
 }
 
 interface Wanted {

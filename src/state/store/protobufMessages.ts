@@ -1,6 +1,6 @@
 import type { Message } from '../../kube/api/protobuf.ts';
 
-// The fields that src/state/objects/trim.ts uses. Field numbers: k8s.io/api/core/v1/generated.proto and
+// The fields that src/state/objects/trim.ts reads; a test compares the two. Field numbers: k8s.io/api/core/v1/generated.proto and
 // k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto
 
 const metadata: Message = {

@@ -1,5 +1,8 @@
+import type { CoreV1Event, V1Node, V1Pod, V1Service, V1StatefulSet } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { ContainerFacts } from '../../state/objects/objects.ts';
+import { time } from '../../state/objects/trimMeta.ts';
 import type { NodeRow, Row } from '../../state/rows/rows.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { trimPod, trimWarning } from '../../state/objects/trim.ts';
@@ -10,7 +13,9 @@ export interface Part<T> {
   readonly problem?: string;
 }
 
-type Resources = Readonly<Partial<Record<'requests' | 'limits', Readonly<Record<string, string>>>>>;
+type Resources = Readonly<
+  Partial<Record<'requests' | 'limits', Readonly<Record<string, string | undefined>>>>
+>;
 
 export interface ContainerDetails {
   readonly name: string;
@@ -70,50 +75,17 @@ export interface Details {
   readonly now: number;
 }
 
-interface RawVolume {
-  readonly name: string;
-  readonly [source: string]: unknown;
-}
+type PodOrSet = Json<V1Pod> & Json<V1StatefulSet>;
 
-interface RawContainer {
-  readonly name: string;
-  readonly image?: string;
-  readonly resources?: Resources;
-}
-
-interface RawClaim {
-  readonly metadata?: { readonly name?: string };
-  readonly spec?: { readonly storageClassName?: string; readonly resources?: Resources };
-}
-
-interface RawPodSpec {
-  readonly initContainers?: readonly RawContainer[];
-  readonly containers?: readonly RawContainer[];
-  readonly volumes?: readonly RawVolume[];
-  readonly subdomain?: string;
-  readonly hostname?: string;
-}
-
-interface RawObject {
-  readonly kind?: string;
-  readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
-  readonly spec?: RawPodSpec & {
-    readonly template?: RawObject;
-    readonly volumeClaimTemplates?: readonly RawClaim[];
-  };
-  readonly status?: { readonly podIPs?: readonly { readonly ip: string }[] };
-}
-
-export function podIps(raw: unknown): readonly string[] {
-  return (raw as RawObject).status?.podIPs?.map(({ ip }) => ip) ?? [];
+export function podIps(pod: Json<V1Pod>): readonly string[] {
+  return pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? [];
 }
 
 /** Returns the containers of a pod, or those of a set's pod template. Init containers come last. */
-export function containerDetails(raw: unknown): readonly ContainerDetails[] {
-  const object = raw as RawObject;
+export function containerDetails(object: PodOrSet): readonly ContainerDetails[] {
   const { containers = [], initContainers = [] } = podOf(object).spec ?? {};
-  const facts = object.kind === 'Pod' ? trimPod(raw).containers : [];
-  return [...containers, ...initContainers].map(({ name, image = '', resources }) => {
+  const facts = object.kind === 'Pod' ? trimPod(object).containers : [];
+  return [...containers, ...initContainers].map(({ name = '', image = '', resources }) => {
     const found = facts.find((one) => one.name === name);
     return { name, image, ...(resources ? { resources } : {}), ...(found ? { facts: found } : {}) };
   });
@@ -123,14 +95,13 @@ export function containerDetails(raw: unknown): readonly ContainerDetails[] {
  * Returns the volumes of a pod or set. Omits the claims of a pod because they have rows, and the service account token because every pod
  * has one.
  */
-export function volumeDetails(raw: unknown): readonly VolumeDetails[] {
-  const object = raw as RawObject;
+export function volumeDetails(object: PodOrSet): readonly VolumeDetails[] {
   const templates = (object.spec?.volumeClaimTemplates ?? []).map(({ metadata, spec }) => ({
     name: metadata?.name ?? '',
     source: 'volumeClaimTemplate',
     from: [spec?.resources?.requests?.['storage'], spec?.storageClassName].filter(Boolean).join(' · '),
   }));
-  const volumes = (podOf(object).spec?.volumes ?? []).flatMap(({ name, ...sources }) => {
+  const volumes = (podOf(object).spec?.volumes ?? []).flatMap(({ name = '', ...sources }) => {
     const [source = '', value] = Object.entries(sources)[0] ?? [];
     const hasRow = source === 'persistentVolumeClaim' && object.kind === 'Pod';
     if (hasRow || name.startsWith('kube-api-access-')) return [];
@@ -141,42 +112,28 @@ export function volumeDetails(raw: unknown): readonly VolumeDetails[] {
   return [...templates, ...volumes];
 }
 
-interface RawNode {
-  readonly metadata?: { readonly creationTimestamp?: string };
-  readonly status?: {
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly reason?: string;
-      readonly message?: string;
-      readonly lastTransitionTime?: string | null;
-    }[];
-  };
-}
-
 /** Returns a node's creation time and conditions. `Ready` comes first. Others, such as `DiskPressure`, are included only if true. */
-export function nodeDetails(raw: unknown): Pick<Details, 'created' | 'conditions'> {
-  const node = raw as RawNode;
+export function nodeDetails(node: Json<V1Node>): Pick<Details, 'created' | 'conditions'> {
   const all = node.status?.conditions ?? [];
   const conditions = [
     ...all.filter(({ type }) => type === 'Ready'),
     ...all.filter(({ type, status }) => type !== 'Ready' && status === 'True'),
-  ].map(({ type, status, reason = '', message = reason, lastTransitionTime }) => ({
+  ].map(({ type = '', status = '', reason = '', message = reason, lastTransitionTime }) => ({
     type,
     status,
     message,
-    ...(lastTransitionTime ? { since: Date.parse(lastTransitionTime) } : {}),
+    ...(lastTransitionTime ? { since: time(lastTransitionTime) } : {}),
   }));
   const created = node.metadata?.creationTimestamp;
-  return { conditions, ...(created ? { created: Date.parse(created) } : {}) };
+  return { conditions, ...(created ? { created: time(created) } : {}) };
 }
 
 /** Merges identical events, newest first. `uid` distinguishes the current object from its predecessors. */
-export function eventDetails(raws: readonly unknown[], uid = ''): readonly EventDetails[] {
+export function eventDetails(events: readonly Json<CoreV1Event>[], uid = ''): readonly EventDetails[] {
   const merged = new Map<string, EventDetails>();
-  for (const raw of raws) {
-    const { type = 'Normal' } = raw as { readonly type?: string };
-    const { reason, message, count, last, involved } = trimWarning(raw);
+  for (const event of events) {
+    const { type = 'Normal' } = event;
+    const { reason, message, count, last, involved } = trimWarning(event);
     // The kubelet uses the name of its node as the UID.
     const isCurrent = [uid, involved.name, ''].includes(involved.uid);
     const key = [type, reason, message, isCurrent].join('\0');
@@ -193,19 +150,11 @@ export function eventDetails(raws: readonly unknown[], uid = ''): readonly Event
   return [...merged.values()].sort((a, b) => b.last - a.last);
 }
 
-interface RawService {
-  readonly metadata?: { readonly name?: string; readonly namespace?: string };
-  readonly spec?: {
-    readonly clusterIP?: string;
-    readonly selector?: Readonly<Record<string, string>> | null;
-  };
-}
-
 /** Returns the DNS names of a pod, or those of a set's pods. */
-export function dnsNames(raw: unknown, services: readonly unknown[]): readonly string[] {
-  const { metadata, spec } = podOf(raw as RawObject);
+export function dnsNames(object: PodOrSet, services: readonly Json<V1Service>[]): readonly string[] {
+  const { metadata, spec } = podOf(object);
   const labels = metadata?.labels ?? {};
-  return (services as readonly RawService[])
+  return services
     .filter(({ spec: { selector } = {} }) => {
       const wanted = Object.entries(selector ?? {});
       return wanted.length > 0 && wanted.every(([key, value]) => labels[key] === value);
@@ -218,6 +167,6 @@ export function dnsNames(raw: unknown, services: readonly unknown[]): readonly s
     .sort((a, b) => b.split('.').length - a.split('.').length || compareNames(a, b));
 }
 
-function podOf(object: RawObject): RawObject {
+function podOf(object: PodOrSet): Json<V1Pod> {
   return object.spec?.template ?? object;
 }

@@ -1,17 +1,20 @@
+import type { KubernetesObject, V1ListMeta } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
 import { next } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
 import { delay } from '../../base/timers.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { listFirst, type Page, type RawObject } from '../../kube/api/list.ts';
 import { getObject } from '../../kube/api/objects.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { ZONE } from '../../state/objects/names.ts';
 import { setResources } from '../../state/objects/setKinds.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { formatKey, parseKey } from '../../state/rows/keys.ts';
-import type { NodeRow, Row } from '../../state/rows/rows.ts';
 import { childRows, rowOf } from '../../state/rows/rowTree.ts';
+import type { NodeRow, Row } from '../../state/rows/rows.ts';
 import type { RowSources } from '../../state/rows/storeView.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -146,14 +149,14 @@ function objectOf(row: Row | undefined): ObjectPath | undefined {
     case 'statefulset':
     case 'daemonset': {
       const { kind, namespace, name, uid } = row.set;
-      return { kind, namespace, name, uid, path: pathOf('apis/apps/v1', `${row.kind}s`, name, namespace) };
+      return { kind, namespace, name, uid, path: apiPath('apps/v1', `${row.kind}s`, row.set) };
     }
     case 'ordinal':
     case 'nodeMember':
     case 'nodePod': {
       if (!row.pod) return undefined;
       const { namespace, name, uid } = row.pod.ref;
-      return { kind: 'Pod', namespace, name, uid, path: pathOf('api/v1', 'pods', name, namespace) };
+      return { kind: 'Pod', namespace, name, uid, path: apiPath('v1', 'pods', row.pod.ref) };
     }
     case 'node':
       return {
@@ -161,16 +164,11 @@ function objectOf(row: Row | undefined): ObjectPath | undefined {
         namespace: 'default',
         name: row.name,
         uid: row.uid,
-        path: pathOf('api/v1', 'nodes', row.name),
+        path: apiPath('v1', 'nodes', { name: row.name }),
       };
     default:
       return undefined;
   }
-}
-
-function pathOf(api: string, plural: string, name: string, namespace?: string): string {
-  const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  return `/${api}${scope}/${plural}/${encodeURIComponent(name)}`;
 }
 
 async function readDetails(
@@ -182,17 +180,14 @@ async function readDetails(
   const object = objectOf(row);
   // If the pod is missing, the set's events explain why.
   const about = object ?? ('set' in row && row.set ? row.set : undefined);
-  const list = async (plural: string, fieldSelector?: string): Promise<Part<RawObject>> => {
-    const path = `/api/v1/namespaces/${encodeURIComponent(about?.namespace ?? '')}/${plural}`;
-    const trim = (raw: unknown): RawObject => raw as RawObject;
-    return part(plural, listFirst({ client, path, query: { fieldSelector }, trim, signal }, MAX_OBJECTS));
-  };
+  const { core } = await typedClients(client, { signal });
+  const page = { namespace: about?.namespace ?? '', limit: MAX_OBJECTS };
+  const fieldSelector = `involvedObject.kind=${about?.kind},involvedObject.name=${about?.name}`;
   const [raw, events, services] = await Promise.all([
-    object && getObject(client, object.path, signal),
-    about
-      ? list('events', `involvedObject.kind=${about.kind},involvedObject.name=${about.name}`)
-      : { items: [] },
-    object && object.kind !== 'Node' ? list('services') : { items: [] },
+    // Read raw JSON, because a volume can have a source that the library doesn't know.
+    object && getObject<Json<KubernetesObject>>(client, object.path, signal),
+    about ? part('events', core.listNamespacedEvent({ ...page, fieldSelector })) : { items: [] },
+    object && object.kind !== 'Node' ? part('services', core.listNamespacedService(page)) : { items: [] },
   ]);
   const node = nodeOf(row, sources);
   return {
@@ -209,7 +204,7 @@ async function readDetails(
 
 function objectDetails(
   row: Row,
-  raw: RawObject | undefined,
+  raw: Json<KubernetesObject> | undefined,
 ): Pick<Details, 'containers' | 'volumes' | 'ips' | 'created' | 'conditions'> {
   if (raw && row.kind !== 'node')
     return { containers: containerDetails(raw), volumes: volumeDetails(raw), ips: podIps(raw) };
@@ -229,10 +224,13 @@ function nodeOf(row: Row, sources: RowSources): NodeRow | undefined {
 }
 
 /** Returns the items. Sets `problem` if there are too many, or if the user lacks permission. */
-async function part<T>(plural: string, page: Promise<Page<T>>): Promise<Part<T>> {
+async function part<T>(
+  plural: string,
+  page: Promise<{ items: T[]; metadata?: V1ListMeta }>,
+): Promise<Part<T>> {
   try {
-    const { objects: items, complete } = await page;
-    if (complete) return { items };
+    const { items, metadata } = await page;
+    if (!metadata?._continue) return { items };
     return {
       items,
       problem: l10n.t(

@@ -1,7 +1,8 @@
+import type { V1Container, V1EnvVar, V1Secret, V1SecretKeySelector } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import type { RawObject } from '../../kube/api/list.ts';
-import { getObject, podPath } from '../../kube/api/objects.ts';
+import { readPod } from '../../kube/api/objects.ts';
+import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { readSet } from '../../operations/plan/sets.worker.ts';
 import { podName } from '../../state/objects/names.ts';
@@ -15,32 +16,6 @@ import type { Forwards } from './registry.worker.ts';
 
 /** The maximum size of a MongoDB replica set. */
 const MAX_MEMBERS = 50;
-
-interface KeyRef {
-  readonly name?: string;
-  readonly key: string;
-}
-
-interface RawVariable {
-  readonly name: string;
-  readonly value?: string;
-  readonly valueFrom?: { readonly secretKeyRef?: KeyRef; readonly configMapKeyRef?: KeyRef };
-}
-
-interface RawContainer {
-  readonly image?: string;
-  readonly env?: readonly RawVariable[];
-  readonly ports?: readonly { readonly containerPort: number; readonly name?: string }[];
-  readonly command?: readonly string[];
-  readonly args?: readonly string[];
-}
-
-interface RawStatefulSetSpec {
-  readonly serviceName?: string;
-  readonly replicas?: number;
-  readonly ordinals?: { readonly start?: number };
-  readonly template: { readonly spec: { readonly containers: readonly RawContainer[] } };
-}
 
 interface Deps {
   readonly sessions: Sessions;
@@ -64,9 +39,9 @@ export async function connectionString(
   const occupant = occupantAt(session, identity, session.client.clock.date());
   if (!occupant || occupant.is === 'absent')
     throw unavailable(occupant?.why ?? l10n.t('The pods are still loading.'));
-  const pod = await getObject(session.client, podPath({ namespace, name: occupant.name }), signal);
+  const pod = await readPod(session.client, { namespace, name: occupant.name }, signal);
   if (!pod) throw unavailable(l10n.t('Pod {0} no longer exists.', occupant.name));
-  const { containers = [] } = pod['spec'] as { containers?: readonly RawContainer[] };
+  const containers = pod.spec?.containers ?? [];
   const found = findContainer(containers, remotePort);
   if (!found) throw unknownProtocol(containers.map(({ image = '' }) => image).join(', '));
   const { protocol, env } = found;
@@ -87,8 +62,8 @@ export async function setConnectionString(
   const { client } = await sessions.of(set);
   const { namespace, name } = set;
   const { spec } = await readSet(client, set, signal);
-  const { serviceName = '', replicas = 1, ordinals, template } = spec as RawStatefulSetSpec;
-  const { containers } = template.spec;
+  const { serviceName = '', replicas = 1, ordinals, template } = spec ?? {};
+  const containers = (template?.spec?.containers ?? []) as readonly V1Container[];
   for (const { image = '', ports = [], env = [], command = [], args = [] } of containers) {
     const numbers = ports.map(({ containerPort }) => containerPort);
     const port = numbers.find((number) => protocolOf({ image, ports: numbers }, number));
@@ -124,8 +99,8 @@ async function assertNames(
   signal: AbortSignal,
 ): Promise<void> {
   if (replicas === 0) throw unavailable(l10n.t('{0} has no pods.', name));
-  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/services/${encodeURIComponent(serviceName)}`;
-  if (serviceName !== '' && (await getObject(client, path, signal))) return;
+  const { core } = await typedClients(client, { signal });
+  if (await ifExists(core.readNamespacedService({ namespace, name: serviceName }))) return;
   throw new UserError({
     code: 'not-found',
     message:
@@ -137,8 +112,8 @@ async function assertNames(
 }
 
 /** Returns the container that declares the port. Falls back to the first container with a known image. */
-function findContainer(containers: readonly RawContainer[], remotePort: number | string) {
-  const portOf = ({ ports = [] }: RawContainer): number | undefined =>
+function findContainer(containers: readonly V1Container[], remotePort: number | string) {
+  const portOf = ({ ports = [] }: V1Container): number | undefined =>
     ports.find(({ containerPort, name }) => containerPort === remotePort || name === remotePort)
       ?.containerPort;
   const named = containers.filter((container) => portOf(container) !== undefined);
@@ -154,20 +129,22 @@ function findContainer(containers: readonly RawContainer[], remotePort: number |
 /** Returns the variables' values. Also returns the names of any Secrets and ConfigMaps that couldn't be read. */
 async function values(
   from: { readonly client: Client; readonly namespace: string; readonly readSecrets: boolean },
-  variables: readonly RawVariable[],
+  variables: readonly V1EnvVar[],
   signal: AbortSignal,
 ): Promise<{ env: ReadonlyMap<string, string>; unread: readonly string[] }> {
   const { client, namespace, readSecrets } = from;
   const env = new Map<string, string>();
   const unread = new Set<string>();
-  const objects = new Map<string, Promise<RawObject | undefined>>();
-  const keyOf = async (plural: string, { name = '', key }: KeyRef): Promise<string | undefined> => {
-    const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/${plural}/${encodeURIComponent(name)}`;
-    let asked = objects.get(path);
-    if (!asked) objects.set(path, (asked = getObject(client, path, signal)));
-    const data = (await asked)?.['data'] as Readonly<Record<string, string>> | undefined;
-    const text = data?.[key];
-    return text === undefined || plural === 'configmaps' ? text : Buffer.from(text, 'base64').toString();
+  const { core } = await typedClients(client, { signal });
+  const objects = new Map<string, Promise<V1Secret | undefined>>();
+  const keyOf = async (
+    kind: 'Secret' | 'ConfigMap',
+    { name = '', key }: V1SecretKeySelector,
+  ): Promise<string | undefined> => {
+    const id = `${kind}/${name}`;
+    if (!objects.has(id)) objects.set(id, ifExists(core[`readNamespaced${kind}`]({ namespace, name })));
+    const text = (await objects.get(id))?.data?.[key];
+    return text === undefined || kind === 'ConfigMap' ? text : Buffer.from(text, 'base64').toString();
   };
   for (const { name, value, valueFrom } of variables) {
     const { secretKeyRef, configMapKeyRef } = valueFrom ?? {};
@@ -177,9 +154,9 @@ async function values(
     }
     try {
       const read = secretKeyRef
-        ? await keyOf('secrets', secretKeyRef)
+        ? await keyOf('Secret', secretKeyRef)
         : configMapKeyRef
-          ? await keyOf('configmaps', configMapKeyRef)
+          ? await keyOf('ConfigMap', configMapKeyRef)
           : value;
       if (read !== undefined) env.set(name, read);
     } catch (error) {

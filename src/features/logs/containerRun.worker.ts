@@ -1,7 +1,5 @@
-import type { V1ContainerStatus } from '@kubernetes/client-node/dist/gen/models/V1ContainerStatus.js';
-import type { V1PodStatus } from '@kubernetes/client-node/dist/gen/models/V1PodStatus.js';
+import type { V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import type { RawObject } from '../../kube/api/list.ts';
 
 /** One run of a container, which ends when the container exits or is restarted. */
 export interface ContainerRun {
@@ -23,8 +21,7 @@ export interface ContainerRun {
 }
 
 /** Returns the current run of a container. Without a name, uses the first container of the pod. */
-export function containerRun(pod: RawObject, name: string | undefined): ContainerRun {
-  const status = (pod['status'] ?? {}) as V1PodStatus;
+export function containerRun({ status = {} }: V1Pod, name: string | undefined): ContainerRun {
   const isLast = status.phase === 'Succeeded' || status.phase === 'Failed';
   const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
   const container = name === undefined ? all[0] : all.find((c) => c.name === name);

@@ -5,7 +5,8 @@ import { Backoff, delay, systemClock, type Clock } from '../../base/timers.ts';
 import { visible } from '../../base/visible.ts';
 import type { Query } from '../../kube/api/api.ts';
 import { LineSplitter } from '../../kube/api/lines.ts';
-import { getObject, podPath } from '../../kube/api/objects.ts';
+import { readPod } from '../../kube/api/objects.ts';
+import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
@@ -131,7 +132,7 @@ class LogFollower {
 
   /** Reads all available lines. Returns true if there will be no more. */
   async #next(): Promise<boolean> {
-    const pod = await getObject(this.#client, podPath(this.#pod), this.#signal);
+    const pod = await readPod(this.#client, this.#pod, this.#signal);
     if (pod?.metadata?.uid !== this.#pod.uid) throw podGone(this.#pod);
     const { previous, until } = this.#options.range ?? {};
     const run = containerRun(pod, this.#container);

@@ -2,7 +2,8 @@ import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.
 import * as l10n from '@vscode/l10n';
 import type { RawData, WebSocket } from 'ws';
 import { UserError } from '../../base/errors.ts';
-import { getObject, podPath } from '../../kube/api/objects.ts';
+import { readPod } from '../../kube/api/objects.ts';
+import { podPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { podGone } from '../logs/followLog.worker.ts';
@@ -52,7 +53,7 @@ export async function openShell(
   listener: ShellListener,
   signal?: AbortSignal,
 ): Promise<Shell> {
-  const live = await getObject(client, podPath(pod), signal);
+  const live = await readPod(client, pod, signal);
   if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
   const query = { container, stdin: true, stdout: true, stderr: false, tty: true, command: COMMAND };
   const socket = await client.connect(podPath(pod, 'exec'), query, PROTOCOLS, signal);

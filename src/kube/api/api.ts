@@ -4,6 +4,9 @@ import type { Message } from './protobuf.ts';
 import type { ResponseBuffer } from '../http/response.ts';
 import type { ServerClock } from '../http/serverClock.ts';
 
+export const MERGE_PATCH = 'application/merge-patch+json';
+export const STRATEGIC_MERGE_PATCH = 'application/strategic-merge-patch+json';
+
 export type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
 export interface ApiRequest {

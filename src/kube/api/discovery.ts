@@ -1,30 +1,25 @@
+import type { V1APIResourceList } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Client } from '../client.ts';
 import { ApiError } from '../http/serverErrors.ts';
-import type { ManifestObject } from './types.ts';
+import { apiPath, apiRoot, assertPathSegment } from './paths.ts';
+import type { Json, ManifestObject } from './types.ts';
 
 export interface Resource {
-  /** The path prefix: `/api/v1` or `/apis/<group>/<version>`. */
-  readonly root: string;
   /** The plural name, as used in API paths. */
   readonly name: string;
   readonly namespaced: boolean;
-}
-
-interface ResourceList {
-  readonly resources?: readonly {
-    readonly name: string;
-    readonly kind: string;
-    readonly namespaced: boolean;
-  }[];
 }
 
 /** How long (ms) a response is cached. A custom kind can be reinstalled with a different scope or plural name. */
 const CACHE_MS = 10_000;
 
 // Each client has its own cache, because API servers serve different resources.
-const cache = new WeakMap<Client, Map<string, { readonly list: ResourceList; readonly at: number }>>();
+const cache = new WeakMap<
+  Client,
+  Map<string, { readonly list: Json<V1APIResourceList>; readonly at: number }>
+>();
 
 /** Clears a server's cache. Call this when a CustomResourceDefinition has changed. */
 export function forgetResources(client: Client): void {
@@ -42,15 +37,15 @@ export async function resourceOf(
 ): Promise<Resource> {
   const { apiVersion, kind } = object;
   if (!/^([a-z0-9.-]+\/)?[a-z0-9]+$/.test(apiVersion)) throw unknownVersion(apiVersion);
-  const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
-  const lists = cache.get(client) ?? new Map<string, { list: ResourceList; at: number }>();
+  const root = apiRoot(apiVersion);
+  const lists = cache.get(client) ?? new Map<string, { list: Json<V1APIResourceList>; at: number }>();
   cache.set(client, lists);
   const last = lists.get(root);
   for (const kept of [last && performance.now() - last.at < CACHE_MS ? last.list : undefined, undefined]) {
     const list = kept ?? (await fetchResources(client, root, apiVersion, signal));
     if (!kept) lists.set(root, { list, at: performance.now() });
-    const found = list.resources?.find((r) => r.kind === kind && !r.name.includes('/'));
-    if (found) return { root, name: found.name, namespaced: found.namespaced };
+    const found = list.resources?.find((r) => r.kind === kind && !r.name?.includes('/'));
+    if (found) return { name: found.name ?? '', namespaced: found.namespaced === true };
     if (!kept) break;
   }
   throw new UserError({
@@ -74,19 +69,7 @@ export async function objectPath(
   const resource = await resourceOf(client, object, signal);
   for (const part of [object.name, object.namespace]) if (part !== undefined) assertPathSegment(part);
   const namespace = resource.namespaced ? (object.namespace ?? defaultNamespace) : undefined;
-  const folder = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-  return { path: `${resource.root}${folder}/${resource.name}/${encodeURIComponent(object.name)}`, namespace };
-}
-
-/** Validates a name with the same rules as `ValidatePathSegmentName` in k8s.io/apimachinery/pkg/api/validation/path. */
-function assertPathSegment(name: string): void {
-  if (name !== '' && name !== '.' && name !== '..' && !/[/%]/.test(name)) return;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t('Invalid name "{0}".', name),
-    remedy: l10n.t('A name can\'t be empty, "." or "..", and can\'t contain "/" or "%".'),
-    reason: 'BadName',
-  });
+  return { path: apiPath(object.apiVersion, resource.name, { namespace, name: object.name }), namespace };
 }
 
 async function fetchResources(
@@ -94,9 +77,9 @@ async function fetchResources(
   root: string,
   apiVersion: string,
   signal?: AbortSignal,
-): Promise<ResourceList> {
+): Promise<Json<V1APIResourceList>> {
   try {
-    return await client.json<ResourceList>({ path: root, ...(signal ? { signal } : {}) });
+    return await client.json<Json<V1APIResourceList>>({ path: root, ...(signal ? { signal } : {}) });
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) throw unknownVersion(apiVersion);
     throw error;

@@ -1,20 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Api, ApiRequest } from './api.ts';
 import { ResponseBuffer } from '../http/response.ts';
-
-export interface RawObject {
-  readonly apiVersion?: string;
-  readonly kind?: string;
-  readonly metadata?: {
-    readonly name?: string;
-    readonly namespace?: string;
-    readonly uid?: string;
-    readonly resourceVersion?: string;
-    readonly continue?: string;
-    readonly [field: string]: unknown;
-  };
-  readonly [field: string]: unknown;
-}
+import type { RawObject } from './types.ts';
 
 export interface ListOptions<T> extends Pick<
   ApiRequest,
@@ -93,7 +80,10 @@ async function trimAll<T>(items: Iterable<unknown>, trim: ListOptions<T>['trim']
   return objects;
 }
 
-type RawList = RawObject & { readonly items?: Iterable<unknown> | null };
+interface RawList {
+  readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
+  readonly items?: Iterable<unknown> | null;
+}
 
 /** Lists all objects. A watch can start from the returned version. */
 export async function listAll<T>(options: ListOptions<T>): Promise<Page<T>> {

@@ -1,90 +1,38 @@
-import { ApiError } from '../http/serverErrors.ts';
+import type { V1Pod } from '@kubernetes/client-node';
 import type { Api } from './api.ts';
-import type { RawObject } from './list.ts';
-import type { Permission } from './types.ts';
-
-/** Returns `/api/v1/namespaces/<ns>/pods/<name>`, optionally followed by a subresource such as `log`. */
-export function podPath(pod: { namespace: string; name: string }, subresource?: string): string {
-  const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/pods/${encodeURIComponent(pod.name)}`;
-  return subresource === undefined ? path : `${path}/${subresource}`;
-}
-
-export interface DeleteOptions {
-  readonly uid?: string;
-  readonly resourceVersion?: string;
-  readonly gracePeriodSeconds?: number;
-  readonly propagationPolicy?: 'Foreground' | 'Background' | 'Orphan';
-  readonly signal?: AbortSignal;
-}
-
-/**
- * Deletes the object at `path`. If `uid` is set and the object was replaced, rejects with `conflict`.
- * Returns the terminating object, or a Status if the object is already gone.
- */
-export async function deleteObject(
-  client: Api,
-  path: string,
-  options: DeleteOptions = {},
-): Promise<RawObject> {
-  const { uid, resourceVersion, gracePeriodSeconds, propagationPolicy, signal } = options;
-  return client.json<RawObject>({
-    method: 'DELETE',
-    path,
-    body: {
-      apiVersion: 'v1',
-      kind: 'DeleteOptions',
-      ...(uid === undefined ? {} : { preconditions: { uid, resourceVersion } }),
-      ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
-      ...(propagationPolicy === undefined ? {} : { propagationPolicy }),
-    },
-    ...(signal ? { signal } : {}),
-  });
-}
+import { ifExists, typedClients } from './typedClients.ts';
+import type { Permission, RawObject } from './types.ts';
 
 export const METADATA = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
 
-/** Returns the object at `path`, or undefined if it doesn't exist. */
-export async function getObject(
+/** Returns the object at `path` as raw JSON with all its fields, or undefined if it doesn't exist. */
+export function getObject<T = RawObject>(
   client: Api,
   path: string,
   signal?: AbortSignal,
-  timeout?: number,
   accept?: string,
-): Promise<RawObject | undefined> {
-  try {
-    return await client.json<RawObject>({
-      path,
-      ...(signal ? { signal } : {}),
-      ...(timeout === undefined ? {} : { timeout }),
-      ...(accept ? { accept } : {}),
-    });
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
-    throw error;
-  }
+): Promise<T | undefined> {
+  return ifExists(client.json<T>({ path, signal, accept }));
 }
 
-export interface AccessAnswer {
-  readonly allowed: boolean;
-  /** The authorizer's explanation, or '' */
-  readonly reason: string;
+/** Returns the pod with this name, or undefined if there is none. */
+export async function readPod(
+  client: Api,
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  signal?: AbortSignal,
+): Promise<V1Pod | undefined> {
+  const { core } = await typedClients(client, { signal });
+  return ifExists(core.readNamespacedPod({ namespace, name }));
 }
 
-/** Returns whether the user has a permission. Any user is allowed to make this check. */
+/** Returns whether the user has a permission, and the authorizer's explanation or ''. Any user is allowed to make this check. */
 export async function accessReview(
   client: Api,
-  question: Permission,
+  resourceAttributes: Permission,
   signal?: AbortSignal,
-): Promise<AccessAnswer> {
-  const review = await client.json<{ status?: { allowed?: boolean; reason?: string } }>({
-    method: 'POST',
-    path: '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
-    body: {
-      apiVersion: 'authorization.k8s.io/v1',
-      kind: 'SelfSubjectAccessReview',
-      spec: { resourceAttributes: question },
-    },
-    ...(signal ? { signal } : {}),
-  });
-  return { allowed: review.status?.allowed === true, reason: review.status?.reason ?? '' };
+): Promise<{ readonly allowed: boolean; readonly reason: string }> {
+  const { authorization } = await typedClients(client, { signal });
+  const body = { spec: { resourceAttributes } };
+  const { status } = await authorization.createSelfSubjectAccessReview({ body });
+  return { allowed: status?.allowed === true, reason: status?.reason ?? '' };
 }

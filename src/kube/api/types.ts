@@ -1,5 +1,18 @@
+import type { KubernetesObject } from '@kubernetes/client-node';
 import type { Event } from '../../base/emitter.ts';
 import type { ErrorData } from '../../base/errors.ts';
+
+/** A generated type in which every field can be missing. Times are strings, unless a generated client has read the object. */
+export type Json<T> = T extends Date
+  ? string | Date
+  : T extends readonly (infer E)[]
+    ? readonly Json<E>[]
+    : T extends object
+      ? { readonly [K in keyof T]?: Json<T[K]> }
+      : T;
+
+/** An object of any kind, as raw JSON. */
+export type RawObject = Json<KubernetesObject> & Readonly<Record<string, unknown>>;
 
 /** The state of a watch. The watched data is current only in the `live` state. */
 export type WatchState =

@@ -8,9 +8,9 @@ import type { Client } from '../client.ts';
 import { ApiError, fromStatus } from '../http/serverErrors.ts';
 import type { Query } from './api.ts';
 import { LineSplitter } from './lines.ts';
-import { listPages, type RawObject } from './list.ts';
+import { listPages } from './list.ts';
 import type { Message } from './protobuf.ts';
-import type { Delta, Watched, WatchState } from './types.ts';
+import type { Delta, RawObject, WatchState, Watched } from './types.ts';
 
 /** A permission counts as lost after this many consecutive denials. An API server denies all requests for a while during startup. */
 export const MAX_DENIALS = 4;

@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
-import type { RawObject } from '../../kube/api/list.ts';
 import { getObject } from '../../kube/api/objects.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
@@ -134,8 +134,8 @@ async function send(
   const { path, namespace } = await objectPath(client, object, defaultNamespace, signal);
   const before = await getObject(client, path, signal);
   if (dryRun && !before && namespace !== undefined && provided.hasNamespace(namespace)) {
-    const live = await getObject(client, `/api/v1/namespaces/${encodeURIComponent(namespace)}`, signal);
-    if (!live) return { outcome: { is: 'deferred' } };
+    const { core } = await typedClients(client, { signal });
+    if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { is: 'deferred' } };
   }
   const { body: after, warnings } = await client.request<RawObject>({
     method: 'PATCH',

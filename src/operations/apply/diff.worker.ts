@@ -1,8 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
-import type { RawObject } from '../../kube/api/list.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { attempt, type ApplyOptions, type Attempt } from './apply.worker.ts';

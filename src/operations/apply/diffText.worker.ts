@@ -1,5 +1,5 @@
 import { dump } from 'js-yaml';
-import type { RawObject } from '../../kube/api/list.ts';
+import type { RawObject } from '../../kube/api/types.ts';
 
 /** Masks a secret value. Within one comparison, equal values get the same mask. */
 export type Mask = (value: string, encoding: 'base64' | 'utf8') => string;

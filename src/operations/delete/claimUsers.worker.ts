@@ -1,21 +1,16 @@
+import type { V1OwnerReference, V1Pod } from '@kubernetes/client-node';
 import type { Api } from '../../kube/api/api.ts';
-import { ownersOf, type OwnerRef } from '../plan/claims.worker.ts';
-import { listAll, type ListOptions, type RawObject } from '../../kube/api/list.ts';
+import { listAll, type ListOptions } from '../../kube/api/list.ts';
+import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
 
 /** A pod that uses volume claims. */
 export interface ClaimUser {
   readonly name: string;
   readonly uid: string;
-  readonly owners: readonly OwnerRef[];
+  readonly owners: readonly V1OwnerReference[];
   /** The names of the claims. Never empty. */
   readonly claims: readonly string[];
-}
-
-interface Volume {
-  readonly name: string;
-  readonly persistentVolumeClaim?: { readonly claimName: string };
-  readonly ephemeral?: object;
 }
 
 const OWNER: Message = { 1: ['kind', 'string'], 4: ['uid', 'string'], 5: ['apiVersion', 'string'] };
@@ -41,15 +36,15 @@ export async function claimUsers(
   namespace: string,
   options: Pick<ListOptions<ClaimUser>, 'query' | 'signal'>,
 ): Promise<readonly ClaimUser[]> {
-  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`;
+  const path = apiPath('v1', 'pods', { namespace });
   return (await listAll({ ...options, client, path, protobuf: POD, trim })).objects;
 }
 
 function trim(raw: unknown): ClaimUser | undefined {
-  const pod = raw as RawObject & { readonly spec?: { readonly volumes?: readonly Volume[] } };
-  const { name = '', uid = '' } = pod.metadata ?? {};
+  const pod = raw as V1Pod;
+  const { name = '', uid = '', ownerReferences: owners = [] } = pod.metadata ?? {};
   const claims = (pod.spec?.volumes ?? []).flatMap((volume) =>
     volume.ephemeral ? `${name}-${volume.name}` : (volume.persistentVolumeClaim?.claimName ?? []),
   );
-  return claims.length === 0 ? undefined : { name, uid, owners: ownersOf(pod), claims };
+  return claims.length === 0 ? undefined : { name, uid, owners, claims };
 }

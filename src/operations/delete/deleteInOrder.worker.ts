@@ -1,16 +1,17 @@
+import type { V1DeleteOptions } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { delay, systemClock, type Clock } from '../../base/timers.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
-import type { RawObject } from '../../kube/api/list.ts';
-import { deleteObject, getObject, METADATA } from '../../kube/api/objects.ts';
+import { getObject, METADATA } from '../../kube/api/objects.ts';
+import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
-import { claimPath, claimsIn } from '../plan/claims.worker.ts';
+import { claimsIn } from '../plan/claims.worker.ts';
 import { claimUsers } from './claimUsers.worker.ts';
 import { isWorkload } from './deleteOrder.ts';
 import { Owners, type Doomed } from './findClaims.worker.ts';
-import { type Step, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
+import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
 import type { DeletePlan } from './protocol.ts';
 import { retainClaims } from './retainClaims.worker.ts';
 
@@ -112,7 +113,8 @@ async function stepsOf(
   const steps = new Map<string, Step>();
   for (const { uid, ...claim } of plan.claims) {
     const kind = 'PersistentVolumeClaim';
-    steps.set(uid, { what: `${kind} ${claim.name}`, path: claimPath(claim), uid, kind, ...claim });
+    const path = apiPath('v1', 'persistentvolumeclaims', claim);
+    steps.set(uid, { what: `${kind} ${claim.name}`, path, uid, kind, ...claim });
   }
   for (const { object, uid } of plan.objects) {
     if (uid === undefined) continue;
@@ -128,14 +130,16 @@ async function remove(
   client: Api,
   step: Step,
   signal: AbortSignal | undefined,
-): Promise<RawObject | undefined> {
+): Promise<Workload | undefined> {
+  const body: V1DeleteOptions = {
+    apiVersion: 'v1',
+    kind: 'DeleteOptions',
+    preconditions: { uid: step.uid },
+    // The object stays visible until its pods are gone.
+    propagationPolicy: isWorkload(step.kind) ? 'Foreground' : 'Background',
+  };
   try {
-    return await deleteObject(client, step.path, {
-      uid: step.uid,
-      // The object stays visible until its pods are gone.
-      propagationPolicy: isWorkload(step.kind) ? 'Foreground' : 'Background',
-      ...(signal ? { signal } : {}),
-    });
+    return await client.json<Workload>({ method: 'DELETE', path: step.path, body, signal });
   } catch (error) {
     if (!(error instanceof UserError) || !['not-found', 'conflict'].includes(error.code)) throw error;
     if (error.code === 'not-found') return undefined;
@@ -177,7 +181,7 @@ async function assertNoNewClaims(
 async function untilGone(
   client: Client,
   step: Step,
-  deleted: RawObject | undefined,
+  deleted: Workload | undefined,
   options: DeleteInOrderOptions,
   report: (message: string) => void,
 ): Promise<void> {
@@ -185,7 +189,7 @@ async function untilGone(
   const until = clock.now() + timeout;
   const selector = isWorkload(step.kind) ? selectorOf(deleted) : undefined;
   for (let wait = FIRST_WAIT; ; wait = Math.min(wait * 1.5, LONGEST_WAIT)) {
-    const live = await getObject(client, step.path, signal, undefined, METADATA);
+    const live = await getObject(client, step.path, signal, METADATA);
     const pods = await podsLeft(client, step, selector, signal);
     if (live?.metadata?.uid !== step.uid && pods === 0) return;
     report(left(step.what, pods));

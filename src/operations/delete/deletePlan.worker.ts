@@ -1,11 +1,13 @@
+import type { KubernetesObject, V1CustomResourceDefinition } from '@kubernetes/client-node';
 import { load, YAMLException } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
-import { listFirst, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
+import { listFirst, METADATA_LIST } from '../../kube/api/list.ts';
 import { getObject, METADATA } from '../../kube/api/objects.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { Json, ManifestObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import { ownersOf, takesClaims, templatesOf } from '../plan/claims.worker.ts';
+import { takesClaims, templatesOf } from '../plan/claims.worker.ts';
 import { deleteOrder } from './deleteOrder.ts';
 import { findClaims, isNamespace, type Doomed, type SetClaims } from './findClaims.worker.ts';
 import type { DeletePlan, PlannedClaim, PlannedObject } from './protocol.ts';
@@ -15,7 +17,7 @@ const MAX_RESOURCES = 1000;
 
 interface Found extends Doomed {
   /** The object in the cluster. Contains only metadata unless {@link isReadFully} returns true. */
-  readonly live: RawObject;
+  readonly live: Json<KubernetesObject>;
 }
 
 /** The custom resources that are deleted with their definition. */
@@ -111,8 +113,8 @@ async function liveObject(
   { kind, uid }: ManifestObject,
   path: string,
   signal: AbortSignal | undefined,
-): Promise<RawObject | undefined> {
-  const live = await getObject(client, path, signal, undefined, isReadFully(kind) ? undefined : METADATA);
+): Promise<Json<KubernetesObject> | undefined> {
+  const live = await getObject(client, path, signal, isReadFully(kind) ? undefined : METADATA);
   return uid === undefined || uid === live?.metadata?.uid ? live : undefined;
 }
 
@@ -136,9 +138,9 @@ function isReadFully(kind: string): boolean {
   return kind === 'StatefulSet' || kind === 'CustomResourceDefinition';
 }
 
-function parseObject(text: string): RawObject {
+function parseObject(text: string): Json<KubernetesObject> {
   try {
-    return (text.trim() === '' ? {} : load(text)) as RawObject;
+    return (text.trim() === '' ? {} : load(text)) as Json<KubernetesObject>;
   } catch (error) {
     if (error instanceof YAMLException) return {}; // An invalid manifest was never applied, so it left no claims.
     throw error;
@@ -159,7 +161,8 @@ function keptObjects(
   for (const object of found.values()) {
     if (!isData(object)) continue;
     kept.add(object.uid);
-    if (object.kind !== 'PersistentVolumeClaim') for (const { uid } of ownersOf(object.live)) kept.add(uid);
+    if (object.kind !== 'PersistentVolumeClaim')
+      for (const { uid = '' } of object.live.metadata?.ownerReferences ?? []) kept.add(uid);
   }
   for (const [uid, own] of resources) {
     if (!own.complete || own.found.some((one) => !found.has(one.uid) || kept.has(one.uid))) kept.add(uid);
@@ -186,14 +189,10 @@ function othersOf(
 
 async function resourcesOf(
   client: Client,
-  definition: RawObject,
+  definition: Json<KubernetesObject>,
   signal: AbortSignal | undefined,
 ): Promise<Resources> {
-  const { group, names, versions } = definition.spec as {
-    readonly group: string;
-    readonly names: { readonly plural: string; readonly kind: string };
-    readonly versions: readonly { readonly name: string; readonly served: boolean }[];
-  };
+  const { group, names, versions } = (definition as V1CustomResourceDefinition).spec;
   const version = versions.find(({ served }) => served);
   if (!version) return { found: [], complete: false };
   const apiVersion = `${group}/${version.name}`;
@@ -201,13 +200,13 @@ async function resourcesOf(
     const { objects, complete } = await listFirst<Doomed>(
       {
         client,
-        path: `/apis/${apiVersion}/${names.plural}`,
+        path: apiPath(apiVersion, names.plural),
         accept: METADATA_LIST,
         trim: (raw) => {
-          const { namespace, name = '', uid = '' } = (raw as RawObject).metadata ?? {};
+          const { namespace, name = '', uid = '' } = (raw as Json<KubernetesObject>).metadata ?? {};
           return { apiVersion, kind: names.kind, namespace, name, uid };
         },
-        ...(signal ? { signal } : {}),
+        signal,
       },
       MAX_RESOURCES,
     );

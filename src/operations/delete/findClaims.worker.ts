@@ -1,14 +1,10 @@
+import type { KubernetesObject, V1OwnerReference } from '@kubernetes/client-node';
 import { UserError } from '../../base/errors.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
-import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
+import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
+import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
-import {
-  claimsIn,
-  isTemplateClaim,
-  ownersOf,
-  type OwnedClaim,
-  type OwnerRef,
-} from '../plan/claims.worker.ts';
+import { claimsIn, isTemplateClaim, type OwnedClaim } from '../plan/claims.worker.ts';
 import type { PlannedClaim } from './protocol.ts';
 
 export interface Doomed {
@@ -101,7 +97,7 @@ async function listed(
 export class Owners {
   readonly #search: Omit<Search, 'sets'>;
   readonly #namespace: string;
-  readonly #lists = new Map<string, Promise<ReadonlyMap<string, readonly OwnerRef[]>>>();
+  readonly #lists = new Map<string, Promise<ReadonlyMap<string, readonly V1OwnerReference[]>>>();
 
   constructor(search: Omit<Search, 'sets'>, namespace: string) {
     this.#search = search;
@@ -112,7 +108,7 @@ export class Owners {
    * Finds an object's direct and indirect owners, and returns those that will be deleted.
    * Returns an empty list if any owner remains, because the object then survives.
    */
-  async doomed(refs: readonly OwnerRef[], depth = 8): Promise<readonly Doomed[]> {
+  async doomed(refs: readonly V1OwnerReference[], depth = 8): Promise<readonly Doomed[]> {
     const causes: Doomed[] = [];
     for (const ref of refs) {
       const owner = this.#search.doomed.get(ref.uid);
@@ -123,25 +119,26 @@ export class Owners {
     return causes;
   }
 
-  async #ownersOf(ref: OwnerRef): Promise<readonly OwnerRef[]> {
+  async #ownersOf(ref: V1OwnerReference): Promise<readonly V1OwnerReference[]> {
     const kind = `${ref.apiVersion} ${ref.kind}`;
     const list = this.#lists.get(kind) ?? this.#list(ref);
     this.#lists.set(kind, list);
     return (await list).get(ref.uid) ?? [];
   }
 
-  async #list(kind: OwnerRef): Promise<ReadonlyMap<string, readonly OwnerRef[]>> {
+  async #list(kind: V1OwnerReference): Promise<ReadonlyMap<string, readonly V1OwnerReference[]>> {
     const { client, signal } = this.#search;
     try {
-      const { root, name, namespaced } = await resourceOf(client, kind, signal);
-      const { objects } = await listAll<readonly [string, readonly OwnerRef[]]>({
+      const { name, namespaced } = await resourceOf(client, kind, signal);
+      const { objects } = await listAll<readonly [string, readonly V1OwnerReference[]]>({
         client,
-        path: namespaced
-          ? `${root}/namespaces/${encodeURIComponent(this.#namespace)}/${name}`
-          : `${root}/${name}`,
+        path: apiPath(kind.apiVersion, name, namespaced ? { namespace: this.#namespace } : {}),
         accept: METADATA_LIST,
-        trim: (raw) => [(raw as RawObject).metadata?.uid ?? '', ownersOf(raw as RawObject)],
-        ...(signal ? { signal } : {}),
+        trim: (raw) => {
+          const { uid = '', ownerReferences = [] } = (raw as KubernetesObject).metadata ?? {};
+          return [uid, ownerReferences];
+        },
+        signal,
       });
       return new Map(objects);
     } catch (error) {

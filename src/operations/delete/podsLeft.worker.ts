@@ -1,8 +1,11 @@
+import type { V1LabelSelector, V1Namespace, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { ownersOf } from '../plan/claims.worker.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
+import { isOwnedBy } from '../plan/claims.worker.ts';
 import type { Client } from '../../kube/client.ts';
-import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
+import { METADATA_LIST } from '../../kube/api/list.ts';
 import { getObject, METADATA } from '../../kube/api/objects.ts';
 
 export interface Step {
@@ -15,16 +18,19 @@ export interface Step {
   readonly name: string;
 }
 
+export interface Workload {
+  readonly spec?: { readonly selector?: V1LabelSelector | Record<string, string> };
+}
+
 /** Returns a workload's pod selector as a query value, or undefined if the workload has no selector. */
-export function selectorOf(workload: RawObject | undefined): string | undefined {
-  const spec = workload?.spec as { readonly selector?: Selector | Record<string, string> } | undefined;
-  const selector = spec?.selector;
+export function selectorOf(workload: Workload | undefined): string | undefined {
+  const selector = workload?.spec?.selector;
   if (!selector) return undefined;
   // A ReplicationController's selector is a plain map of labels.
   const structured = 'matchLabels' in selector || 'matchExpressions' in selector;
   const { matchLabels = {}, matchExpressions = [] } = (
     structured ? selector : { matchLabels: selector }
-  ) as Selector;
+  ) as V1LabelSelector;
   return [
     ...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`),
     ...matchExpressions.map(({ key, operator, values = [] }) => {
@@ -33,15 +39,6 @@ export function selectorOf(workload: RawObject | undefined): string | undefined 
       return `${key} ${operator === 'In' ? 'in' : 'notin'} (${values.join(',')})`;
     }),
   ].join(',');
-}
-
-interface Selector {
-  readonly matchLabels?: Readonly<Record<string, string>>;
-  readonly matchExpressions?: readonly {
-    readonly key: string;
-    readonly operator: string;
-    readonly values?: readonly string[];
-  }[];
 }
 
 /** Counts the pods that a workload still owns. Fetches only the metadata of the pods that match the selector. */
@@ -57,21 +54,16 @@ export async function podsLeft(
 
 async function ownedPods(
   client: Client,
-  step: Step,
-  selector: string,
+  { namespace = '', uid }: Step,
+  labelSelector: string,
   signal?: AbortSignal,
   accept?: string,
-): Promise<readonly RawObject[]> {
-  const { objects } = await listAll<RawObject>({
-    client,
-    path: `/api/v1/namespaces/${encodeURIComponent(step.namespace ?? '')}/pods`,
-    query: { labelSelector: selector },
-    trim: (raw) =>
-      ownersOf(raw as RawObject).some(({ uid }) => uid === step.uid) ? (raw as RawObject) : undefined,
-    ...(accept ? { accept } : {}),
-    ...(signal ? { signal } : {}),
-  });
-  return objects;
+): Promise<readonly V1Pod[]> {
+  const { core } = await typedClients(client, { signal, accept });
+  return allItems(
+    (page) => core.listNamespacedPod({ namespace, labelSelector, ...page }),
+    (pod) => isOwnedBy(pod, uid),
+  );
 }
 
 /** Returns the error for an object that wasn't deleted in time. The message says what blocks the deletion. */
@@ -82,23 +74,18 @@ export async function deletionTimeout(
   ms: number,
 ): Promise<UserError> {
   const accept = step.kind === 'Namespace' ? undefined : METADATA;
-  const live = await getObject(client, step.path, undefined, undefined, accept);
+  const live = await getObject<Json<V1Namespace>>(client, step.path, undefined, accept);
   const pods = selector === undefined ? [] : await ownedPods(client, step, selector);
-  const conditions = (live?.status as { conditions?: readonly { status: string; message?: string }[] })
-    ?.conditions;
   const blocks = [
-    ...pods.map((pod) => {
-      const { name = '' } = pod.metadata ?? {};
-      const finalizers = finalizersOf(pod);
-      const node = (pod.spec as { readonly nodeName?: string } | undefined)?.nodeName;
-      return finalizers.length > 0
+    ...pods.map(({ metadata: { name = '', finalizers = [] } = {}, spec }) =>
+      finalizers.length > 0
         ? l10n.t('pod {0} (finalizers {1})', name, finalizers.join(', '))
-        : l10n.t('pod {0} on node {1}', name, node ?? '—');
-    }),
-    ...finalizersOf(live)
+        : l10n.t('pod {0} on node {1}', name, spec?.nodeName ?? '—'),
+    ),
+    ...(live?.metadata?.finalizers ?? [])
       .filter((f) => f !== 'foregroundDeletion')
       .map((f) => l10n.t('finalizer {0}', f)),
-    ...(step.kind === 'Namespace' ? (conditions ?? []) : [])
+    ...(step.kind === 'Namespace' ? (live?.status?.conditions ?? []) : [])
       .filter((c) => c.status === 'True' && c.message)
       .map((c) => c.message ?? ''),
   ];
@@ -114,8 +101,4 @@ export async function deletionTimeout(
       'It remains marked for deletion. Fix the cause (for example a node that is down or a missing controller), then run the command again.',
     ),
   });
-}
-
-function finalizersOf(object: RawObject | undefined): readonly string[] {
-  return (object?.metadata?.finalizers ?? []) as readonly string[];
 }

@@ -1,8 +1,11 @@
+import type { V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { delay, type Clock } from '../../base/timers.ts';
+import { MERGE_PATCH, STRATEGIC_MERGE_PATCH } from '../../kube/api/api.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import {
-  claimPath,
   claimsIn,
   isTemplateClaim,
   takesClaims,
@@ -10,7 +13,6 @@ import {
   type OwnedClaim,
 } from '../plan/claims.worker.ts';
 import type { Client } from '../../kube/client.ts';
-import type { RawObject } from '../../kube/api/list.ts';
 import type { Step } from './podsLeft.worker.ts';
 import { getObject } from '../../kube/api/objects.ts';
 
@@ -33,34 +35,30 @@ interface Options {
  */
 export async function retainClaims(client: Client, step: Step, options: Options): Promise<void> {
   const { signal } = options;
-  const set = await getObject(client, step.path, signal);
+  const set = await getObject<Json<V1StatefulSet>>(client, step.path, signal);
   // If the set is gone or was replaced, the deletion step reports that.
   if (set?.metadata?.uid !== step.uid) return;
   const owned = await ownedClaims(client, set, signal);
   if (owned.length === 0 && !takesClaims(set)) return;
+  // Use the path, because a custom resource can also be a StatefulSet.
   await client.json({
     method: 'PATCH',
     path: step.path,
-    contentType: 'application/merge-patch+json',
+    contentType: MERGE_PATCH,
     body: {
       metadata: { uid: step.uid },
       spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' } },
     },
-    ...(signal ? { signal } : {}),
+    signal,
   });
   await untilObserved(client, step, options);
-  for (const claim of await ownedClaims(client, set, signal)) {
-    await client.json({
-      method: 'PATCH',
-      path: claimPath(claim),
-      contentType: 'application/strategic-merge-patch+json',
-      body: {
-        metadata: {
-          uid: claim.uid,
-          ownerReferences: claim.owners.map(({ uid }) => ({ $patch: 'delete', uid })),
-        },
-      },
-      ...(signal ? { signal } : {}),
+  const { core } = await typedClients(client, { signal, contentType: STRATEGIC_MERGE_PATCH });
+  for (const { namespace, name, uid, owners } of await ownedClaims(client, set, signal)) {
+    const ownerReferences = owners.map((owner) => ({ $patch: 'delete', uid: owner.uid }));
+    await core.patchNamespacedPersistentVolumeClaim({
+      namespace,
+      name,
+      body: { metadata: { uid, ownerReferences } },
     });
   }
 }
@@ -68,7 +66,7 @@ export async function retainClaims(client: Client, step: Step, options: Options)
 /** Returns the claims that would be deleted with the set. In the result, `owners` lists only the set and its pods. */
 async function ownedClaims(
   client: Client,
-  set: RawObject,
+  set: Json<V1StatefulSet>,
   signal: AbortSignal | undefined,
 ): Promise<readonly OwnedClaim[]> {
   const { name = '', namespace = '', uid } = set.metadata ?? {};
@@ -83,9 +81,8 @@ async function ownedClaims(
 async function untilObserved(client: Client, step: Step, { clock, signal }: Options): Promise<void> {
   const until = clock.now() + TIMEOUT;
   for (;;) {
-    const set = await getObject(client, step.path, signal);
-    const status = set?.status as { readonly observedGeneration?: number } | undefined;
-    if (!set || (status?.observedGeneration ?? 0) >= Number(set.metadata?.['generation'])) return;
+    const set = await getObject<Json<V1StatefulSet>>(client, step.path, signal);
+    if (!set || (set.status?.observedGeneration ?? 0) >= Number(set.metadata?.generation)) return;
     if (clock.now() >= until) {
       throw new UserError({
         code: 'timeout',

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { dryRun, type Api } from '../../kube/api/api.ts';
-import { listAll, type RawObject } from '../../kube/api/list.ts';
-import { getObject, podPath } from '../../kube/api/objects.ts';
+import { dryRun, STRATEGIC_MERGE_PATCH, type Api } from '../../kube/api/api.ts';
+import { readPod } from '../../kube/api/objects.ts';
+import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
@@ -16,8 +16,6 @@ import type { Services } from '../../state/session/services.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';
 import { nodeRequests } from './protocol.ts';
 
-const nodePath = (name: string): string => `/api/v1/nodes/${encodeURIComponent(name)}`;
-
 /**
  * Changes whether new pods can be scheduled on a node, as `kubectl cordon` and `uncordon` do.
  * @throws UserError (`conflict`) if the node was replaced or deleted
@@ -28,27 +26,22 @@ export async function cordon(
   unschedulable: boolean,
   signal?: AbortSignal,
 ): Promise<void> {
-  const path = nodePath(name);
-  assertSame(await getObject(client, path, signal), { kind: 'Node', name, uid });
-  await client.json({
-    method: 'PATCH',
-    path,
-    contentType: 'application/strategic-merge-patch+json',
-    body: { metadata: { uid }, spec: { unschedulable: unschedulable || null } },
-    ...(signal ? { signal } : {}),
-  });
+  const { core } = await typedClients(client, { signal, contentType: STRATEGIC_MERGE_PATCH });
+  assertSame(await ifExists(core.readNode({ name })), { kind: 'Node', name, uid });
+  await core.patchNode({ name, body: { metadata: { uid }, spec: { unschedulable: unschedulable || null } } });
 }
 
 /** Returns the state of the node that a pod runs on. @throws UserError (`conflict`) if the pod was replaced or deleted */
 export async function nodeOfPod(client: Api, pod: PodRef, signal?: AbortSignal): Promise<PodNode> {
-  const raw = await getObject(client, podPath(pod), signal);
-  if (raw?.metadata?.uid !== pod.uid) {
+  const live = await readPod(client, pod, signal);
+  if (live?.metadata?.uid !== pod.uid) {
     throw new UserError({ code: 'conflict', message: l10n.t('Pod {0} no longer exists.', pod.name) });
   }
-  const { nodeName: name } = trimPod(raw);
+  const { nodeName: name } = trimPod(live);
   if (name === undefined) return { is: 'none' };
+  const { core } = await typedClients(client, { signal });
   try {
-    const node = await getObject(client, nodePath(name), signal);
+    const node = await ifExists(core.readNode({ name }));
     return { name, is: !node ? 'gone' : isNodeReady(trimNode(node)) ? 'ready' : 'notReady' };
   } catch (error) {
     if (error instanceof UserError && error.code === 'forbidden') return { name, is: 'unknown' };
@@ -65,17 +58,12 @@ export async function drainPreview(
   { name }: NodeRef,
   signal?: AbortSignal,
 ): Promise<readonly Eviction[]> {
-  const { objects } = await listAll<RawObject>({
-    client,
-    path: '/api/v1/pods',
-    query: { fieldSelector: `spec.nodeName=${name},status.phase!=Succeeded,status.phase!=Failed` },
-    trim: (object) => object as RawObject,
-    ...(signal ? { signal } : {}),
-  });
-  const pods = objects.filter(({ metadata }) => {
-    const annotations = (metadata?.['annotations'] ?? {}) as Readonly<Record<string, string>>;
-    return annotations['kubernetes.io/config.mirror'] === undefined;
-  });
+  const { core } = await typedClients(client, { signal });
+  const fieldSelector = `spec.nodeName=${name},status.phase!=Succeeded,status.phase!=Failed`;
+  const pods = await allItems(
+    (page) => core.listPodForAllNamespaces({ fieldSelector, ...page }),
+    ({ metadata }) => metadata?.annotations?.['kubernetes.io/config.mirror'] === undefined,
+  );
   const evicted = pods.map(trimPod).filter(({ meta }) => meta.owner?.kind !== 'DaemonSet');
   const remainders = new Map<string | undefined, Promise<Eviction['remaining']>>();
   for (const pod of evicted) {
@@ -121,19 +109,17 @@ async function overBudget(
   ready: readonly Pod[],
   signal?: AbortSignal,
 ): Promise<ReadonlyMap<string, Problem>> {
-  const list = async (api: string, plural: string, query = {}): Promise<readonly RawObject[]> => {
-    const path = `/${api}/namespaces/${encodeURIComponent(namespace)}/${plural}`;
-    const trim = (object: unknown): RawObject => object as RawObject;
-    return (await listAll({ client, path, query, trim, ...(signal ? { signal } : {}) })).objects;
-  };
+  const { core, policy } = await typedClients(client, { signal });
   const problems = new Map<string, Problem>();
   try {
-    for (const budget of await list('apis/policy/v1', 'poddisruptionbudgets')) {
-      const { selector } = budget['spec'] as { readonly selector?: object };
-      const { disruptionsAllowed: allowed } = budget['status'] as { readonly disruptionsAllowed: number };
-      if (!selector || allowed === 0 || allowed >= ready.length) continue;
+    const budgets = await allItems((page) =>
+      policy.listNamespacedPodDisruptionBudget({ namespace, ...page }),
+    );
+    for (const budget of budgets) {
+      const allowed = budget.status?.disruptionsAllowed ?? 0;
+      if (!budget.spec?.selector || allowed === 0 || allowed >= ready.length) continue;
       const query = { labelSelector: selectorOf(budget), fieldSelector: `spec.nodeName=${node}` };
-      const selected = await list('api/v1', 'pods', query);
+      const selected = await allItems((page) => core.listNamespacedPod({ namespace, ...query, ...page }));
       const pods = ready.filter(({ meta }) => selected.some(({ metadata }) => metadata?.uid === meta.uid));
       const blocked = l10n.t(
         'The disruption budget {0} allows evicting only {1} of its {2} pods on this node.',
@@ -162,13 +148,10 @@ async function evictionProblem(
   { meta: { namespace, name } }: Pod,
   signal?: AbortSignal,
 ): Promise<Problem | undefined> {
+  const { core } = await typedClients(dryRun(client), { signal });
   try {
-    await dryRun(client).json({
-      method: 'POST',
-      path: podPath({ namespace, name }, 'eviction'),
-      body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } },
-      ...(signal ? { signal } : {}),
-    });
+    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } };
+    await core.createNamespacedPodEviction({ namespace, name, body });
     return undefined;
   } catch (error) {
     if (isDenied(error)) return { unchecked: true };
@@ -189,11 +172,11 @@ async function remainingPods(
 ): Promise<Eviction['remaining']> {
   const { owner, namespace } = meta;
   if (owner?.kind !== 'StatefulSet') return undefined;
-  const path = `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets/${encodeURIComponent(owner.name)}`;
-  const set = await getObject(client, path, signal);
+  const { apps } = await typedClients(client, { signal });
+  const set = await ifExists(apps.readNamespacedStatefulSet({ namespace, name: owner.name }));
   if (set?.metadata?.uid !== owner.uid) return undefined;
-  const { replicas = 1 } = set['spec'] as { readonly replicas?: number };
-  const { readyReplicas = 0 } = (set['status'] ?? {}) as { readonly readyReplicas?: number };
+  const { replicas = 1 } = set.spec ?? {};
+  const { readyReplicas = 0 } = set.status ?? {};
   const leaving = evicted.filter((pod) => pod.meta.owner?.uid === owner.uid && isReady(pod));
   return { ready: Math.max(0, readyReplicas - leaving.length), replicas };
 }

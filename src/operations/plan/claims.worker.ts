@@ -1,19 +1,12 @@
-import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
+import type { KubernetesObject, V1OwnerReference, V1StatefulSet } from '@kubernetes/client-node';
+import { METADATA_LIST } from '../../kube/api/list.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { ClaimRef } from './protocol.ts';
 
-export interface OwnerRef {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly uid: string;
-}
-
 export interface OwnedClaim extends ClaimRef {
-  readonly owners: readonly OwnerRef[];
-}
-
-export function claimPath({ namespace, name }: Pick<ClaimRef, 'namespace' | 'name'>): string {
-  return `${collection(namespace)}/${encodeURIComponent(name)}`;
+  readonly owners: readonly V1OwnerReference[];
 }
 
 /** Returns all claims of a namespace; the server sends only their metadata. */
@@ -22,32 +15,29 @@ export async function claimsIn(
   namespace: string,
   signal: AbortSignal | undefined,
 ): Promise<readonly OwnedClaim[]> {
-  const { objects } = await listAll<OwnedClaim>({
-    client,
-    path: collection(namespace),
-    accept: METADATA_LIST,
-    trim: (raw) => {
-      const { name = '', uid = '' } = (raw as RawObject).metadata ?? {};
-      return { namespace, name, uid, owners: ownersOf(raw as RawObject) };
-    },
-    ...(signal ? { signal } : {}),
-  });
-  return objects;
+  const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
+  const claims = await allItems((page) => core.listNamespacedPersistentVolumeClaim({ namespace, ...page }));
+  return claims.map(({ metadata: { name = '', uid = '', ownerReferences = [] } = {} }) => ({
+    namespace,
+    name,
+    uid,
+    owners: ownerReferences,
+  }));
 }
 
-export function ownersOf(object: RawObject): readonly OwnerRef[] {
-  return (object.metadata?.ownerReferences ?? []) as readonly OwnerRef[];
+export function isOwnedBy({ metadata }: Json<KubernetesObject>, uid: string): boolean {
+  return metadata?.ownerReferences?.some((owner) => owner.uid === uid) === true;
 }
 
-export function templatesOf(set: RawObject): readonly string[] {
-  const spec = set.spec as { volumeClaimTemplates?: readonly RawObject[] } | undefined;
+export function templatesOf({ spec }: Json<V1StatefulSet>): readonly string[] {
   return (spec?.volumeClaimTemplates ?? []).flatMap((template) => template.metadata?.name ?? []);
 }
 
 /** Returns whether a StatefulSet's claims are deleted with it. */
-export function takesClaims(set: RawObject): boolean {
-  const spec = set.spec as { persistentVolumeClaimRetentionPolicy?: { whenDeleted?: string } } | undefined;
-  return spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' && templatesOf(set).length > 0;
+export function takesClaims(set: Json<V1StatefulSet>): boolean {
+  return (
+    set.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' && templatesOf(set).length > 0
+  );
 }
 
 /** Returns whether a claim is named `<template>-<set>-<ordinal>`, for any ordinal. */
@@ -59,8 +49,4 @@ export function isTemplateClaim(
     const base = `${template}-${set.name}-`;
     return claim.startsWith(base) && /^\d+$/.test(claim.slice(base.length));
   });
-}
-
-function collection(namespace: string): string {
-  return `/api/v1/namespaces/${encodeURIComponent(namespace)}/persistentvolumeclaims`;
 }

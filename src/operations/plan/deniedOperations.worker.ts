@@ -1,5 +1,6 @@
+import type { V1ResourceRule, V1SelfSubjectRulesReview } from '@kubernetes/client-node';
 import type { Disposable } from '../../base/disposable.ts';
-import type { Permission } from '../../kube/api/types.ts';
+import type { Json, Permission } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { OPERATIONS, type Operation } from '../../state/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -26,16 +27,6 @@ const needs: Readonly<Record<Operation, readonly Permission[]>> = {
   shell: [{ verb: 'create', resource: 'pods', subresource: 'exec' }],
   logs: [{ verb: 'get', resource: 'pods', subresource: 'log' }],
 };
-
-interface ResourceRule {
-  readonly verbs: readonly string[];
-  readonly apiGroups?: readonly string[];
-  readonly resources?: readonly string[];
-}
-
-interface RulesReview {
-  readonly status?: { readonly resourceRules?: readonly ResourceRule[]; readonly incomplete?: boolean };
-}
 
 /** Tracks the operations that the user isn't allowed to perform in each visible namespace, so that menus can hide them. */
 export class DeniedOperations implements Disposable {
@@ -82,7 +73,8 @@ async function deniedIn(
   namespace: string,
   signal: AbortSignal,
 ): Promise<readonly Operation[]> {
-  const { status } = await client.json<RulesReview>({
+  // This request accompanies the first rows, which would be delayed by loading the generated clients.
+  const { status } = await client.json<Json<V1SelfSubjectRulesReview>>({
     method: 'POST',
     path: '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews',
     multiplexed: true,
@@ -105,7 +97,10 @@ async function deniedIn(
 }
 
 /** Returns whether a rule allows an operation. A rule that is limited to certain resource names counts, too. */
-function allows(rule: ResourceRule, { verb, group = '', resource, subresource }: Permission): boolean {
+function allows(
+  rule: Json<V1ResourceRule>,
+  { verb, group = '', resource, subresource }: Permission,
+): boolean {
   const has = (list: readonly string[] | undefined, ...wanted: readonly string[]): boolean =>
     list?.some((one) => one === '*' || wanted.includes(one)) === true;
   const resources =

@@ -1,4 +1,4 @@
-import type { RawObject } from '../../kube/api/list.ts';
+import type { RawObject } from '../../kube/api/types.ts';
 import { isSetKind } from '../../state/objects/setKinds.ts';
 import { trimDaemonSet, trimStatefulSet } from '../../state/objects/trim.ts';
 import type { ObjectChange } from './protocol.ts';

@@ -1,34 +1,24 @@
+import type { KubernetesObject, V1DaemonSet, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { listAll, type RawObject } from '../../kube/api/list.ts';
-import { deleteObject, getObject } from '../../kube/api/objects.ts';
+import { getObject } from '../../kube/api/objects.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import { podRef, type SetRef } from '../../state/objects/refs.ts';
 import { trimPod, trimStatefulSet } from '../../state/objects/trim.ts';
-import { templatesOf } from './claims.worker.ts';
+import { isOwnedBy, templatesOf } from './claims.worker.ts';
 import type { RevisionPod, SetSpec } from './protocol.ts';
 
 /** The maximum number of attempts when another client changes an object between the read and the write. */
 export const ATTEMPTS = 10;
-export const MERGE = 'application/merge-patch+json';
 
-export interface RawSpec {
-  readonly replicas?: number;
-  readonly podManagementPolicy?: string;
-  readonly ordinals?: { readonly start?: number };
-  readonly updateStrategy?: {
-    readonly type?: string;
-    readonly rollingUpdate?: { readonly partition?: number; readonly maxUnavailable?: number | string };
-  };
-  readonly persistentVolumeClaimRetentionPolicy?: { readonly whenScaled?: string };
-}
-
-interface RawStatus {
-  readonly desiredNumberScheduled?: number;
-}
+/** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
+type AnySet = Json<V1StatefulSet> & Json<V1DaemonSet>;
 
 /** The set that the user confirmed in a dialog. The change is canceled if the set's generation has changed since then. */
 export interface ConfirmedSet extends SetRef {
@@ -40,16 +30,15 @@ export interface ConfirmedSet extends SetRef {
  * @throws UserError (`conflict`) if the set was replaced or deleted
  */
 export async function readSetSpec(client: Api, set: SetRef, signal?: AbortSignal): Promise<SetSpec> {
-  const [found, autoscaler] = await Promise.all([
-    getObject(client, setPath(set), signal),
+  const [live, autoscaler] = await Promise.all([
+    readSet(client, set, signal),
     autoscalerOf(client, set, signal),
   ]);
-  const live = assertSame(found, set);
-  const { replicas = 1, ...spec } = live['spec'] as RawSpec;
-  const { desiredNumberScheduled = 0 } = (live['status'] ?? {}) as RawStatus;
+  const { replicas = 1, ...spec } = live.spec ?? {};
+  const { desiredNumberScheduled = 0 } = live.status ?? {};
   const { type, rollingUpdate: { partition = 0, maxUnavailable = 1 } = {} } = spec.updateStrategy ?? {};
   return {
-    generation: Number(live.metadata?.['generation']),
+    generation: Number(live.metadata?.generation),
     parallel: spec.podManagementPolicy === 'Parallel',
     pods: set.kind === 'StatefulSet' ? replicas : desiredNumberScheduled,
     firstOrdinal: spec.ordinals?.start ?? 0,
@@ -67,12 +56,12 @@ export async function readSetSpec(client: Api, set: SetRef, signal?: AbortSignal
 async function unreadyPods(
   client: Api,
   set: SetRef,
-  live: RawObject,
+  live: AnySet,
   signal?: AbortSignal,
 ): Promise<readonly RevisionPod[]> {
   const { podManagementPolicy, start, partition, replicas, status } = trimStatefulSet(live);
   if (podManagementPolicy === 'Parallel' || status.ready >= replicas) return [];
-  const pods = (await ownedBy(client, set, 'api/v1', 'pods', signal)).map(trimPod);
+  const pods = (await podsOf(client, set, { signal })).map(trimPod);
   return pods
     .filter((pod) => {
       const { meta, phase } = pod;
@@ -83,24 +72,17 @@ async function unreadyPods(
     .map((pod) => ({ ...podRef(pod, set), revision: pod.revision }));
 }
 
-export async function ownedBy(
+/** Lists the pods of a set. With `accept: METADATA_LIST`, the server sends only their metadata. */
+export async function podsOf(
   client: Api,
   { namespace, uid }: SetRef,
-  api: string,
-  plural: string,
-  signal?: AbortSignal,
-): Promise<readonly RawObject[]> {
-  const { objects } = await listAll<RawObject>({
-    client,
-    path: `/${api}/namespaces/${encodeURIComponent(namespace)}/${plural}`,
-    query: { labelSelector: plural === 'pods' ? 'controller-revision-hash' : undefined },
-    trim: (object) => object as RawObject,
-    ...(signal ? { signal } : {}),
-  });
-  return objects.filter(({ metadata }) => {
-    const owners = (metadata?.['ownerReferences'] ?? []) as readonly { readonly uid: string }[];
-    return owners.some((owner) => owner.uid === uid);
-  });
+  options: { readonly signal?: AbortSignal; readonly accept?: string },
+): Promise<readonly V1Pod[]> {
+  const { core } = await typedClients(client, options);
+  return allItems(
+    (page) => core.listNamespacedPod({ namespace, labelSelector: 'controller-revision-hash', ...page }),
+    (pod) => isOwnedBy(pod, uid),
+  );
 }
 
 export async function retryOnConflict(change: () => Promise<void>): Promise<void> {
@@ -114,11 +96,8 @@ export async function retryOnConflict(change: () => Promise<void>): Promise<void
 }
 
 /** Returns metadata that makes the server reject a patch if the set changes after `live` was read. */
-export function preconditions(
-  { metadata }: RawObject,
-  { kind, name, uid, generation }: ConfirmedSet,
-): object {
-  if (generation === undefined || generation === metadata?.['generation'])
+export function preconditions({ metadata }: AnySet, { kind, name, uid, generation }: ConfirmedSet): object {
+  if (generation === undefined || generation === metadata?.generation)
     return { uid, resourceVersion: metadata?.resourceVersion };
   throw new UserError({
     code: 'conflict',
@@ -132,50 +111,59 @@ export function isReady({ conditions }: Pod): boolean {
 }
 
 /** Deletes only the set. Its pods and claims remain without an owner. @throws UserError (`conflict`) if it was replaced */
-export async function orphanPods(client: Api, set: SetRef, signal?: AbortSignal): Promise<void> {
-  const options = { uid: set.uid, propagationPolicy: 'Orphan' } as const;
-  await deleteObject(client, setPath(set), { ...options, ...(signal ? { signal } : {}) });
+export async function orphanPods(
+  client: Api,
+  { kind, namespace, name, uid, resourceVersion }: SetRef & { readonly resourceVersion?: string },
+  signal?: AbortSignal,
+): Promise<void> {
+  const { apps } = await typedClients(client, { signal });
+  const body = { preconditions: { uid, resourceVersion }, propagationPolicy: 'Orphan' };
+  if (kind === 'StatefulSet') await apps.deleteNamespacedStatefulSet({ namespace, name, body });
+  else await apps.deleteNamespacedDaemonSet({ namespace, name, body });
 }
 
 /** Patches the set. @throws UserError (`conflict`) if it was changed, replaced or deleted */
 export async function patchSet(
   client: Api,
   set: ConfirmedSet,
-  body: object,
+  patch: object,
   contentType: string,
   signal?: AbortSignal,
 ): Promise<void> {
+  const { kind, namespace, name } = set;
+  const { apps } = await typedClients(client, { signal, contentType });
   await retryOnConflict(async () => {
-    const metadata = preconditions(await readSet(client, set, signal), set);
-    await patch(client, setPath(set), { ...body, metadata }, contentType, signal);
+    const body = { ...patch, metadata: preconditions(await readSet(client, set, signal), set) };
+    if (kind === 'StatefulSet') await apps.patchNamespacedStatefulSet({ namespace, name, body });
+    else await apps.patchNamespacedDaemonSet({ namespace, name, body });
   });
 }
 
-export async function patch(
-  client: Api,
-  path: string,
-  body: object,
-  contentType: string,
-  signal?: AbortSignal,
-): Promise<void> {
-  await client.json({ method: 'PATCH', path, body, contentType, ...(signal ? { signal } : {}) });
-}
-
-export function setPath({ kind, namespace, name }: SetRef): string {
-  const plural = kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets';
-  return `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/${plural}/${encodeURIComponent(name)}`;
-}
-
 /** @throws UserError (`conflict`) if the set was replaced or deleted */
-export async function readSet(client: Api, set: SetRef, signal?: AbortSignal): Promise<RawObject> {
-  return assertSame(await getObject(client, setPath(set), signal), set);
+export async function readSet(client: Api, set: SetRef, signal?: AbortSignal): Promise<AnySet> {
+  const { kind, namespace, name } = set;
+  const { apps } = await typedClients(client, { signal });
+  const read =
+    kind === 'StatefulSet'
+      ? apps.readNamespacedStatefulSet({ namespace, name })
+      : apps.readNamespacedDaemonSet({ namespace, name });
+  return assertSame(await ifExists<AnySet>(read), set);
+}
+
+/** Reads a StatefulSet as raw JSON, so that re-creating it keeps the fields that the library doesn't know. */
+export function readDefinition(
+  client: Api,
+  set: SetRef,
+  signal?: AbortSignal,
+): Promise<Json<V1StatefulSet> | undefined> {
+  return getObject(client, apiPath('apps/v1', 'statefulsets', set), signal);
 }
 
 /** Returns an object if it is the expected one. @throws UserError (`conflict`) if it was replaced or deleted */
-export function assertSame(
-  found: RawObject | undefined,
+export function assertSame<T extends Json<KubernetesObject>>(
+  found: T | undefined,
   { kind, name, uid }: { readonly kind: string; readonly name: string; readonly uid: string },
-): RawObject {
+): T {
   if (found?.metadata?.uid === uid) return found;
   throw new UserError({
     code: 'conflict',
@@ -188,16 +176,13 @@ export function assertSame(
 /** Returns the name of the HorizontalPodAutoscaler that controls the number of pods, if the user is allowed to list autoscalers. */
 async function autoscalerOf(client: Api, set: SetRef, signal?: AbortSignal): Promise<string | undefined> {
   if (set.kind !== 'StatefulSet') return undefined;
-  const path = `/apis/autoscaling/v2/namespaces/${encodeURIComponent(set.namespace)}/horizontalpodautoscalers`;
+  const { autoscaling } = await typedClients(client, { signal });
   try {
-    const { items = [] } = await client.json<{ readonly items?: readonly RawObject[] }>({
-      path,
-      ...(signal ? { signal } : {}),
-    });
-    return items.find((one) => {
-      const { scaleTargetRef } = one['spec'] as { readonly scaleTargetRef: { kind: string; name: string } };
-      return scaleTargetRef.kind === set.kind && scaleTargetRef.name === set.name;
-    })?.metadata?.name;
+    const [autoscaler] = await allItems(
+      (page) => autoscaling.listNamespacedHorizontalPodAutoscaler({ namespace: set.namespace, ...page }),
+      ({ spec }) => spec?.scaleTargetRef.kind === set.kind && spec.scaleTargetRef.name === set.name,
+    );
+    return autoscaler?.metadata?.name;
   } catch (error) {
     if (error instanceof ApiError && (error.status === 403 || error.status === 404)) return undefined;
     throw error;

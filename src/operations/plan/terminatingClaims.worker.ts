@@ -1,9 +1,11 @@
 import type { Api } from '../../kube/api/api.ts';
-import { listAll, METADATA_LIST, type RawObject } from '../../kube/api/list.ts';
+import { METADATA_LIST } from '../../kube/api/list.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
-import type { Pod } from '../../state/objects/objects.ts';
+import type { Meta } from '../../state/objects/objects.ts';
 import { trimPod } from '../../state/objects/trim.ts';
+import { trimMeta } from '../../state/objects/trimMeta.ts';
 import type { AffectedPods, TerminatingClaims } from './protocol.ts';
 
 /**
@@ -16,27 +18,24 @@ export async function terminatingClaims(
   signal: AbortSignal,
 ): Promise<TerminatingClaims> {
   const namespaces = [...new Set(affected.map(({ namespace }) => namespace))];
+  const { core } = await typedClients(client, { signal });
+  const { core: onlyMetadata } = await typedClients(client, { signal, accept: METADATA_LIST });
   const found = await Promise.all(
     namespaces.map(async (namespace): Promise<TerminatingClaims> => {
-      const list = <T>(plural: string, trim: (raw: RawObject) => T | undefined, accept?: string) =>
-        listAll<T>({
-          client,
-          path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/${plural}`,
-          trim: (raw) => trim(raw as RawObject),
-          signal,
-          ...(accept ? { accept } : {}),
-        }).then(({ objects }) => objects, rejection);
-      const deleted = await list('persistentvolumeclaims', nameIfDeleted, METADATA_LIST);
+      const deleted = await allItems(
+        (page) => onlyMetadata.listNamespacedPersistentVolumeClaim({ namespace, ...page }),
+        ({ metadata }) => Boolean(metadata?.deletionTimestamp),
+      ).catch(rejection);
       if (!(deleted instanceof ApiError) && deleted.length === 0) return { names: [] };
-      const used = await list('pods', (raw) => {
-        const pod = trimPod(raw);
-        return affected.some((one) => includes(one, pod)) ? pod.claims : undefined;
-      });
+      const used = await allItems(
+        (page) => core.listNamespacedPod({ namespace, ...page }),
+        (pod) => affected.some((one) => includes(one, trimMeta(pod.metadata, []))),
+      ).catch(rejection);
       if (used instanceof ApiError) return { names: [], error: used.message };
-      const mounted = new Set(used.flat());
+      const mounted = new Set(used.flatMap((pod) => trimPod(pod).claims));
       if (deleted instanceof ApiError)
         return { names: [], ...(mounted.size > 0 ? { error: deleted.message } : {}) };
-      const names = deleted.filter((name) => mounted.has(name));
+      const names = deleted.map(({ metadata }) => metadata?.name ?? '').filter((name) => mounted.has(name));
       return { names: namespaces.length > 1 ? names.map((name) => `${namespace}/${name}`) : names };
     }),
   );
@@ -48,13 +47,9 @@ function rejection(error: unknown): ApiError {
   throw error;
 }
 
-function nameIfDeleted({ metadata }: RawObject): string | undefined {
-  return metadata?.['deletionTimestamp'] ? metadata.name : undefined;
-}
-
 function includes(
   { kind, namespace, name, lowest = 0, highest = Infinity }: AffectedPods,
-  { meta }: Pod,
+  meta: Meta,
 ): boolean {
   if (meta.namespace !== namespace) return false;
   if (kind === undefined) return meta.name === name;

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { deleteObject, getObject, podPath, type DeleteOptions } from '../../kube/api/objects.ts';
+import { readPod } from '../../kube/api/objects.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { trimPod } from '../../state/objects/trim.ts';
 import { ATTEMPTS, isReady } from '../plan/sets.worker.ts';
@@ -14,10 +15,13 @@ import { ATTEMPTS, isReady } from '../plan/sets.worker.ts';
 export async function deletePod(
   client: Api,
   pod: PodRef,
-  options: Pick<DeleteOptions, 'gracePeriodSeconds' | 'resourceVersion' | 'signal'> = {},
+  options: { gracePeriodSeconds?: number; resourceVersion?: string; signal?: AbortSignal } = {},
 ): Promise<void> {
+  const { gracePeriodSeconds, resourceVersion, signal } = options;
+  const { core } = await typedClients(client, { signal });
   try {
-    await deleteObject(client, podPath(pod), { uid: pod.uid, ...options });
+    const body = { preconditions: { uid: pod.uid, resourceVersion }, gracePeriodSeconds };
+    await core.deleteNamespacedPod({ namespace: pod.namespace, name: pod.name, body });
   } catch (error) {
     if (!(error instanceof UserError) || (error.code !== 'conflict' && error.code !== 'not-found'))
       throw error;
@@ -38,15 +42,11 @@ export async function deletePod(
 /** Deletes a pod unless it is ready. Returns whether it was deleted. @throws UserError like {@link deletePod} */
 export async function deleteIfUnready(client: Api, pod: PodRef, signal?: AbortSignal): Promise<boolean> {
   for (let attempt = 1; ; attempt++) {
-    const live = await getObject(client, podPath(pod), signal);
+    const live = await readPod(client, pod, signal);
     const isSame = live?.metadata?.uid === pod.uid;
     if (isSame && isReady(trimPod(live))) return false;
-    const resourceVersion = live?.metadata?.resourceVersion;
     try {
-      await deletePod(client, pod, {
-        ...(resourceVersion && { resourceVersion }),
-        ...(signal && { signal }),
-      });
+      await deletePod(client, pod, { resourceVersion: live?.metadata?.resourceVersion, signal });
       return true;
     } catch (error) {
       const isChanged = isSame && error instanceof UserError && error.code === 'conflict';

@@ -1,8 +1,10 @@
+import type { V1EndpointSlice } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import type { Forwards } from '../../features/forward/registry.worker.ts';
-import type { RawObject } from '../../kube/api/list.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { watchResource } from '../../kube/api/watch.ts';
 import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
@@ -13,12 +15,7 @@ import type { Session } from '../../state/session/session.ts';
 import { deletePod } from './deletePod.worker.ts';
 import type { Recovery } from './protocol.ts';
 
-interface Slice extends RawObject {
-  readonly endpoints?: readonly {
-    readonly conditions?: { readonly ready?: boolean };
-    readonly targetRef?: { readonly uid?: string };
-  }[];
-}
+type Slice = Json<V1EndpointSlice>;
 
 /** Deletes a pod, waits until its successor is ready, and reports how clients were affected. */
 export async function replacePod(
@@ -146,8 +143,7 @@ async function watchEndpoints(
 ): Promise<{ total(now: number): Recovery['withoutEndpoints']; dispose(): void }> {
   const slices = new Map<string, Slice>();
   const services = new Map<string, Interruption>();
-  const serviceOf = (slice: Slice): string =>
-    (slice.metadata?.['labels'] as Record<string, string> | undefined)?.['kubernetes.io/service-name'] ?? '';
+  const serviceOf = (slice: Slice): string => slice.metadata?.labels?.['kubernetes.io/service-name'] ?? '';
   const look = (): void => {
     for (const [service, interruption] of services) {
       const isReady = [...slices.values()].some(
@@ -160,7 +156,7 @@ async function watchEndpoints(
   };
   const watched = watchResource<Slice>({
     client,
-    path: `/apis/discovery.k8s.io/v1/namespaces/${encodeURIComponent(meta.namespace)}/endpointslices`,
+    path: apiPath('discovery.k8s.io/v1', 'endpointslices', { namespace: meta.namespace }),
     trim: (raw) => raw as Slice,
     clock: client.clock,
     log: () => undefined,

@@ -1,21 +1,20 @@
+import type { V1ControllerRevision, V1Pod, V1PodTemplateSpec } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
-import type { Api } from '../../kube/api/api.ts';
-import type { RawObject } from '../../kube/api/list.ts';
+import { STRATEGIC_MERGE_PATCH, type Api } from '../../kube/api/api.ts';
+import { METADATA_LIST } from '../../kube/api/list.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { isOwnedBy } from '../plan/claims.worker.ts';
 import { explainChange } from '../plan/explainChange.worker.ts';
-import { ownedBy, patchSet, readSet, type ConfirmedSet } from '../plan/sets.worker.ts';
+import { patchSet, podsOf, readSet, type ConfirmedSet } from '../plan/sets.worker.ts';
 import type { Revision } from './protocol.ts';
 
-interface RawRevision extends RawObject {
-  readonly revision: number;
-  /** The patch that restores the revision. It replaces the whole pod template. */
-  readonly data: { readonly spec: { readonly template: Template } };
-}
-
-interface Template {
-  readonly spec?: { readonly containers?: readonly { readonly image?: string }[] };
+interface SetRevision extends V1ControllerRevision {
+  /** The patch that restores the revision. It replaces the whole pod template. The library leaves it as raw JSON. */
+  data: { readonly spec: { readonly template: Json<V1PodTemplateSpec> & { readonly $patch?: string } } };
 }
 
 /** Lists a set's revisions, newest first. The newest revision is the current one. */
@@ -25,27 +24,25 @@ export async function listRevisions(
   signal?: AbortSignal,
 ): Promise<readonly Revision[]> {
   const [revisions, pods] = await Promise.all([
-    ownedBy(client, set, 'apis/apps/v1', 'controllerrevisions', signal),
-    ownedBy(client, set, 'api/v1', 'pods', signal),
+    revisionsOf(client, set, signal),
+    podsOf(client, set, { signal, accept: METADATA_LIST }),
   ]);
-  return (revisions as readonly RawRevision[])
-    .toSorted((a, b) => b.revision - a.revision)
-    .map(({ metadata, revision, data }, i, sorted) => {
-      const before = sorted[i + 1]?.data;
-      const name = metadata?.name ?? '';
-      // StatefulSet pods are labeled with the revision's full name. DaemonSet pods are labeled with only the hash.
-      const labels = [name, name.slice(set.name.length + 1)];
-      const { $patch: _, ...template } = data.spec.template as Template & { readonly $patch?: string };
-      return {
-        name,
-        number: revision,
-        created: Date.parse(String(metadata?.['creationTimestamp'])),
-        images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
-        changes: before ? explainChange({ ...before }, { ...data }) : [],
-        pods: pods.filter((pod) => labels.includes(revisionOf(pod))).map((pod) => pod.metadata?.name ?? ''),
-        template: dump(template, { lineWidth: -1, noRefs: true }),
-      };
-    });
+  return revisions.map(({ metadata, revision, data }, i) => {
+    const before = revisions[i + 1]?.data;
+    const name = metadata?.name ?? '';
+    // StatefulSet pods are labeled with the revision's full name. DaemonSet pods are labeled with only the hash.
+    const labels = [name, name.slice(set.name.length + 1)];
+    const { $patch: _, ...template } = data.spec.template;
+    return {
+      name,
+      number: revision,
+      created: Number(metadata?.creationTimestamp),
+      images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
+      changes: before ? explainChange({ ...before }, { ...data }) : [],
+      pods: pods.filter((pod) => labels.includes(revisionOf(pod))).map((pod) => pod.metadata?.name ?? ''),
+      template: dump(template, { lineWidth: -1, noRefs: true }),
+    };
+  });
 }
 
 /**
@@ -59,8 +56,8 @@ export async function rollBack(
   signal?: AbortSignal,
 ): Promise<void> {
   await readSet(client, set, signal);
-  const revisions = await ownedBy(client, set, 'apis/apps/v1', 'controllerrevisions', signal);
-  const revision = revisions.find(({ metadata }) => metadata?.name === to) as RawRevision | undefined;
+  const revisions = await revisionsOf(client, set, signal);
+  const revision = revisions.find(({ metadata }) => metadata?.name === to);
   if (!revision) {
     throw new UserError({
       code: 'not-found',
@@ -68,18 +65,30 @@ export async function rollBack(
       remedy: l10n.t('Old revisions are deleted. To keep more, increase revisionHistoryLimit.'),
     });
   }
-  const [current] = (revisions as readonly RawRevision[]).toSorted((a, b) => b.revision - a.revision);
-  if (current?.metadata?.name !== from) {
+  if (revisions[0]?.metadata?.name !== from) {
     throw new UserError({
       code: 'conflict',
       message: l10n.t('{0} was changed in the meantime. Nothing was rolled back.', set.name),
       remedy: l10n.t('Compare the revisions again.'),
     });
   }
-  await patchSet(client, set, revision.data, 'application/strategic-merge-patch+json', signal);
+  await patchSet(client, set, revision.data, STRATEGIC_MERGE_PATCH, signal);
 }
 
-function revisionOf(pod: RawObject): string {
-  const labels = (pod.metadata?.['labels'] ?? {}) as Readonly<Record<string, string>>;
-  return labels['controller-revision-hash'] ?? '';
+/** Lists a set's ControllerRevisions, newest first. */
+async function revisionsOf(
+  client: Api,
+  { namespace, uid }: SetRef,
+  signal?: AbortSignal,
+): Promise<readonly SetRevision[]> {
+  const { apps } = await typedClients(client, { signal });
+  const revisions = await allItems(
+    (page) => apps.listNamespacedControllerRevision({ namespace, ...page }),
+    (revision) => isOwnedBy(revision, uid),
+  );
+  return (revisions as SetRevision[]).sort((a, b) => b.revision - a.revision);
+}
+
+function revisionOf({ metadata }: V1Pod): string {
+  return metadata?.labels?.['controller-revision-hash'] ?? '';
 }

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { delay } from '../../base/timers.ts';
-import type { Api } from '../../kube/api/api.ts';
+import { MERGE_PATCH, type Api } from '../../kube/api/api.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
-import { MERGE, type ConfirmedSet, readSetSpec, patchSet, readSet } from '../plan/sets.worker.ts';
+import { type ConfirmedSet, readSetSpec, patchSet, readSet } from '../plan/sets.worker.ts';
 import { deleteIfUnready } from '../pods/deletePod.worker.ts';
 
 /** How long (ms) to wait for the controller to observe a change. */
@@ -31,7 +31,7 @@ export async function setPartition(
     });
   }
   const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: to } };
-  await patchSet(client, set, { spec: { updateStrategy } }, MERGE, signal);
+  await patchSet(client, set, { spec: { updateStrategy } }, MERGE_PATCH, signal);
 }
 
 /** Deletes the given pods, which would otherwise block an update. Skips pods that have since become ready or been replaced or deleted. */
@@ -58,8 +58,8 @@ async function untilObserved(client: Api, set: SetRef, signal?: AbortSignal): Pr
   const until = client.clock.now() + OBSERVED_WITHIN;
   for (;;) {
     const { metadata, status } = await readSet(client, set, signal);
-    const { observedGeneration = 0 } = (status ?? {}) as { readonly observedGeneration?: number };
-    if (observedGeneration >= Number(metadata?.['generation']) || client.clock.now() > until) return;
+    const { observedGeneration = 0 } = status ?? {};
+    if (observedGeneration >= Number(metadata?.generation) || client.clock.now() > until) return;
     await delay(client.clock, 100, signal);
   }
 }
@@ -67,5 +67,5 @@ async function untilObserved(client: Api, set: SetRef, signal?: AbortSignal): Pr
 export async function restartSet(client: Api, set: ConfirmedSet, signal?: AbortSignal): Promise<void> {
   const restartedAt = client.clock.date();
   const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date(restartedAt).toISOString() };
-  await patchSet(client, set, { spec: { template: { metadata: { annotations } } } }, MERGE, signal);
+  await patchSet(client, set, { spec: { template: { metadata: { annotations } } } }, MERGE_PATCH, signal);
 }

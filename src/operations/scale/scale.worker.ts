@@ -1,18 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
-import {
-  MERGE,
-  type RawSpec,
-  type ConfirmedSet,
-  retryOnConflict,
-  preconditions,
-  patch,
-  setPath,
-  readSet,
-} from '../plan/sets.worker.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Services } from '../../state/session/services.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';
+import { type ConfirmedSet, retryOnConflict, preconditions, readSet } from '../plan/sets.worker.ts';
 import { scaleRequests } from './protocol.ts';
 
 /** @throws UserError (`conflict`) if the current number of pods isn't `from`, or if the set was replaced */
@@ -22,10 +14,10 @@ export async function scaleSet(
   { from, to }: { readonly from: number; readonly to: number },
   signal?: AbortSignal,
 ): Promise<void> {
-  const path = `${setPath(set)}/scale`;
+  const { apps } = await typedClients(client, { signal });
   await retryOnConflict(async () => {
     const live = await readSet(client, set, signal);
-    const { replicas = 1 } = live['spec'] as RawSpec;
+    const replicas = live.spec?.replicas ?? 1;
     if (replicas !== from) {
       throw new UserError({
         code: 'conflict',
@@ -36,7 +28,8 @@ export async function scaleSet(
         ),
       });
     }
-    await patch(client, path, { metadata: preconditions(live, set), spec: { replicas: to } }, MERGE, signal);
+    const body = { metadata: preconditions(live, set), spec: { replicas: to } };
+    await apps.patchNamespacedStatefulSetScale({ namespace: set.namespace, name: set.name, body });
   });
 }
 

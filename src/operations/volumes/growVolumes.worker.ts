@@ -1,41 +1,23 @@
+import type {
+  V1PersistentVolumeClaim,
+  V1PersistentVolumeClaimSpec,
+  V1StatefulSet,
+} from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { delay } from '../../base/timers.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { listAll, type RawObject } from '../../kube/api/list.ts';
-import { getObject } from '../../kube/api/objects.ts';
+import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { claimPath, isTemplateClaim } from '../plan/claims.worker.ts';
+import { isTemplateClaim } from '../plan/claims.worker.ts';
 import type { ClaimRef } from '../plan/protocol.ts';
-import { readSet } from '../plan/sets.worker.ts';
+import { assertSame, readDefinition, readSet } from '../plan/sets.worker.ts';
 import type { GrowPlan, VolumeTemplate } from './protocol.ts';
 
 const POLL = 500;
-
-interface RawClaim extends RawObject {
-  readonly spec: {
-    readonly storageClassName?: string;
-    readonly resources?: { readonly requests?: { readonly storage?: string } };
-  };
-  readonly status?: {
-    readonly phase?: string;
-    readonly capacity?: { readonly storage?: string };
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly message?: string;
-    }[];
-    readonly allocatedResources?: { readonly storage?: string };
-    readonly allocatedResourceStatuses?: { readonly storage?: string };
-  };
-}
-
-interface RawTemplate {
-  readonly metadata: { readonly name: string };
-  readonly spec: RawClaim['spec'];
-}
 
 export async function volumeTemplates(
   client: Api,
@@ -46,8 +28,8 @@ export async function volumeTemplates(
 }
 
 /** Also accepts a set from a manifest, where fields may be missing and sizes may be numbers. */
-export function templateSizes(set: RawObject): readonly VolumeTemplate[] {
-  return templatesIn(set).map(({ metadata, spec }: Partial<RawTemplate>) => ({
+export function templateSizes({ spec }: Json<V1StatefulSet>): readonly VolumeTemplate[] {
+  return (spec?.volumeClaimTemplates ?? []).map(({ metadata, spec }) => ({
     name: metadata?.name ?? '',
     size: String(spec?.resources?.requests?.storage ?? 0),
   }));
@@ -64,9 +46,10 @@ export async function planGrow(
   { template, size }: { readonly template: string; readonly size: string },
   signal?: AbortSignal,
 ): Promise<GrowPlan> {
-  const live = await readSet(client, set, signal);
+  const live = assertSame(await readDefinition(client, set, signal), set);
+  const templates = live.spec?.volumeClaimTemplates ?? [];
   const wanted = parseQuantity(size) ?? 0n;
-  const old = templatesIn(live).find(({ metadata }) => metadata.name === template)?.spec;
+  const old = templates.find(({ metadata }) => metadata?.name === template)?.spec;
   const current = parseQuantity(old?.resources?.requests?.storage ?? '') ?? 0n;
   if (wanted < current) {
     throw new UserError({ code: 'invalid', message: l10n.t("Volumes can't shrink. Enter a larger size.") });
@@ -76,14 +59,13 @@ export async function planGrow(
   );
   let capacity = size;
   for (const claim of claims) capacity = await tryResize(client, claim, size, signal);
-  const spec = live['spec'] as { readonly volumeClaimTemplates?: readonly RawTemplate[] };
-  const volumeClaimTemplates = templatesIn(live).map((one) =>
-    one.metadata.name === template ? { ...one, spec: withSize(one.spec, size) } : one,
+  const volumeClaimTemplates = templates.map((one) =>
+    one.metadata?.name === template ? { ...one, spec: withSize(one.spec, size) } : one,
   );
   return {
     capacity,
     claims: claims.map(refOf),
-    manifest: JSON.stringify({ ...live, spec: { ...spec, volumeClaimTemplates } }),
+    manifest: JSON.stringify({ ...live, spec: { ...live.spec, volumeClaimTemplates } }),
     replaces: wanted > current,
     managers: otherManagers(live),
   };
@@ -98,8 +80,9 @@ export async function growClaim(
 ): Promise<void> {
   await resize(client, claim, size, signal);
   const wanted = parseQuantity(size) ?? 0n;
+  const { core } = await typedClients(client, { signal });
   for (;;) {
-    const live = (await getObject(client, claimPath(claim), signal)) as RawClaim | undefined;
+    const live = await ifExists(core.readNamespacedPersistentVolumeClaim(claim));
     if (live?.metadata?.uid !== claim.uid) {
       throw new UserError({
         code: 'conflict',
@@ -113,7 +96,7 @@ export async function growClaim(
 }
 
 /** Throws if the storage driver has rejected this size. The status may still refer to an earlier request. */
-function assertFeasible({ metadata, status = {} }: RawClaim, wanted: bigint): void {
+function assertFeasible({ metadata, status = {} }: V1PersistentVolumeClaim, wanted: bigint): void {
   const state = status.allocatedResourceStatuses?.storage ?? '';
   if (
     !/(Infeasible|Failed)$/.test(state) ||
@@ -129,12 +112,17 @@ function assertFeasible({ metadata, status = {} }: RawClaim, wanted: bigint): vo
 }
 
 /** Resizes a claim in a dry run. Adds the name of the storage class, which the server's error omits. */
-async function tryResize(client: Api, claim: RawClaim, size: string, signal?: AbortSignal): Promise<string> {
+async function tryResize(
+  client: Api,
+  claim: V1PersistentVolumeClaim,
+  size: string,
+  signal?: AbortSignal,
+): Promise<string> {
   const ref = refOf(claim);
   try {
     return await resize(dryRun(client), ref, size, signal);
   } catch (error) {
-    const { storageClassName } = claim.spec;
+    const storageClassName = claim.spec?.storageClassName;
     if (!storageClassName || !(error instanceof UserError) || !error.message.includes('must support resize'))
       throw error;
     throw new UserError({
@@ -149,25 +137,22 @@ async function tryResize(client: Api, claim: RawClaim, size: string, signal?: Ab
 
 /** Requests a new size for a claim. Returns that size in the server's canonical form. */
 async function resize(client: Api, claim: ClaimRef, size: string, signal?: AbortSignal): Promise<string> {
-  const { spec } = await client.json<RawClaim>({
-    method: 'PATCH',
-    path: claimPath(claim),
-    contentType: 'application/merge-patch+json',
-    body: { metadata: { uid: claim.uid }, spec: { resources: { requests: { storage: size } } } },
-    ...(signal ? { signal } : {}),
-  });
-  return spec.resources?.requests?.storage ?? size;
+  const { namespace, name, uid } = claim;
+  const { core } = await typedClients(client, { signal });
+  const body = { metadata: { uid }, spec: { resources: { requests: { storage: size } } } };
+  const { spec } = await core.patchNamespacedPersistentVolumeClaim({ namespace, name, body });
+  return spec?.resources?.requests?.storage ?? size;
 }
 
-function requested({ spec }: RawClaim): bigint {
-  return parseQuantity(spec.resources?.requests?.storage ?? '') ?? 0n;
+function requested({ spec }: V1PersistentVolumeClaim): bigint {
+  return parseQuantity(spec?.resources?.requests?.storage ?? '') ?? 0n;
 }
 
 /**
  * Returns whether the volume has grown as far as it can without a pod. An unbound claim gets its size later, when it is bound.
  * Some file systems grow only when a pod uses them.
  */
-function hasGrown({ status }: RawClaim, wanted: bigint): boolean {
+function hasGrown({ status }: V1PersistentVolumeClaim, wanted: bigint): boolean {
   const isGrown = status?.conditions?.some(
     ({ type, status: value }) => type === 'FileSystemResizePending' && value === 'True',
   );
@@ -183,40 +168,27 @@ async function claimsOf(
   { namespace, name }: SetRef,
   template: string,
   signal?: AbortSignal,
-): Promise<readonly RawClaim[]> {
-  const { objects } = await listAll<RawClaim>({
-    client,
-    path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/persistentvolumeclaims`,
-    trim: (raw) => raw as RawClaim,
-    ...(signal ? { signal } : {}),
-  });
-  return objects
+): Promise<readonly V1PersistentVolumeClaim[]> {
+  const { core } = await typedClients(client, { signal });
+  const claims = await allItems((page) => core.listNamespacedPersistentVolumeClaim({ namespace, ...page }));
+  return claims
     .filter((claim) => isTemplateClaim(claim.metadata?.name ?? '', { name, templates: [template] }))
     .sort((a, b) => compareNames(a.metadata?.name ?? '', b.metadata?.name ?? ''));
 }
 
-function refOf({ metadata }: RawObject): ClaimRef {
+function refOf({ metadata }: V1PersistentVolumeClaim): ClaimRef {
   const { namespace = '', name = '', uid = '' } = metadata ?? {};
   return { namespace, name, uid };
 }
 
-function templatesIn(set: RawObject): readonly RawTemplate[] {
-  return (
-    (set['spec'] as { readonly volumeClaimTemplates?: readonly RawTemplate[] }).volumeClaimTemplates ?? []
-  );
-}
-
-function withSize(spec: RawClaim['spec'], size: string): RawClaim['spec'] {
-  const { resources } = spec;
+function withSize(spec: Json<V1PersistentVolumeClaimSpec> | undefined, size: string): object {
+  const resources = spec?.resources;
   return { ...spec, resources: { ...resources, requests: { ...resources?.requests, storage: size } } };
 }
 
 /** Uses an object's labels and annotations to find the tools that manage it. These tools may revert changes. */
-export function otherManagers({ metadata }: RawObject): readonly string[] {
-  const marks = Object.keys({
-    ...(metadata?.['labels'] as object),
-    ...(metadata?.['annotations'] as object),
-  });
+export function otherManagers({ metadata }: Json<V1StatefulSet>): readonly string[] {
+  const marks = Object.keys({ ...metadata?.labels, ...metadata?.annotations });
   const known: readonly (readonly [prefix: string, tool: string])[] = [
     ['meta.helm.sh/', 'Helm'],
     ['argocd.argoproj.io/', 'Argo CD'],
@@ -226,9 +198,6 @@ export function otherManagers({ metadata }: RawObject): readonly string[] {
   const found = known
     .filter(([prefix]) => marks.some((mark) => mark.startsWith(prefix)))
     .map(([, tool]) => tool);
-  const owners = (metadata?.['ownerReferences'] ?? []) as readonly {
-    readonly kind: string;
-    readonly name: string;
-  }[];
+  const owners = metadata?.ownerReferences ?? [];
   return [...new Set([...found, ...owners.map(({ kind, name }) => `${kind} ${name}`)])];
 }

@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { V1PersistentVolumeClaim, V1StatefulSet, V1StatefulSetSpec } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { load, YAML11_SCHEMA } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
-import type { RawObject } from '../../kube/api/list.ts';
-import { getObject } from '../../kube/api/objects.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Json, ManifestObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import { FIELD_MANAGER } from '../apply/apply.worker.ts';
 import type { ObjectChange } from '../plan/protocol.ts';
-import { setPath } from '../plan/sets.worker.ts';
+import { readDefinition } from '../plan/sets.worker.ts';
 import { otherManagers, templateSizes } from './growVolumes.worker.ts';
 import type { ReplacePlan } from './protocol.ts';
 
@@ -27,11 +26,11 @@ export async function planReplace(
 ): Promise<ReplacePlan | undefined> {
   if (kind !== 'StatefulSet' || !apiVersion.startsWith('apps/')) return undefined;
   const ref = { kind, context: client.target.context.name, namespace, name, uid: '' } as const;
-  const live = await getObject(client, setPath(ref), signal);
-  const written = load(text, { schema: YAML11_SCHEMA, json: true }) as RawObject;
+  const live = await readDefinition(client, ref, signal);
+  const written = load(text, { schema: YAML11_SCHEMA, json: true }) as Json<V1StatefulSet>;
   if (!live) return undefined;
-  const [old, next] = [live['spec'], written['spec']] as [Record<string, unknown>, Record<string, unknown>];
-  if (next['selector'] !== undefined && !isDeepStrictEqual(old['selector'], next['selector'])) {
+  const [old, next] = [live.spec ?? {}, written.spec ?? {}];
+  if (next.selector !== undefined && !isDeepStrictEqual(old.selector, next.selector)) {
     throw new UserError({
       code: 'invalid',
       message: l10n.t("The selector of StatefulSet {0} can't be changed.", name),
@@ -58,8 +57,8 @@ export async function planReplace(
   };
 }
 
-function sizeChanges(live: RawObject, written: RawObject): readonly ObjectChange[] {
-  const sizes = (set: RawObject): ReadonlyMap<string, string> =>
+function sizeChanges(live: Json<V1StatefulSet>, written: Json<V1StatefulSet>): readonly ObjectChange[] {
+  const sizes = (set: Json<V1StatefulSet>): ReadonlyMap<string, string> =>
     new Map(templateSizes(set).map(({ name, size }) => [name, size]));
   const [old, next] = [sizes(live), sizes(written)];
   return [...new Set([...old.keys(), ...next.keys()])].flatMap((name) => {
@@ -71,33 +70,29 @@ function sizeChanges(live: RawObject, written: RawObject): readonly ObjectChange
 }
 
 /** Server-side apply removes an omitted field only if no other manager owns it. */
-function isOnlyOurs({ metadata }: RawObject, field: string): boolean {
-  const entries = (metadata?.['managedFields'] ?? []) as readonly {
-    readonly manager: string;
-    readonly fieldsV1?: { readonly 'f:spec'?: object };
-  }[];
-  const owners = entries.filter(({ fieldsV1 }) => `f:${field}` in (fieldsV1?.['f:spec'] ?? {}));
+function isOnlyOurs({ metadata }: Json<V1StatefulSet>, field: string): boolean {
+  const owners = (metadata?.managedFields ?? []).filter(
+    ({ fieldsV1 }) => `f:${field}` in ((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {}),
+  );
   return owners.length === 1 && owners[0]?.manager === FIELD_MANAGER;
 }
 
 /** Returns the replaceable fields, with the server's defaults filled in. */
-function comparable(spec: Record<string, unknown>): Record<(typeof REPLACEABLE)[number], unknown> {
+function comparable(spec: Json<V1StatefulSetSpec>): Record<(typeof REPLACEABLE)[number], unknown> {
   return {
-    serviceName: spec['serviceName'] ?? '',
-    podManagementPolicy: spec['podManagementPolicy'] ?? 'OrderedReady',
-    volumeClaimTemplates: ((spec['volumeClaimTemplates'] ?? []) as readonly RawObject[]).map((one) => [
+    serviceName: spec.serviceName ?? '',
+    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
+    volumeClaimTemplates: (spec.volumeClaimTemplates ?? []).map((one) => [
       one.metadata?.name,
-      one.metadata?.['labels'] ?? {},
-      one.metadata?.['annotations'] ?? {},
-      { volumeMode: 'Filesystem', ...(one['spec'] as object), resources: claimResources(one) },
+      one.metadata?.labels ?? {},
+      one.metadata?.annotations ?? {},
+      { volumeMode: 'Filesystem', ...one.spec, resources: claimResources(one) },
     ]),
   };
 }
 
 /** Returns a claim's request and limit as numbers, for comparisons. Strings may differ: the server rewrites 1.5Gi as 1536Mi. */
-export function claimResources({ spec }: RawObject): unknown {
-  const { resources } = (spec ?? {}) as {
-    readonly resources?: Record<string, { readonly storage?: string | number }>;
-  };
-  return ['requests', 'limits'].map((key) => parseQuantity(String(resources?.[key]?.storage ?? 0)));
+export function claimResources({ spec }: Json<V1PersistentVolumeClaim>): unknown {
+  const { requests, limits } = spec?.resources ?? {};
+  return [requests, limits].map((amounts) => parseQuantity(String(amounts?.storage ?? 0)));
 }

@@ -1,17 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { Backoff, delay, systemClock } from '../../base/timers.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import type { RawObject } from '../../kube/api/list.ts';
-import { deleteObject, getObject } from '../../kube/api/objects.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { FIELD_MANAGER } from '../apply/apply.worker.ts';
 import { retainClaims } from '../delete/retainClaims.worker.ts';
-import { orphanPods, readSet, setPath } from '../plan/sets.worker.ts';
+import { assertSame, orphanPods, readDefinition } from '../plan/sets.worker.ts';
 import { claimResources } from './planReplace.worker.ts';
+
+/** Raw JSON. The generated clients would drop the fields that they don't know. */
+type Definition = Json<V1StatefulSet>;
 
 /** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
 const RETRY_TIMEOUT_MS = 120_000;
@@ -28,14 +33,13 @@ export async function replaceSet(
   manifest: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  const wanted = JSON.parse(manifest) as RawObject;
+  const wanted = JSON.parse(manifest) as Definition;
   const next = toCreate(wanted);
-  const path = setPath(set);
-  const before = await getObject(client, path, signal);
+  const before = await readDefinition(client, set, signal);
   if (before?.metadata?.uid !== set.uid) return deleteAndCreate(client, set, wanted);
   await checkReplacement(client, set, before, next, signal);
   try {
-    const step = { what: `${set.kind} ${set.name}`, path, ...set };
+    const step = { what: `${set.kind} ${set.name}`, path: apiPath('apps/v1', 'statefulsets', set), ...set };
     await retainClaims(client, step, { clock: systemClock, signal });
     await deleteAndCreate(client, set, wanted);
   } catch (error) {
@@ -47,36 +51,35 @@ export async function replaceSet(
 }
 
 /** Reverts the retention policy that `retainClaims` has set. Returns whether a set with this name still exists. */
-async function restorePolicy(client: Client, set: SetRef, before: RawObject): Promise<boolean> {
-  const live = await getObject(client, setPath(set));
-  if (!live?.metadata || live.metadata['deletionTimestamp'] !== undefined) return false;
+async function restorePolicy(client: Client, set: SetRef, before: Definition): Promise<boolean> {
+  const live = await readDefinition(client, set);
+  if (!live?.metadata || live.metadata.deletionTimestamp !== undefined) return false;
   if (live.metadata.uid !== set.uid || !retainsAll(live) || retainsAll(before)) return true;
-  await client.json({
-    method: 'PATCH',
-    path: setPath(set),
-    contentType: 'application/merge-patch+json',
-    body: { metadata: { uid: set.uid }, spec: { persistentVolumeClaimRetentionPolicy: policyOf(before) } },
-  });
+  const { apps } = await typedClients(client);
+  const body = {
+    metadata: { uid: set.uid },
+    spec: { persistentVolumeClaimRetentionPolicy: policyOf(before) },
+  };
+  await apps.patchNamespacedStatefulSet({ namespace: set.namespace, name: set.name, body });
   return true;
 }
 
-function policyOf({ spec }: RawObject): object {
-  return (spec as Record<string, object>)['persistentVolumeClaimRetentionPolicy'] ?? {};
+function policyOf({ spec }: Definition): object {
+  return spec?.persistentVolumeClaimRetentionPolicy ?? {};
 }
 
-function retainsAll(set: RawObject): boolean {
+function retainsAll(set: Definition): boolean {
   return !Object.values(policyOf(set)).includes('Delete');
 }
 
 /** Deletes and re-creates the set. The set must not stay deleted, so this can't be aborted and retries if the server is unreachable. */
-async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): Promise<void> {
+async function deleteAndCreate(client: Client, set: SetRef, wanted: Definition): Promise<void> {
   const next = toCreate(wanted);
-  const path = setPath(set);
   const began = client.clock.now();
   const backoff = new Backoff(100, 2_000);
   for (let isMissing = false; ;) {
     try {
-      const live = await getObject(client, path);
+      const live = await readDefinition(client, set);
       const { uid, resourceVersion, deletionTimestamp } = live?.metadata ?? {};
       isMissing = !live || deletionTimestamp !== undefined;
       if (!live) await create(client, set, next);
@@ -86,8 +89,7 @@ async function deleteAndCreate(client: Client, set: SetRef, wanted: RawObject): 
         return;
       } else if (!isMissing) {
         assertUnchanged(live, next, set);
-        const version = { uid: set.uid, resourceVersion: String(resourceVersion) };
-        await deleteObject(client, path, { ...version, propagationPolicy: 'Orphan' });
+        await orphanPods(client, { ...set, resourceVersion });
         isMissing = true;
       }
     } catch (error) {
@@ -109,8 +111,8 @@ export async function tryReplacement(
   manifest: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  const live = await readSet(client, set, signal);
-  const next = toCreate(JSON.parse(manifest) as RawObject);
+  const live = assertSame(await readDefinition(client, set, signal), set);
+  const next = toCreate(JSON.parse(manifest) as Definition);
   // A dry run never resumes an earlier attempt, so a different policy is someone else's change.
   if (!isDeepStrictEqual(policyOf(live), policyOf(next))) throw changedError(live, next, set);
   await checkReplacement(client, set, live, next, signal);
@@ -120,8 +122,8 @@ export async function tryReplacement(
 async function checkReplacement(
   client: Client,
   set: SetRef,
-  live: RawObject,
-  next: RawObject,
+  live: Definition,
+  next: Definition,
   signal?: AbortSignal,
 ): Promise<void> {
   assertUnchanged(live, next, set);
@@ -149,7 +151,7 @@ function missingError({ name }: SetRef, cause: unknown): unknown {
 }
 
 /** Returns the manifest without the fields that the server sets. */
-function toCreate({ metadata, status: _status, ...rest }: RawObject): RawObject {
+function toCreate({ metadata, status: _status, ...rest }: Definition): Definition {
   const {
     uid: _uid,
     resourceVersion: _version,
@@ -164,15 +166,15 @@ function toCreate({ metadata, status: _status, ...rest }: RawObject): RawObject 
 async function create(
   client: Api,
   { namespace }: SetRef,
-  body: RawObject,
+  body: Definition,
   signal?: AbortSignal,
 ): Promise<void> {
   await client.json({
     method: 'POST',
-    path: `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets`,
+    path: apiPath('apps/v1', 'statefulsets', { namespace }),
     query: { fieldManager: FIELD_MANAGER },
     body,
-    ...(signal ? { signal } : {}),
+    signal,
   });
 }
 
@@ -182,40 +184,31 @@ async function create(
  */
 async function restoreManagers(
   client: Client,
-  set: SetRef,
-  { metadata }: RawObject,
-  { metadata: before }: RawObject,
+  { namespace, name }: SetRef,
+  { metadata }: Definition,
+  { metadata: before }: Definition,
 ): Promise<void> {
-  const managers = (metadata?.['managedFields'] ?? []) as readonly Manager[];
+  const managers = metadata?.managedFields ?? [];
   const isOurs = managers.some((one) => one.manager === FIELD_MANAGER && one.operation === 'Update');
-  const managedFields = before?.['managedFields'];
+  const managedFields = before?.managedFields;
   if (!isOurs || managedFields === undefined) return;
-  await client.json({
-    method: 'PATCH',
-    path: setPath(set),
-    query: { fieldManager: FIELD_MANAGER },
-    contentType: 'application/merge-patch+json',
-    body: { metadata: { uid: metadata?.uid, managedFields } },
-  });
-}
-
-interface Manager {
-  readonly manager: string;
-  readonly operation: 'Apply' | 'Update';
+  const { apps } = await typedClients(client);
+  const body = { metadata: { uid: metadata?.uid, managedFields } };
+  await apps.patchNamespacedStatefulSet({ namespace, name, body, fieldManager: FIELD_MANAGER });
 }
 
 /** Makes sure that re-creating a set doesn't revert what others have changed. */
-function assertUnchanged(live: RawObject, next: RawObject, set: SetRef): void {
+function assertUnchanged(live: Definition, next: Definition, set: SetRef): void {
   // Immutable fields are meant to differ, and `retainClaims` may have changed the claim retention policy. Ignore both.
-  const mutable = ({ spec }: RawObject): unknown => {
+  const mutable = ({ spec }: Definition): unknown => {
     const { replicas, template, ordinals, updateStrategy, minReadySeconds, revisionHistoryLimit } =
-      spec as Record<string, unknown>;
+      spec ?? {};
     return [replicas, template, ordinals, updateStrategy, minReadySeconds, revisionHistoryLimit];
   };
   if (!isDeepStrictEqual(mutable(live), mutable(next))) throw changedError(live, next, set);
 }
 
-function changedError(live: RawObject, next: RawObject, { name }: SetRef): UserError {
+function changedError(live: Definition, next: Definition, { name }: SetRef): UserError {
   return new UserError({
     code: 'conflict',
     message: l10n.t("StatefulSet {0} was changed in the meantime. It wasn't re-created.", name),
@@ -228,18 +221,10 @@ function changedError(live: RawObject, next: RawObject, { name }: SetRef): UserE
 }
 
 /** Throws unless the live set matches the manifest. They match if an interrupted attempt has already created the set. */
-function assertCreated(live: RawObject, next: RawObject, { name }: SetRef): void {
-  const immutable = ({ spec }: RawObject): unknown => {
-    const {
-      selector,
-      serviceName,
-      podManagementPolicy,
-      volumeClaimTemplates = [],
-    } = spec as Record<string, unknown>;
-    const claims = (volumeClaimTemplates as readonly RawObject[]).map((one) => [
-      one.metadata?.name,
-      claimResources(one),
-    ]);
+function assertCreated(live: Definition, next: Definition, { name }: SetRef): void {
+  const immutable = ({ spec }: Definition): unknown => {
+    const { selector, serviceName, podManagementPolicy, volumeClaimTemplates = [] } = spec ?? {};
+    const claims = volumeClaimTemplates.map((one) => [one.metadata?.name, claimResources(one)]);
     return [selector, serviceName ?? '', podManagementPolicy ?? 'OrderedReady', claims];
   };
   if (isDeepStrictEqual(immutable(live), immutable(next))) return;

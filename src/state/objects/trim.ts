@@ -9,6 +9,7 @@ import type {
   V1PodSpec,
   V1StatefulSet,
 } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
 import { intern, internValue } from './intern.ts';
 import type {
   Claim,
@@ -21,7 +22,7 @@ import type {
   StatefulSet,
   Warning,
 } from './objects.ts';
-import { time, trimMeta, type Json, type Writable } from './trimMeta.ts';
+import { time, trimMeta, type Writable } from './trimMeta.ts';
 import {
   targetNode,
   trimAmounts,

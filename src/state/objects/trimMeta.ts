@@ -1,24 +1,16 @@
 /* eslint complexity: off -- every default counts as a branch; there is no other logic here. */
 import type { V1ObjectMeta } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
 import { intern, internValue } from './intern.ts';
 import type { Meta } from './objects.ts';
-
-/** An API type as parsed from JSON: times are strings, and every field can be missing. */
-export type Json<T> = T extends Date
-  ? string
-  : T extends readonly (infer E)[]
-    ? readonly Json<E>[]
-    : T extends object
-      ? { readonly [K in keyof T]?: Json<T[K]> }
-      : T;
 
 /** An object that is being built. For pods, optional fields are assigned, because spreading is several times slower. */
 export type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Returns ms since 1970, or undefined if the value isn't a valid time. Times from protobuf lists are already in ms. */
-export function time(value: string | number | undefined): number | undefined {
+export function time(value: string | number | Date | undefined): number | undefined {
   if (!value) return undefined;
-  const ms = typeof value === 'number' ? value : Date.parse(value);
+  const ms = typeof value === 'string' ? Date.parse(value) : Number(value);
   return Number.isNaN(ms) ? undefined : ms;
 }
 

@@ -8,9 +8,10 @@ import type {
   V1Probe,
   V1ResourceRequirements,
 } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
 import { intern, internValue } from './intern.ts';
 import type { Condition, ContainerFacts, ContainerResources, PortFacts, ResourceAmounts } from './objects.ts';
-import { time, type Json, type Writable } from './trimMeta.ts';
+import { time, type Writable } from './trimMeta.ts';
 
 /** Like `GetTargetNodeName` in pkg/controller/daemon/util/daemonset_util.go. */
 export function targetNode(spec: Json<V1PodSpec> | undefined): string | undefined {

@@ -1,11 +1,12 @@
 import { UserError } from '../../base/errors.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { RawObject } from '../../kube/api/types.ts';
 import { intern } from '../objects/intern.ts';
 import { compareNames } from '../objects/names.ts';
 import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
 import type { Amount, NearLimit, Usage } from '../objects/usage.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { Client } from '../../kube/client.ts';
-import type { RawObject } from '../../kube/api/list.ts';
 
 const RESOURCES = ['cpu', 'memory'] as const;
 /** CPU is measured in millicores, and memory in MiB. */
@@ -43,10 +44,9 @@ export async function readMetrics(
   const metrics = new Map<string, PodMetrics>();
   let allowed = namespaces?.length ?? 1;
   for (const namespace of namespaces ?? [undefined]) {
-    const scope = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
     const chunks = await client
       .stream({
-        path: `/apis/metrics.k8s.io/v1beta1${scope}/pods`,
+        path: apiPath('metrics.k8s.io/v1beta1', 'pods', { namespace }),
         query: { labelSelector: 'controller-revision-hash' },
       })
       .catch((error: unknown) => {

@@ -2,6 +2,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import { apiPath } from '../../kube/api/paths.ts';
 import { memberAt, podsAt } from '../members/member.ts';
 import type { Pod } from '../objects/objects.ts';
 import { trimWarning } from '../objects/trim.ts';
@@ -85,7 +86,7 @@ async function readWarnings(session: Session, { meta }: Pod, log: Log): Promise<
   const { uid, namespace, name } = meta;
   try {
     const list = await session.client.json<{ items?: readonly unknown[] }>({
-      path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/events`,
+      path: apiPath('v1', 'events', { namespace }),
       query: { fieldSelector: `involvedObject.uid=${uid},type=Warning`, limit: 100 },
       timeout: 2_000,
     });

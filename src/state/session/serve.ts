@@ -1,6 +1,6 @@
 import { UserError } from '../../base/errors.ts';
 import { Coalescer } from '../../base/timers.ts';
-import { listAll, type RawObject } from '../../kube/api/list.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import { compareNames } from '../objects/names.ts';
@@ -76,9 +76,9 @@ export function serveState(
 }
 
 async function namespaceNames(client: Client, signal: AbortSignal): Promise<readonly string[]> {
-  const trim = (raw: unknown): string => (raw as RawObject).metadata?.name ?? '';
-  const { objects } = await listAll({ client, path: '/api/v1/namespaces', trim, signal });
-  return [...objects].sort(compareNames);
+  const { core } = await typedClients(client, { signal });
+  const namespaces = await allItems((page) => core.listNamespace(page));
+  return namespaces.map(({ metadata }) => metadata?.name ?? '').sort(compareNames);
 }
 
 function total(all: readonly object[], prefix = ''): Record<string, number> {

@@ -329,8 +329,8 @@ export class Session implements Disposable {
 
 /** Returns whether the user is allowed to list a resource cluster-wide. Returns false if this can't be determined. */
 async function mayList(client: Client, resource: ResourceName, signal: AbortSignal): Promise<boolean> {
-  const { prefix, plural } = resources[resource];
-  const group = prefix.startsWith('/apis/') ? (prefix.split('/')[2] ?? '') : '';
+  const { apiVersion, plural } = resources[resource];
+  const group = apiVersion.split('/').at(-2) ?? '';
   try {
     return (await accessReview(client, { verb: 'list', group, resource: plural }, signal)).allowed;
   } catch (error) {

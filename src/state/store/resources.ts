@@ -1,3 +1,4 @@
+import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
 import type { Claim, DaemonSet, Node, Pod, StatefulSet, Warning } from '../objects/objects.ts';
 import {
@@ -25,7 +26,7 @@ export type ResourceName =
 interface Resource {
   /** The plural name in the API. Also shown if the resource can't be listed. */
   readonly plural: string;
-  readonly prefix: string;
+  readonly apiVersion: string;
   readonly namespaced: boolean;
   readonly query: Readonly<Record<string, string>>;
   /** True if the views need this resource to show anything at all. */
@@ -37,7 +38,7 @@ interface Resource {
 
 const warnings = (kind: string): Resource => ({
   plural: 'events',
-  prefix: '/api/v1',
+  apiVersion: 'v1',
   namespaced: true,
   query: { fieldSelector: `type=Warning,involvedObject.kind=${kind}` },
   essential: false,
@@ -51,7 +52,7 @@ export const SET_POD_LABEL = 'controller-revision-hash';
 export const resources: Readonly<Record<ResourceName, Resource>> = {
   statefulsets: {
     plural: 'statefulsets',
-    prefix: '/apis/apps/v1',
+    apiVersion: 'apps/v1',
     namespaced: true,
     query: {},
     essential: true,
@@ -59,7 +60,7 @@ export const resources: Readonly<Record<ResourceName, Resource>> = {
   },
   daemonsets: {
     plural: 'daemonsets',
-    prefix: '/apis/apps/v1',
+    apiVersion: 'apps/v1',
     namespaced: true,
     query: {},
     essential: true,
@@ -67,7 +68,7 @@ export const resources: Readonly<Record<ResourceName, Resource>> = {
   },
   pods: {
     plural: 'pods',
-    prefix: '/api/v1',
+    apiVersion: 'v1',
     namespaced: true,
     query: { labelSelector: SET_POD_LABEL },
     essential: true,
@@ -76,7 +77,7 @@ export const resources: Readonly<Record<ResourceName, Resource>> = {
   },
   persistentvolumeclaims: {
     plural: 'persistentvolumeclaims',
-    prefix: '/api/v1',
+    apiVersion: 'v1',
     namespaced: true,
     query: {},
     essential: false,
@@ -85,7 +86,7 @@ export const resources: Readonly<Record<ResourceName, Resource>> = {
   },
   nodes: {
     plural: 'nodes',
-    prefix: '/api/v1',
+    apiVersion: 'v1',
     namespaced: false,
     query: {},
     essential: false,
@@ -101,8 +102,6 @@ export const resourceNames = Object.keys(resources) as readonly ResourceName[];
 
 /** Returns the path of a collection, in all namespaces if `namespace` is undefined. */
 export function pathOf(name: ResourceName, namespace: string | undefined): string {
-  const { prefix, plural, namespaced } = resources[name];
-  return namespaced && namespace !== undefined
-    ? `${prefix}/namespaces/${encodeURIComponent(namespace)}/${plural}`
-    : `${prefix}/${plural}`;
+  const { apiVersion, plural, namespaced } = resources[name];
+  return apiPath(apiVersion, plural, namespaced ? { namespace } : {});
 }

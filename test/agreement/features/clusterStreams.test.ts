@@ -7,8 +7,8 @@ import type { UserError } from '../../../src/base/errors.ts';
 import { followLog } from '../../../src/features/logs/followLog.worker.ts';
 import { openShell, type ShellListener } from '../../../src/features/shell/openShell.worker.ts';
 import { parseLine, type LogLine } from '../../../src/features/logs/logLines.ts';
-import type { RawObject } from '../../../src/kube/api/list.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import type { RawObject } from '../../../src/kube/api/types.ts';
 import { clientOf, eventually, statefulSet, TestProxy } from '../support.ts';
 import type { PodRef } from '../../../src/state/objects/refs.ts';
 

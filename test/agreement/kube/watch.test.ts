@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { systemClock } from '../../../src/base/timers.ts';
-import { listAll, type RawObject } from '../../../src/kube/api/list.ts';
+import { listAll } from '../../../src/kube/api/list.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
 import { sharedCluster, startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually, statefulSet } from '../support.ts';
-import type { Watched } from '../../../src/kube/api/types.ts';
+import type { Watched, RawObject } from '../../../src/kube/api/types.ts';
 import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
 
 const cluster = await sharedCluster();

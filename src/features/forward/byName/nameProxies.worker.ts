@@ -6,13 +6,12 @@ import { Emitter } from '../../../base/emitter.ts';
 import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
-import { listAll, type RawObject } from '../../../kube/api/list.ts';
+import { allItems, typedClients } from '../../../kube/api/typedClients.ts';
 import type { RequestRouter } from '../../../rpc/requestRouter.ts';
 import { clusterRef, type SetRef } from '../../../state/objects/refs.ts';
 import type { NamesRow } from '../../../state/rows/rows.ts';
 import { clusterChanged } from '../../../state/session/sameCluster.ts';
 import type { Sessions } from '../../../state/session/sessions.ts';
-import { pathOf } from '../../../state/store/resources.ts';
 import { setConnectionString } from '../connectionStrings.worker.ts';
 import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';
 import { LOOPBACK } from '../listener.worker.ts';
@@ -59,13 +58,19 @@ async function statefulSets(
   signal: AbortSignal,
 ): Promise<readonly SetRef[]> {
   const { client } = await sessions.of(proxy);
-  const trim = (raw: unknown): SetRef => {
-    const { namespace = '', name = '', uid = '' } = (raw as RawObject).metadata ?? {};
-    return { kind: 'StatefulSet', ...clusterRef(proxy), namespace, name, uid };
-  };
-  const paths = proxy.namespaces.map((namespace) => pathOf('statefulsets', namespace));
-  const lists = await Promise.all(paths.map((path) => listAll({ client, path, trim, signal })));
-  return lists.flatMap(({ objects }) => objects);
+  const { apps } = await typedClients(client, { signal });
+  const lists = await Promise.all(
+    proxy.namespaces.map((namespace) =>
+      allItems((page) => apps.listNamespacedStatefulSet({ namespace, ...page })),
+    ),
+  );
+  return lists.flat().map(({ metadata: { namespace = '', name = '', uid = '' } = {} }) => ({
+    kind: 'StatefulSet',
+    ...clusterRef(proxy),
+    namespace,
+    name,
+    uid,
+  }));
 }
 
 /**

@@ -1,10 +1,12 @@
+import type { V1EndpointSlice, V1Service } from '@kubernetes/client-node';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import { UserError, type ErrorData } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
-import { getObject, podPath } from '../../../kube/api/objects.ts';
-import type { Watched } from '../../../kube/api/types.ts';
+import { readPod } from '../../../kube/api/objects.ts';
+import { apiPath } from '../../../kube/api/paths.ts';
+import type { Json, Watched } from '../../../kube/api/types.ts';
 import { watchResource } from '../../../kube/api/watch.ts';
 import type { Client } from '../../../kube/client.ts';
 import type { PortFacts } from '../../../state/objects/objects.ts';
@@ -39,43 +41,13 @@ interface Slice {
   readonly endpoints: readonly Endpoint[];
 }
 
-interface RawMeta {
-  readonly name: string;
-  readonly namespace: string;
-  readonly uid: string;
-  readonly labels?: Readonly<Record<string, string>>;
-}
-
-interface RawService {
-  readonly metadata: RawMeta;
-  readonly spec: {
-    readonly type?: string;
-    readonly clusterIP?: string;
-    readonly selector?: Readonly<Record<string, string>>;
-    readonly ports?: readonly { readonly name?: string; readonly port: number; readonly protocol?: string }[];
-  };
-}
-
-interface RawSlice {
-  readonly metadata: RawMeta;
-  readonly endpoints?:
-    | readonly {
-        readonly hostname?: string;
-        readonly conditions?: { readonly ready?: boolean; readonly terminating?: boolean };
-        readonly targetRef?: { readonly kind?: string; readonly name?: string; readonly uid?: string };
-      }[]
-    | null;
-  readonly ports?:
-    readonly { readonly name?: string; readonly port?: number; readonly protocol?: string }[] | null;
-}
-
 const isTcp = ({ protocol = 'TCP' }: { readonly protocol?: string }): boolean => protocol === 'TCP';
 
 function trimService(raw: unknown): Service {
-  const { metadata, spec } = raw as RawService;
+  const { metadata: { uid = '', name = '' } = {}, spec = {} } = raw as V1Service;
   return {
-    uid: metadata.uid,
-    name: metadata.name,
+    uid,
+    name,
     isExternal: spec.type === 'ExternalName',
     isHeadless: spec.clusterIP === 'None',
     hasSelector: Object.keys(spec.selector ?? {}).length > 0,
@@ -85,7 +57,7 @@ function trimService(raw: unknown): Service {
 
 /** Trims an EndpointSlice to the fields in use. Drops non-pod addresses, because they can be outside the cluster. */
 function trimSlice(raw: unknown): Slice {
-  const { metadata, endpoints, ports } = raw as RawSlice;
+  const { metadata = {}, endpoints, ports } = raw as Json<V1EndpointSlice>;
   const service = metadata.labels?.['kubernetes.io/service-name'] ?? '';
   const facts = (ports ?? [])
     .filter(isTcp)
@@ -93,7 +65,7 @@ function trimSlice(raw: unknown): Slice {
       port === undefined ? [] : [{ container: '', name, port, protocol: 'TCP' }],
     );
   return {
-    uid: metadata.uid,
+    uid: metadata.uid ?? '',
     endpoints: (endpoints ?? []).flatMap(({ hostname, conditions, targetRef }) => {
       if (targetRef?.kind !== 'Pod' || !targetRef.name || !targetRef.uid) return [];
       // The API server doesn't validate this name, and `..` would change the path of a request.
@@ -126,17 +98,16 @@ export class ServiceEndpoints implements Disposable {
 
   constructor(namespace: string, options: { readonly clock: Clock; readonly log: Log }) {
     this.#namespace = namespace;
-    const inNamespace = `namespaces/${encodeURIComponent(namespace)}`;
     const onChange = (): void => this.#changed.fire();
     this.#services = new Collection({
       ...options,
-      path: `/api/v1/${inNamespace}/services`,
+      path: apiPath('v1', 'services', { namespace }),
       trim: trimService,
       onChange,
     });
     this.#slices = new Collection({
       ...options,
-      path: `/apis/discovery.k8s.io/v1/${inNamespace}/endpointslices`,
+      path: apiPath('discovery.k8s.io/v1', 'endpointslices', { namespace }),
       trim: trimSlice,
       onChange: (changed) => {
         for (const { service, host } of changed.flatMap(({ endpoints }) => endpoints))
@@ -178,9 +149,8 @@ export class ServiceEndpoints implements Disposable {
   /** Asks the server whether a pod exists and isn't being deleted. Returns false if the pod can't be read. */
   async isAlive(name: string, uid: string): Promise<boolean> {
     try {
-      const pod =
-        this.#client && (await getObject(this.#client, podPath({ namespace: this.#namespace, name })));
-      return pod?.metadata?.uid === uid && !('deletionTimestamp' in pod.metadata);
+      const pod = this.#client && (await readPod(this.#client, { namespace: this.#namespace, name }));
+      return pod?.metadata?.uid === uid && !pod.metadata.deletionTimestamp;
     } catch (error) {
       if (error instanceof UserError) return false;
       throw error;

@@ -1,6 +1,6 @@
 import type { WebSocket } from 'ws';
+import { podPath } from '../../../kube/api/paths.ts';
 import type { Client } from '../../../kube/client.ts';
-import { podPath } from '../../../kube/api/objects.ts';
 import type { PodConnector } from '../types.ts';
 
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';

@@ -18,7 +18,7 @@ const NODE = { key: formatKey({ kind: 'node', context: 'c', name: 'n1' }) };
 const POD = { key: formatKey({ kind: 'ordinal', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
 
 const time = '2020-01-01T00:00:00Z';
-const spec = { nodeName: 'n1', containers: [{ name: 'main' }] };
+const spec = { nodeName: 'n1', containers: [{ name: 'main' }], volumes: [{ name: 'v', futureSource: {} }] };
 const conditions = [
   { type: 'MemoryPressure', status: 'False' },
   { type: 'DiskPressure', status: 'True', message: 'disk is full', lastTransitionTime: time },
@@ -91,11 +91,14 @@ async function serve() {
   const router = { on: (type: unknown, handler: unknown) => void handlers.set(type, handler) };
   serveDetails({ router, sessions, clock, rows: { of: () => rows } } as never);
   const details = handlers.get(detailsRequests.details) as Handler<RowRef, Details>;
+  const yaml = handlers.get(detailsRequests.yaml) as Handler<RowRef, string>;
   const ticks = setInterval(() => clock.advance(20), 10);
   return {
     cluster,
     session,
     clock,
+    yaml: async (row: typeof NODE): Promise<string> =>
+      yaml({ ...row, target: session.store, isRefresh: true }, AbortSignal.timeout(5_000)),
     text: async (row: typeof NODE): Promise<string> =>
       detailsText(
         await details({ ...row, target: session.store, isRefresh: true }, AbortSignal.timeout(5_000)),
@@ -183,4 +186,10 @@ test("shows a pod's IP addresses and the zone of its node", async () => {
   const text = await served.text(POD);
   assert.match(text, /^ {2}IP 10\.0\.0\.7, fd00::7$/m);
   assert.match(text, /^Node\n {2}n1 .*\n +Zone west-b$/m);
+});
+
+test("shows fields that the client library doesn't know", async () => {
+  await using served = await serve();
+  assert.match(await served.yaml(POD), /futureSource: \{\}/);
+  assert.match(await served.text(POD), /v +futureSource/);
 });

@@ -1,115 +1,306 @@
-import type { DisposableStore } from './base/disposable.ts';
-import { applyManifest } from './operations/apply/applyManifest.ui.ts';
-import { connectByName, openNamesTerminal } from './features/forward/byName/connectByName.ui.ts';
-import { copyAsKubectl } from './operations/plan/copyAsKubectl.ui.ts';
-import { copyForwardAddress } from './features/forward/copyForwardAddress.ui.ts';
-import { copyForwardConnection } from './features/forward/copyForwardConnection.ui.ts';
-import { cordonNode, previewDrain, uncordonNode } from './operations/nodes/cordon.ui.ts';
-import { deleteManifest } from './operations/delete/deleteManifest.ui.ts';
-import { deletePod } from './operations/pods/deletePod.ui.ts';
-import { deleteRows } from './operations/delete/deleteRows.ui.ts';
-import { DiffDocuments } from './operations/apply/diffDocuments.ui.ts';
-import { diffManifest } from './operations/apply/diffManifest.ui.ts';
-import { failoverDrill } from './operations/pods/failoverDrill.ui.ts';
-import { forceDeletePod } from './operations/pods/forceDeletePod.ui.ts';
-import { growVolumes, resumeReplacements } from './operations/volumes/growVolumes.ui.ts';
-import { continueRollout, holdRollout } from './operations/rollout/holdRollout.ui.ts';
-import {
-  filterLog,
-  pauseLog,
-  resumeLog,
-  saveLog,
-  selectLogRange,
-  toggleLogTimestamps,
-  togglePreviousLog,
-} from './features/logs/logActions.ui.ts';
-import { openShell } from './features/shell/openShell.ui.ts';
-import { PodLogs } from './features/logs/podLogs.ui.ts';
-import { changeForwardPorts, portForward, portForwardAll } from './features/forward/portForward.ui.ts';
-import { refresh } from './features/contexts/refresh.ui.ts';
-import { restartSet } from './operations/rollout/restart.ui.ts';
-import { revealSet } from './features/tree/revealSet.ui.ts';
-import { rollBack, showRevisions } from './operations/rollout/revisions.ui.ts';
-import { restoreForwards, saveForwards } from './features/forward/savedForwards.ui.ts';
-import { scaffoldDaemonSet, scaffoldStatefulSet } from './features/scaffold/scaffold.ui.ts';
-import { scaleSet } from './operations/scale/scale.ui.ts';
-import { selectContext } from './features/contexts/selectContext.ui.ts';
-import { selectNamespaces } from './features/contexts/selectNamespaces.ui.ts';
-import { showDetails, showYaml } from './features/details/showDetails.ui.ts';
-import { showPlacement } from './features/editor/codeLens/showPlacement.ui.ts';
-import { showOutput } from './features/output/showOutput.ui.ts';
-import { showPodLogs } from './features/logs/showPodLogs.ui.ts';
-import { showMap } from './features/map/showMap.ui.ts';
-import { showAll, showOnlyProblems } from './features/tree/showOnlyProblems.ui.ts';
-import { showSetCommands } from './features/editor/codeLens/showSetCommands.ui.ts';
-import { stopAllForwards, stopForward } from './features/forward/stopForward.ui.ts';
-import { unblockRollout } from './operations/rollout/unblockRollout.ui.ts';
-import type { MakeCommand, Command, Wiring } from './host/command.ts';
+import * as l10n from '@vscode/l10n';
+import type { Commands, ManifestSet } from './host/command.ts';
+import { isMember, isSetRow, type Row } from './state/rows/rows.ts';
 
-const commands: readonly MakeCommand[] = [
-  scaffoldStatefulSet,
-  scaffoldDaemonSet,
-  selectContext,
-  selectNamespaces,
-  refresh,
-  showOnlyProblems,
-  showAll,
-  applyManifest,
-  diffManifest,
-  deleteManifest,
-  portForward,
-  portForwardAll,
-  changeForwardPorts,
-  saveForwards,
-  restoreForwards,
-  revealSet,
-  showPlacement,
-  showSetCommands,
-  connectByName,
-  openNamesTerminal,
-  stopForward,
-  stopAllForwards,
-  copyForwardAddress,
-  copyForwardConnection,
-  deletePod,
-  scaleSet,
-  restartSet,
-  showRevisions,
-  rollBack,
-  growVolumes,
-  failoverDrill,
-  unblockRollout,
-  holdRollout,
-  continueRollout,
-  deleteRows,
-  forceDeletePod,
-  cordonNode,
-  uncordonNode,
-  previewDrain,
-  showDetails,
-  showYaml,
-  showPodLogs,
-  filterLog,
-  pauseLog,
-  resumeLog,
-  saveLog,
-  selectLogRange,
-  toggleLogTimestamps,
-  togglePreviousLog,
-  showMap,
-  openShell,
-  copyAsKubectl,
-  showOutput,
-];
+const isStatefulSet = (row?: Row) => row?.kind === 'statefulset';
+const hasPod = (row: Row) => isMember(row) && row.pod !== undefined;
+const wantsPods = (row: Row) =>
+  isSetRow(row) && (isStatefulSet(row) ? row.replicas : (row.eligible ?? row.desired)) > 0;
+const isHeld = (row?: Row) => isStatefulSet(row) && row.held;
+const isBlocked = (row: Row) => isStatefulSet(row) && row.blocked !== undefined;
+/** Blocked by a pod that is no longer starting. */
+const isStuck = (row?: Row) => isStatefulSet(row) && row.blocked?.starting === false;
+const canRollOut = (row?: Row) => row !== undefined && !isStuck(row) && !isHeld(row);
+const isForward = ({ kind }: Row) => kind === 'forward' || kind === 'forwardSet' || kind === 'names';
+/** The forwards of a set stop only together. */
+const isStoppable = (row: Row) => (row.kind === 'forward' ? row.memberOf === undefined : isForward(row));
 
-export function makeCommands(wiring: Wiring, store: DisposableStore): ReadonlyMap<string, Command> {
-  const podLogs = new PodLogs(wiring.worker, wiring.storage);
-  const deps = { ...wiring, differences: store.add(new DiffDocuments()), podLogs };
-  resumeReplacements(deps);
-  return new Map(
-    commands.map((make) => {
-      const command = make(deps);
-      return [command.id, command];
+const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch daemonsets.apps'] } as const;
+
+/** All commands, by their ID without `kubesets.`. CodeLenses and lightbulb actions appear in this order. */
+export const commands = {
+  // Manifests
+  scaffoldStatefulSet: {
+    load: async () => (await import('./features/scaffold/scaffold.ui.ts')).scaffoldStatefulSet,
+  },
+  scaffoldDaemonSet: {
+    load: async () => (await import('./features/scaffold/scaffold.ui.ts')).scaffoldDaemonSet,
+  },
+  applyManifest: {
+    load: async () => (await import('./operations/apply/applyManifest.ui.ts')).applyManifest,
+    changes: true,
+    fileLens: () => ({ title: l10n.t('Apply Manifest'), tooltip: l10n.t('Apply all objects in this file') }),
+  },
+  diffManifest: {
+    load: async () => (await import('./operations/apply/diffManifest.ui.ts')).diffManifest,
+    fileLens: () => ({
+      title: l10n.t('Diff Manifest with Cluster'),
+      tooltip: l10n.t('Compare this file with the cluster'),
     }),
-  );
+  },
+  deleteManifest: {
+    load: async () => (await import('./operations/delete/deleteManifest.ui.ts')).deleteManifest,
+    changes: true,
+  },
+  revealSet: {
+    load: async () => (await import('./features/tree/revealSet.ui.ts')).revealSet,
+    palette: false,
+  },
+  showPlacement: {
+    load: async () => (await import('./features/editor/codeLens/showPlacement.ui.ts')).showPlacement,
+    palette: false,
+  },
+  showSetCommands: {
+    load: async () => (await import('./features/editor/codeLens/showSetCommands.ui.ts')).showSetCommands,
+    palette: false,
+  },
+
+  // Views
+  selectContext: {
+    load: async () => (await import('./features/contexts/selectContext.ui.ts')).selectContext,
+  },
+  selectNamespaces: {
+    load: async () => (await import('./features/contexts/selectNamespaces.ui.ts')).selectNamespaces,
+  },
+  refresh: { load: async () => (await import('./features/contexts/refresh.ui.ts')).refresh },
+  showOnlyProblems: {
+    load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showOnlyProblems,
+  },
+  showAll: { load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showAll },
+  showLog: { load: async () => (await import('./features/output/showOutput.ui.ts')).showOutput },
+  showDetails: {
+    load: async () => (await import('./features/details/showDetails.ui.ts')).showDetails,
+    rows: (row) => isSetRow(row) || isMember(row) || row.kind === 'node',
+  },
+  showYaml: {
+    load: async () => (await import('./features/details/showDetails.ui.ts')).showYaml,
+    rows: (row) => isSetRow(row) || hasPod(row) || row.kind === 'node',
+  },
+  showMap: { load: async () => (await import('./features/map/showMap.ui.ts')).showMap, rows: isSetRow },
+  copyAsKubectl: {
+    load: async () => (await import('./operations/plan/copyAsKubectl.ui.ts')).copyAsKubectl,
+    rows: (row) => isSetRow(row) || hasPod(row),
+  },
+
+  // Port forwards
+  portForward: {
+    load: async () => (await import('./features/forward/portForward.ui.ts')).portForward,
+    rows: (row) => wantsPods(row) || (isMember(row) && row.state !== 'excluded'),
+    action: { title: forwardTitle },
+    lens: { title: () => l10n.t('Port Forward') },
+  },
+  portForwardAll: {
+    load: async () => (await import('./features/forward/portForward.ui.ts')).portForwardAll,
+    rows: wantsPods,
+  },
+  changeForwardPorts: {
+    load: async () => (await import('./features/forward/portForward.ui.ts')).changeForwardPorts,
+    rows: (row) => isStoppable(row) && row.kind !== 'names',
+    palette: false,
+  },
+  stopForward: {
+    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
+    rows: isStoppable,
+  },
+  stopAllForwards: {
+    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopAllForwards,
+  },
+  saveForwards: { load: async () => (await import('./features/forward/savedForwards.ui.ts')).saveForwards },
+  restoreForwards: {
+    load: async () => (await import('./features/forward/savedForwards.ui.ts')).restoreForwards,
+  },
+  copyForwardAddress: {
+    load: async () => (await import('./features/forward/copyForwardAddress.ui.ts')).copyForwardAddress,
+    rows: isForward,
+    palette: false,
+  },
+  copyForwardConnection: {
+    load: async () => (await import('./features/forward/copyForwardConnection.ui.ts')).copyForwardConnection,
+    rows: isForward,
+    palette: false,
+  },
+  connectByName: {
+    load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).connectByName,
+    rows: (row) => isSetRow(row) || row.kind === 'namespace',
+  },
+  openNamesTerminal: {
+    load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).openNamesTerminal,
+    rows: (row) => row.kind === 'names' && row.state.is !== 'closed',
+  },
+
+  // Logs and shells
+  showLogs: {
+    load: async () => (await import('./features/logs/showPodLogs.ui.ts')).showPodLogs,
+    rows: (row) => isSetRow(row) || hasPod(row),
+    needs: ['get pods/log'],
+    action: { title: ({ name }) => l10n.t('Show Pod Logs of {0}…', name) },
+    lens: { title: () => l10n.t('Show Pod Logs'), when: ({ row }) => row !== undefined },
+  },
+  filterLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).filterLog },
+  pauseLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).pauseLog },
+  resumeLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).resumeLog },
+  saveLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).saveLog },
+  selectLogRange: { load: async () => (await import('./features/logs/logActions.ui.ts')).selectLogRange },
+  toggleLogTimestamps: {
+    load: async () => (await import('./features/logs/logActions.ui.ts')).toggleLogTimestamps,
+  },
+  togglePreviousLog: {
+    load: async () => (await import('./features/logs/logActions.ui.ts')).togglePreviousLog,
+  },
+  openShell: {
+    load: async () => (await import('./features/shell/openShell.ui.ts')).openShell,
+    rows: hasPod,
+    changes: true,
+    needs: ['create pods/exec'],
+  },
+
+  // Operations
+  unblockRollout: {
+    load: async () => (await import('./operations/rollout/unblockRollout.ui.ts')).unblockRollout,
+    rows: isBlocked,
+    single: true,
+    changes: true,
+    needs: ['delete pods'],
+    action: {
+      title: ({ name }) => l10n.t('Unblock Rollout of {0}…', name),
+      when: ({ kind, row }) => (row ? isBlocked(row) : kind === 'StatefulSet'),
+    },
+    lens: { title: () => l10n.t('Unblock Rollout'), when: ({ row }) => isStuck(row), first: true },
+  },
+  continueRollout: {
+    load: async () => (await import('./operations/rollout/holdRollout.ui.ts')).continueRollout,
+    rows: isHeld,
+    single: true,
+    changes: true,
+    needs: ['patch statefulsets.apps'],
+    action: {
+      title: ({ name }) => l10n.t('Continue Rollout of {0}…', name),
+      when: ({ kind, row }) => (row ? isHeld(row) : kind === 'StatefulSet'),
+    },
+    lens: {
+      title: () => l10n.t('Continue Rollout'),
+      when: ({ row }) => isHeld(row) && !isStuck(row),
+      first: true,
+    },
+  },
+  scaleSet: {
+    load: async () => (await import('./operations/scale/scale.ui.ts')).scaleSet,
+    rows: isStatefulSet,
+    single: true,
+    changes: true,
+    needs: ['patch statefulsets.apps/scale'],
+    action: { title: ({ name }) => l10n.t('Scale {0}…', name), when: ({ kind }) => kind === 'StatefulSet' },
+    lens: { title: () => l10n.t('Scale'), when: ({ row }) => isStatefulSet(row) && canRollOut(row) },
+  },
+  restartSet: {
+    load: async () => (await import('./operations/rollout/restart.ui.ts')).restartSet,
+    rows: isSetRow,
+    changes: true,
+    needs: patchSet,
+    action: { title: ({ name }) => l10n.t('Restart {0}…', name) },
+    lens: { title: () => l10n.t('Restart'), when: ({ row }) => canRollOut(row) },
+  },
+  holdRollout: {
+    load: async () => (await import('./operations/rollout/holdRollout.ui.ts')).holdRollout,
+    rows: isStatefulSet,
+    single: true,
+    changes: true,
+    needs: ['patch statefulsets.apps'],
+    action: {
+      title: ({ name }) => l10n.t('Hold Rollout of {0}…', name),
+      when: ({ kind, row }) => kind === 'StatefulSet' && !isHeld(row),
+    },
+  },
+  showRevisions: {
+    load: async () => (await import('./operations/rollout/revisions.ui.ts')).showRevisions,
+    rows: isSetRow,
+    single: true,
+    action: { title: ({ name }) => l10n.t('Show Revisions of {0}…', name) },
+  },
+  rollBack: {
+    load: async () => (await import('./operations/rollout/revisions.ui.ts')).rollBack,
+    rows: isSetRow,
+    single: true,
+    changes: true,
+    needs: patchSet,
+    action: { title: ({ name }) => l10n.t('Roll Back {0}…', name) },
+  },
+  growVolumes: {
+    load: async () => (await import('./operations/volumes/growVolumes.ui.ts')).growVolumes,
+    rows: (row) => isStatefulSet(row) && row.hasClaims === true,
+    single: true,
+    changes: true,
+    needs: [
+      'patch persistentvolumeclaims',
+      'create statefulsets.apps',
+      'patch statefulsets.apps',
+      'delete statefulsets.apps',
+    ],
+    action: {
+      title: ({ name }) => l10n.t('Grow Volumes of {0}…', name),
+      when: ({ kind, hasClaims }) => kind === 'StatefulSet' && hasClaims,
+    },
+  },
+  failoverDrill: {
+    load: async () => (await import('./operations/pods/failoverDrill.ui.ts')).failoverDrill,
+    rows: isSetRow,
+    single: true,
+    changes: true,
+    unprotectedOnly: true,
+    needs: ['delete pods'],
+    action: { title: ({ name }) => l10n.t('Run Failover Drill on {0}…', name) },
+  },
+  deletePod: {
+    load: async () => (await import('./operations/pods/deletePod.ui.ts')).deletePod,
+    rows: hasPod,
+    changes: true,
+    needs: ['delete pods'],
+    action: { title: ({ name }) => l10n.t('Delete Pod of {0}…', name) },
+  },
+  forceDeletePod: {
+    load: async () => (await import('./operations/pods/forceDeletePod.ui.ts')).forceDeletePod,
+    rows: hasPod,
+    changes: true,
+    needs: ['delete pods'],
+    action: { title: ({ name }) => l10n.t('Force Delete Pod of {0}…', name) },
+  },
+  delete: {
+    load: async () => (await import('./operations/delete/deleteRows.ui.ts')).deleteRows,
+    rows: (row) => isSetRow(row) || (row.kind === 'claim' && row.retained !== undefined),
+    changes: true,
+    needs: {
+      statefulset: ['delete statefulsets.apps'],
+      daemonset: ['delete daemonsets.apps'],
+      claim: ['delete persistentvolumeclaims'],
+    },
+    action: { title: ({ kind, name }) => l10n.t('Delete {0} {1}…', kind, name) },
+  },
+  cordon: {
+    load: async () => (await import('./operations/nodes/cordon.ui.ts')).cordonNode,
+    rows: (row) => row.kind === 'node' && !row.unschedulable,
+    changes: true,
+    needs: ['patch nodes'],
+  },
+  uncordon: {
+    load: async () => (await import('./operations/nodes/cordon.ui.ts')).uncordonNode,
+    rows: (row) => row.kind === 'node' && row.unschedulable,
+    changes: true,
+    needs: ['patch nodes'],
+  },
+  previewDrain: {
+    load: async () => (await import('./operations/nodes/cordon.ui.ts')).previewDrain,
+    rows: (row) => row.kind === 'node',
+    single: true,
+  },
+} satisfies Commands;
+
+function forwardTitle({ name, ordinal, port }: ManifestSet): string {
+  if (ordinal === undefined) {
+    return port === undefined
+      ? l10n.t('Port Forward to a Pod of {0}…', name)
+      : l10n.t('Forward Port {0} of {1}…', String(port), name);
+  }
+  return port === undefined
+    ? l10n.t('Port Forward to {0}…', `${name}-${ordinal}`)
+    : l10n.t('Forward Port {0} of {1}', String(port), `${name}-${ordinal}`);
 }

@@ -1,9 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { systemClock } from './base/timers.ts';
+import { commands } from './commands.ts';
+import type { ServerDiagnostics } from './features/editor/diagnostics/serverDiagnostics.ui.ts';
 import { registerEditor } from './features/editor/register.ui.ts';
+import { ForwardClient } from './features/forward/forwardClient.ts';
+import { offerSavedForwards } from './features/forward/savedForwards.ui.ts';
+import { registerInstallGuides } from './features/scaffold/installGuide.ui.ts';
 import { Views } from './features/tree/views.ui.ts';
 import { Choices } from './host/choices.ts';
+import { permissionsOf } from './host/command.ts';
+import { yamlScheme } from './host/contributions.ts';
 import { LiveCluster } from './host/liveCluster.ts';
 import { registerCommands } from './host/registerCommands.ts';
 import { Settings } from './host/settings.ts';
@@ -11,7 +18,6 @@ import { requireTrust } from './host/trust.ts';
 import { WorkerClient } from './host/workerClient.ts';
 import { Replacements } from './operations/volumes/replacements.ui.ts';
 import { type WorkerThread, startThread } from './rpc/thread.ts';
-import { ForwardClient } from './features/forward/forwardClient.ts';
 
 /** For tests and benchmarks. */
 export interface Internals {
@@ -39,7 +45,12 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   const worker = register(
     new WorkerClient({
       spawn: () => spawn(log),
-      settings: () => ({ ...settings.cluster, context: choices.context, namespaces: choices.namespaces }),
+      settings: () => ({
+        ...settings.cluster,
+        context: choices.context,
+        namespaces: choices.namespaces,
+        permissions: permissionsOf(commands),
+      }),
       log: (level, message) => log[level](message),
     }),
   );
@@ -50,26 +61,36 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   register(
     settings.onDidChange(() => void worker.configure().catch((error: unknown) => log.error(String(error)))),
   );
-  const editor = register(
-    registerEditor({ extensionUri: context.extensionUri, worker, log, cluster, settings }),
-  );
-  const views = register(new Views({ worker, forwards, log }));
-  register(
-    registerCommands({
-      worker,
-      forwards,
-      cluster,
-      settings,
-      choices,
-      replacements,
-      log,
-      storage: context.globalStorageUri,
-      extensionUri: context.extensionUri,
-      views,
+  const { extensionUri, workspaceState } = context;
+  const editor = register(registerEditor({ commands, extensionUri, worker, log, cluster, settings }));
+  const views = register(new Views({ commands, worker, forwards, log }));
+  // Register this early, because VS Code can restore editors before a command runs.
+  register(registerInstallGuides());
+  offerSavedForwards(workspaceState);
+
+  /** Creates the parts that only commands use, and offers to resume interrupted replacements. */
+  const load = async () => {
+    const { LiveDocuments } = await import('./features/details/liveDocuments.ui.ts');
+    const { PodLogs } = await import('./features/logs/podLogs.ui.ts');
+    const { mapOpener } = await import('./features/map/showMap.ui.ts');
+    const { DiffDocuments } = await import('./operations/apply/diffDocuments.ui.ts');
+    const { resumeReplacements } = await import('./operations/volumes/growVolumes.ui.ts');
+    resumeReplacements({ worker, settings, replacements, log });
+    return {
+      ...{ worker, forwards, cluster, settings, choices, workspaceState, replacements, log, views },
+      details: new LiveDocuments('kubesets-details'),
+      yaml: new LiveDocuments(yamlScheme),
+      podLogs: new PodLogs(worker, context.globalStorageUri),
+      openMap: mapOpener({ worker, views, log, extensionUri }),
+      differences: register(new DiffDocuments()),
       manifests: () => editor.features().manifests(),
-      showServerFindings: (...findings) => editor.features().server.show(...findings),
-    }),
-  );
+      showServerFindings: (...findings: Parameters<ServerDiagnostics['show']>) =>
+        editor.features().server.show(...findings),
+    };
+  };
+  let loading = replacements.unfinished.length > 0 ? load() : undefined;
+  const deps = () => (loading ??= load());
+  register(registerCommands(commands, { deps, chosenRows: () => views.chosenRows('sets'), log }));
   const activation = performance.now() - started;
   log.debug(`Activated in ${activation.toFixed(1)} ms`);
   if (context.extensionMode !== vscode.ExtensionMode.Test) return undefined;

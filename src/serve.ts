@@ -13,7 +13,7 @@ import { serveApply } from './operations/apply/serve.worker.ts';
 import { serveDelete } from './operations/delete/serve.worker.ts';
 import { serveNodes } from './operations/nodes/nodes.worker.ts';
 import { servePlan } from './operations/plan/changeCheck.worker.ts';
-import { DeniedOperations } from './operations/plan/deniedOperations.worker.ts';
+import { DeniedPermissions } from './operations/plan/deniedPermissions.worker.ts';
 import { servePods } from './operations/pods/serve.worker.ts';
 import { serveRollout } from './operations/rollout/serve.worker.ts';
 import { serveScale } from './operations/scale/scale.worker.ts';
@@ -33,7 +33,7 @@ export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable
   const services: Services = { router, sessions, rows, clock, log, disposables, counters: [] };
 
   const sendState = serveState(services, (session) => denied.of(session));
-  const denied: DeniedOperations = disposables.add(new DeniedOperations(sendState));
+  const denied: DeniedPermissions = disposables.add(new DeniedPermissions(sendState));
   const { forwards, forwardRows } = serveForwards(services);
   serveTree(services, denied, forwardRows);
   serveDetails(services);

@@ -19,7 +19,7 @@ export const modules = {
   kube: [],
   state: ['kube', 'rpc', 'manifests/schema', 'features'],
   rpc: ['kube', 'state', 'host', 'operations', 'features'],
-  host: ['kube', 'state', 'rpc', 'manifests/yaml', 'operations', 'features'],
+  host: ['kube', 'state', 'rpc', 'manifests/yaml'],
   operations: ['kube', 'state', 'rpc', 'host', ...manifests('yaml', 'schema'), 'features'],
   features: ['kube', 'state', 'rpc', 'host', 'operations', ...lint, ...manifests('language', 'scaffold')],
 };
@@ -42,7 +42,7 @@ function sideOf(path) {
 
 function problemOf(file, source, isType) {
   const [module, side] = [moduleOf(inSrc(file)), sideOf(inSrc(file))];
-  if (module === undefined || source.endsWith('/commands.ts')) return undefined;
+  if (module === undefined) return undefined;
   if (source === 'vscode')
     return side === 'ui' ? undefined : 'Only host and .ui.ts files may import VS Code.';
   if (isBuiltin(source))

@@ -1,8 +1,7 @@
-import * as vscode from 'vscode';
-import type { StartForward } from '../features/forward/protocol.ts';
+import type * as vscode from 'vscode';
 
 /**
- * The user's choices for this workspace, such as the context, namespaces, scaffold answers and saved port forwards.
+ * The user's choices for this workspace, such as the context, namespaces and scaffold answers.
  * VS Code stores them outside the workspace folders, so a repository can't change them. The kubeconfig is never modified.
  */
 export class Choices {
@@ -10,7 +9,6 @@ export class Choices {
 
   constructor(memento: vscode.Memento) {
     this.#memento = memento;
-    if (this.forwards.size > 0) this.#offerForwards(true);
   }
 
   /** The selected context, or undefined to use the kubeconfig's current context. */
@@ -40,19 +38,6 @@ export class Choices {
     const { layout } = answers;
     await this.#memento.update(`scaffold.${system}`, answers);
     if (layout !== undefined) await this.#memento.update('scaffold.any', { layout });
-  }
-
-  get forwards(): ReadonlyMap<string, StartForward> {
-    return new Map(this.#memento.get<[string, StartForward][]>('forwards'));
-  }
-
-  async setForwards(forwards: ReadonlyMap<string, StartForward>): Promise<void> {
-    await this.#memento.update('forwards', [...forwards]);
-    this.#offerForwards(forwards.size > 0);
-  }
-
-  #offerForwards(canRestore: boolean): void {
-    void vscode.commands.executeCommand('setContext', 'kubesets.hasSavedForwards', canRestore);
   }
 
   async setNamespaces(namespaces: readonly string[] | undefined): Promise<void> {

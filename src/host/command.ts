@@ -1,61 +1,89 @@
-import type * as vscode from 'vscode';
-import type { ForwardClient } from '../features/forward/forwardClient.ts';
-import type { PodLogs } from '../features/logs/podLogs.ui.ts';
-import type { RowNode } from '../features/tree/rowTree.ui.ts';
-import type { Manifest } from '../manifests/yaml/parse.ts';
-import type { DiffDocuments } from '../operations/apply/diffDocuments.ui.ts';
-import type { OpenManifest } from '../operations/apply/manifestDocument.ui.ts';
-import type { ApplyOutcome } from '../operations/apply/protocol.ts';
-import type { Replacements } from '../operations/volumes/replacements.ui.ts';
-import type { SetRef } from '../state/objects/refs.ts';
-import type { ViewName } from '../state/protocol.ts';
-import type { Choices } from './choices.ts';
-import type { CommandId } from './contributions.ts';
-import type { LiveCluster } from './liveCluster.ts';
-import type { Settings } from './settings.ts';
-import type { WorkerClient } from './workerClient.ts';
+import type { ConnectionState } from '../state/protocol.ts';
+import type { Row, SetRow } from '../state/rows/rows.ts';
+import type { CommandName, ManifestSelection } from './contributions.ts';
 
-export interface CommandDeps {
-  readonly worker: WorkerClient;
-  readonly forwards: ForwardClient;
-  /** Facts from the connected cluster. Never connects. */
-  readonly cluster: LiveCluster;
-  readonly settings: Settings;
-  readonly choices: Choices;
-  readonly replacements: Replacements;
-  readonly log: vscode.LogOutputChannel;
-  readonly extensionUri: vscode.Uri;
-  /** Returns the workspace manifests that have been read so far. Reading starts on the first call. */
-  manifests(): Iterable<{ readonly uri: string; readonly manifest: Manifest }>;
-  readonly views: {
-    reset(): void;
-    refreshVisibility(): void;
-    showOnlyProblems(only: boolean): void;
-    reveal(view: ViewName, key: string): Promise<void>;
-    /** Returns the rows to which a keyboard shortcut in a view applies. */
-    chosenRows(view: ViewName): Promise<readonly RowNode[]>;
-    /** Reveals the row at `path`, a list of keys starting at the root. Returns false if the row doesn't appear within a few seconds. */
-    revealRow(view: 'sets' | 'nodes', path: readonly string[]): Promise<boolean>;
-    /** Shows a row and expands its parents. Returns false if it doesn't appear within a few seconds. */
-    revealSet(set: SetRef): Promise<boolean>;
-    /** Expands sets as soon as they appear. Gives up after a few seconds. */
-    openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void>;
-  };
-  readonly differences: DiffDocuments;
-  readonly podLogs: PodLogs;
-  /** The extension's global storage folder, shared by all workspaces. It might not exist yet. */
-  readonly storage: vscode.Uri;
-  /** Shows the server's errors in the document, unless it was edited after the request. */
-  showServerFindings(open: Required<Omit<OpenManifest, 'folder'>>, outcomes: readonly ApplyOutcome[]): void;
+/**
+ * Runs a command. It declares the dependencies that it uses as the type of `deps`. `args` are the clicked row and the selected rows, a
+ * {@link ManifestSelection}, or files. They are empty if the command runs from the palette.
+ */
+export type CommandFunction<Deps = never> = (deps: Deps, ...args: unknown[]) => unknown;
+
+/** Permissions, written as for `kubectl auth can-i`: `verb resource[.group][/subresource]`. */
+type Needs = readonly `${'get' | 'list' | 'create' | 'patch' | 'delete'} ${string}`[];
+
+/** A set in a manifest. `row` is absent if the set doesn't exist or no cluster is connected. */
+export type ManifestSet = ManifestSelection['manifest'] & {
+  readonly hasClaims: boolean;
+  readonly row: SetRow | undefined;
+};
+
+/** An entry in the table of commands. A test checks that the `when` clauses in package.json follow from it. */
+export interface Command<Deps = never> {
+  readonly load: () => Promise<CommandFunction<Deps>>;
+  /** The rows whose context menu offers the command. */
+  readonly rows?: (row: Row) => boolean;
+  /** Hides the command while several rows are selected. */
+  readonly single?: true;
+  /** Hides a command that needs arguments from the palette. */
+  readonly palette?: false;
+  /** Hides a command that can change the cluster in read-only contexts. */
+  readonly changes?: true;
+  /** Hides the command in protected contexts. */
+  readonly unprotectedOnly?: true;
+  /** Hides the command from users who lack one of these permissions. They can differ by the kind of row. */
+  readonly needs?: Needs | Partial<Record<Row['kind'], Needs>>;
+  /** Offers the command for sets in manifests: in the lightbulb, and behind the CodeLens *More…*. */
+  readonly action?: { title(set: ManifestSet): string; when?(set: ManifestSet): boolean };
+  /** Offers the command as a CodeLens above a set. `first` puts it before the others. */
+  readonly lens?: { title(): string; when?(set: ManifestSet): boolean; readonly first?: true };
+  /** Offers the command as a CodeLens at the top of a file that contains a set. */
+  readonly fileLens?: () => { readonly title: string; readonly tooltip: string };
 }
 
-/** A command. Its arguments depend on whether it runs from the palette, a tree row or a quick fix. */
-export interface Command {
-  readonly id: CommandId;
-  run(...args: readonly unknown[]): Promise<unknown>;
+export type Commands<Deps = never> = Readonly<Record<CommandName, Command<Deps>>>;
+
+/** What the settings and the cluster allow. */
+export type Access = Pick<ConnectionState, 'readOnly' | 'isProtected' | 'denied'>;
+
+/** The object that a command would run on. `namespace` is '' for a node, and undefined if it is unknown. */
+interface Subject {
+  readonly kind: Row['kind'];
+  readonly namespace: string | undefined;
 }
 
-/** The dependencies that exist before the commands are created. */
-export type Wiring = Omit<CommandDeps, 'differences' | 'podLogs'>;
+/** Returns the commands in the order of the table. */
+export function entriesOf<Deps = never>(
+  commands: Commands<NoInfer<Deps>>,
+): readonly [CommandName, Command<Deps>][] {
+  return Object.entries(commands) as [CommandName, Command<Deps>][];
+}
 
-export type MakeCommand = (deps: CommandDeps) => Command;
+/** Returns the permissions that the worker must check. */
+export function permissionsOf(commands: Commands): readonly string[] {
+  return [...new Set(Object.values(commands).flatMap(({ needs = [] }) => Object.values(needs).flat()))];
+}
+
+/** Returns whether the user may run a command. Permissions that haven't been checked count as granted. */
+export function isAllowed(command: Command, access: Access = {}, subject?: Subject): boolean {
+  if ((command.changes && access.readOnly) || (command.unprotectedOnly && access.isProtected)) return false;
+  const { needs } = command;
+  if (!needs || subject?.namespace === undefined) return true;
+  const denied = access.denied?.[subject.namespace] ?? [];
+  const needed = 'length' in needs ? needs : needs[subject.kind];
+  return !needed?.some((need) => denied.includes(need));
+}
+
+/** Returns the names of the commands that a row offers, separated by spaces. The menus in package.json look for their name in it. */
+export function contextValueOf(commands: Commands, row: Row, access: Access): string {
+  const subject = { ...row, namespace: namespaceOf(row) };
+  return entriesOf(commands)
+    .filter(([, command]) => command.rows?.(row) && isAllowed(command, access, subject))
+    .map(([name]) => name)
+    .join(' ');
+}
+
+function namespaceOf(row: Row): string | undefined {
+  if (row.kind === 'node') return '';
+  if (row.kind === 'claim') return row.namespace;
+  return 'set' in row ? row.set?.namespace : undefined;
+}

@@ -1,64 +1,14 @@
+import type texts from '../../package.nls.json';
 import type { SetKind } from '../state/objects/setKinds.ts';
 
 // The IDs declared in package.json. A test checks that the two files match.
 
-export const commandIds = [
-  'kubesets.scaffoldStatefulSet',
-  'kubesets.scaffoldDaemonSet',
-  'kubesets.selectContext',
-  'kubesets.selectNamespaces',
-  'kubesets.refresh',
-  'kubesets.showOnlyProblems',
-  'kubesets.showAll',
-  'kubesets.applyManifest',
-  'kubesets.diffManifest',
-  'kubesets.deleteManifest',
-  'kubesets.portForward',
-  'kubesets.portForwardAll',
-  'kubesets.changeForwardPorts',
-  'kubesets.saveForwards',
-  'kubesets.restoreForwards',
-  'kubesets.revealSet',
-  'kubesets.showPlacement',
-  'kubesets.showSetCommands',
-  'kubesets.connectByName',
-  'kubesets.openNamesTerminal',
-  'kubesets.stopForward',
-  'kubesets.stopAllForwards',
-  'kubesets.copyForwardAddress',
-  'kubesets.copyForwardConnection',
-  'kubesets.deletePod',
-  'kubesets.scaleSet',
-  'kubesets.restartSet',
-  'kubesets.showRevisions',
-  'kubesets.rollBack',
-  'kubesets.growVolumes',
-  'kubesets.failoverDrill',
-  'kubesets.unblockRollout',
-  'kubesets.holdRollout',
-  'kubesets.continueRollout',
-  'kubesets.delete',
-  'kubesets.forceDeletePod',
-  'kubesets.cordon',
-  'kubesets.uncordon',
-  'kubesets.previewDrain',
-  'kubesets.showDetails',
-  'kubesets.showYaml',
-  'kubesets.showLogs',
-  'kubesets.filterLog',
-  'kubesets.pauseLog',
-  'kubesets.resumeLog',
-  'kubesets.saveLog',
-  'kubesets.selectLogRange',
-  'kubesets.toggleLogTimestamps',
-  'kubesets.togglePreviousLog',
-  'kubesets.showMap',
-  'kubesets.openShell',
-  'kubesets.copyAsKubectl',
-  'kubesets.showLog',
-] as const;
+type NameIn<Key> = Key extends `command.${infer Name}` ? Name : never;
 
-export type CommandId = (typeof commandIds)[number];
+/** The names of the commands that have a title in package.nls.json. */
+export type CommandName = NameIn<keyof typeof texts>;
+
+export type CommandId = `kubesets.${CommandName}`;
 
 /** The URI scheme for documents in a diff view. These documents are read-only and aren't linted. */
 export const diffScheme = 'kubesets-diff';

@@ -22,7 +22,7 @@ export interface LiveContext {
   readonly namespace: string;
   readonly readOnly?: true;
   readonly isProtected?: true;
-  /** The operations that the user isn't allowed to perform, by namespace. */
+  /** The permissions that the user lacks, by namespace. */
   readonly denied?: NonNullable<ConnectionState['denied']>;
 }
 

@@ -6,6 +6,7 @@ import { setKinds, type SetKind } from '../state/objects/setKinds.ts';
 import { stateRequests } from '../state/protocol.ts';
 import { present } from '../state/rows/present.ts';
 import {
+  isMember,
   isSetRow,
   type NodePodRow,
   type NodeMemberRow,
@@ -136,10 +137,6 @@ export async function selectedPods(
 
 function hasPod(row: SelectedMember): row is SelectedPod {
   return row.pod !== undefined;
-}
-
-export function isMember(row: Row): row is SelectedMember {
-  return row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod';
 }
 
 async function pickSet(worker: WorkerClient, title: string, kind?: SetKind): Promise<SetRef> {

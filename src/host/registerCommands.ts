@@ -1,37 +1,36 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
-import { commandIds } from '../host/contributions.ts';
-import { showError } from '../host/errors.ts';
-import { registerInstallGuides } from '../features/scaffold/installGuide.ui.ts';
-import type { Command, Wiring } from './command.ts';
+import { entriesOf, type Commands } from './command.ts';
+import { showError } from './errors.ts';
 
-/** Registers all commands and shows their errors. Loads their code when the first command runs. */
-export function registerCommands(wiring: Wiring): Disposable {
+interface Options<Deps> {
+  /** Returns the dependencies. The compiler checks that they include what each command declares. */
+  deps(): Promise<Deps>;
+  /** Returns the rows to which a keyboard shortcut in the Sets view applies. */
+  chosenRows(): Promise<readonly unknown[]>;
+  readonly log: vscode.LogOutputChannel;
+}
+
+/** Registers the commands and shows their errors. Loads the code of a command when it first runs. */
+export function registerCommands<Deps>(
+  commands: Commands<NoInfer<Deps>>,
+  options: Options<Deps>,
+): Disposable {
   const store = new DisposableStore();
-  // Register this early, because VS Code can restore editors before a command runs.
-  store.add(registerInstallGuides());
-  let loading: Promise<ReadonlyMap<string, Command>> | undefined;
-  const load = (): Promise<ReadonlyMap<string, Command>> =>
-    (loading ??= import('../commands.ts').then(({ makeCommands }) => makeCommands(wiring, store)));
-  /** Keybindings pass the name of their view instead of rows. */
-  const chosen = async (args: readonly unknown[]): Promise<readonly unknown[]> => {
-    if (args[0] !== 'sets') return args;
-    const rows = await wiring.views.chosenRows('sets');
-    return [rows[0], rows];
-  };
-  for (const id of commandIds) {
+  for (const [name, { load }] of entriesOf<Deps>(commands)) {
     store.add(
-      vscode.commands.registerCommand(id, async (...args: unknown[]) => {
+      vscode.commands.registerCommand(`kubesets.${name}`, async (...args: unknown[]) => {
         try {
-          return await (await load()).get(id)?.run(...(await chosen(args)));
+          const [run, deps] = await Promise.all([load(), options.deps()]);
+          // Keybindings pass the name of their view instead of rows.
+          const rows = args[0] === 'sets' ? await options.chosenRows() : undefined;
+          return await run(deps, ...(rows ? [rows[0], rows] : args));
         } catch (error) {
-          void showError(error, wiring.log);
+          void showError(error, options.log);
           return undefined;
         }
       }),
     );
   }
-  // Loading the commands also offers to resume interrupted replacements.
-  if (wiring.replacements.unfinished.length > 0) void load();
   return store;
 }

@@ -1,12 +1,11 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import type { Row } from '../state/rows/rows.ts';
-import type { RowNode } from '../features/tree/rowTree.ui.ts';
 
 /** Returns the row on which a tree menu command was invoked. */
 export function rowOf(arg: unknown): Row | undefined {
   if (typeof arg !== 'object' || arg === null || !('row' in arg)) return undefined;
-  return (arg as RowNode).row;
+  return (arg as { readonly row: Row }).row;
 }
 
 /**

@@ -36,24 +36,9 @@ export interface WorkerSettings {
   readonly readOnlyContexts?: readonly string[];
   /** If false, the contents of Secrets are never read, not even for key completion or connection strings. */
   readonly readSecrets?: boolean;
+  /** The permissions that commands need, such as `patch statefulsets.apps/scale`. */
+  readonly permissions?: readonly string[];
 }
-
-/** Operations that are hidden from menus if the user lacks permission for them. */
-export const OPERATIONS = [
-  'scale',
-  'updateStatefulSet',
-  'updateDaemonSet',
-  'deleteStatefulSet',
-  'deleteDaemonSet',
-  'deleteClaim',
-  'grow',
-  'cordon',
-  'deletePod',
-  'shell',
-  'logs',
-] as const;
-
-export type Operation = (typeof OPERATIONS)[number];
 
 export interface ConnectionState {
   readonly context: string | undefined;
@@ -71,8 +56,8 @@ export interface ConnectionState {
   readonly readOnly?: boolean;
   /** Whether the `protectedContexts` setting applies. If so, the user must type a name to confirm destructive commands. */
   readonly isProtected?: boolean;
-  /** For each namespace, the operations that the user isn't allowed to perform. Incomplete until permissions have been checked. */
-  readonly denied?: Readonly<Record<string, readonly Operation[]>>;
+  /** For each namespace, the {@link WorkerSettings.permissions} that the user lacks. Incomplete until they have been checked. */
+  readonly denied?: Readonly<Record<string, readonly string[]>>;
   /** True if listing has finished and found no sets. */
   readonly empty: boolean;
   /** When the data was last known to be live (ms since 1970). */

@@ -5,7 +5,9 @@ import { describe, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
 import texts from '../../package.nls.json' with { type: 'json' };
 import { root } from '../../scripts/lib/paths.ts';
-import { commandIds, problems, viewIds } from '../../src/host/contributions.ts';
+import { commands } from '../../src/commands.ts';
+import { entriesOf } from '../../src/host/command.ts';
+import { problems, viewIds } from '../../src/host/contributions.ts';
 
 interface Entry {
   readonly command: string;
@@ -28,14 +30,9 @@ const settings = new Map<string, Setting>(
 
 /** Destructive commands. They must not be inline buttons, which are easily clicked by mistake. */
 const destructive = ['kubesets.deletePod', 'kubesets.deleteManifest', 'kubesets.stopAllForwards'];
-/** Commands that require a row. */
-const rowOnly = [
-  'kubesets.copyForwardAddress',
-  'kubesets.changeForwardPorts',
-  'kubesets.copyForwardConnection',
-];
-/** Commands that need arguments, so they can run only from a CodeLens. */
-const lensOnly = ['kubesets.revealSet', 'kubesets.showPlacement', 'kubesets.showSetCommands'];
+
+const table = new Map(entriesOf(commands).map(([name, command]) => [`kubesets.${name}`, command]));
+const commandIds = [...table.keys()];
 
 const source = (pattern: string): string =>
   globSync(pattern, { cwd: root })
@@ -61,19 +58,40 @@ describe('package.json', () => {
   });
 
   test('hides commands that need arguments from the palette', () => {
-    const hidden = (menus['commandPalette'] ?? []).filter(({ when }) => when === 'false');
-    assert.deepEqual(
-      hidden.map(({ command }) => command),
-      [...rowOnly, ...lensOnly],
-    );
-    for (const command of rowOnly)
-      assert.ok(menus['view/item/context']?.some((entry) => entry.command === command));
+    for (const [id, { palette }] of table) {
+      const when = menus['commandPalette']?.find(({ command }) => command === id)?.when;
+      assert.equal(when === 'false', palette === false, id);
+    }
+  });
+
+  test('offers a command on the rows whose context value names it', () => {
+    const items = menus['view/item/context'] ?? [];
+    for (const [name, { rows, single }] of entriesOf(commands)) {
+      const clauses = items.filter(({ command }) => command === `kubesets.${name}`).map(({ when }) => when);
+      const expected = String.raw`view =~ /^kubesets\./ && viewItem =~ /\b${name}\b/${single ? ' && !listMultiSelection' : ''}`;
+      assert.deepEqual([...new Set(clauses)], rows ? [expected] : [], name);
+    }
+  });
+
+  test('hides commands elsewhere in read-only and protected contexts as the table says', () => {
+    const { 'view/item/context': _rows, ...others } = menus;
+    const entries: readonly Entry[] = [...Object.values(others).flat(), ...contributes.keybindings];
+    for (const [id, { changes, unprotectedOnly }] of table) {
+      // Without an entry, the palette always shows a command.
+      const isListed = menus['commandPalette']?.some(({ command }) => command === id);
+      const clauses = entries.filter(({ command }) => command === id).map(({ when = '' }) => when);
+      for (const when of isListed ? clauses : ['', ...clauses]) {
+        if (when === 'false') continue;
+        assert.equal(when.includes('!kubesets.readOnly'), changes === true, `${id}: ${when}`);
+        assert.equal(when.includes('!kubesets.protected'), unprotectedOnly === true, `${id}: ${when}`);
+      }
+    }
   });
 
   test('has no destructive inline buttons', () => {
     const inline = (menus['view/item/context'] ?? []).filter(({ group }) => group?.startsWith('inline'));
     for (const { command } of inline) assert.ok(!destructive.includes(command), command);
-    for (const command of destructive) assert.ok((commandIds as readonly string[]).includes(command));
+    for (const command of destructive) assert.ok(commandIds.includes(command));
   });
 
   test('limits menu entries to specific views', () => {
@@ -185,15 +203,14 @@ describe('the documentation', () => {
     for (const [, name = ''] of docs.matchAll(
       /`(kubesets\.(?:lint|portForward|kubeconfig|protected)[\w.]*)`/g,
     ))
-      assert.ok(settings.has(name) || (commandIds as readonly string[]).includes(name), name);
+      assert.ok(settings.has(name) || commandIds.includes(name), name);
   });
 
   test('mentions all commands in the palette', () => {
     const page = source('docs/commands.md');
     for (const { command, title } of contributes.commands) {
       const key = title.slice(1, -1) as keyof typeof texts;
-      if (![...rowOnly, ...lensOnly].includes(command))
-        assert.ok(page.includes(`**${texts[key]}**`), texts[key]);
+      if (table.get(command)?.palette !== false) assert.ok(page.includes(`**${texts[key]}**`), texts[key]);
     }
   });
 

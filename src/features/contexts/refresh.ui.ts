@@ -1,11 +1,14 @@
-import type { MakeCommand } from '../../host/command.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { stateRequests } from '../../state/protocol.ts';
+import type { Views } from '../tree/views.ui.ts';
 
-export const refresh: MakeCommand = ({ worker, views }) => ({
-  id: 'kubesets.refresh',
-  async run() {
-    views.refreshVisibility();
-    await worker.request(stateRequests.refresh);
-    views.reset();
-  },
-});
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly views: Pick<Views, 'refreshVisibility' | 'reset'>;
+}
+
+export async function refresh({ worker, views }: Deps): Promise<void> {
+  views.refreshVisibility();
+  await worker.request(stateRequests.refresh);
+  views.reset();
+}

@@ -1,28 +1,33 @@
 import * as vscode from 'vscode';
-import type { MakeCommand } from '../../host/command.ts';
+import type { Choices } from '../../host/choices.ts';
 import { pick } from '../../host/quickInput.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { stateRequests } from '../../state/protocol.ts';
+import type { Views } from '../tree/views.ui.ts';
+
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly choices: Choices;
+  readonly views: Pick<Views, 'reset'>;
+}
 
 /** *Select Context* changes the context of this window, not the kubeconfig. */
-export const selectContext: MakeCommand = ({ worker, choices, views }) => ({
-  id: 'kubesets.selectContext',
-  async run() {
-    const contexts = await worker.request(stateRequests.contexts);
-    const chosen = choices.context;
-    const items = contexts.map((context) => ({
-      label: context.name,
-      description:
-        context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
-      detail: `${context.server} · ${context.user}`,
-      context,
-    }));
-    const answer = await pick(items, {
-      title: vscode.l10n.t('Select Context'),
-      placeHolder: vscode.l10n.t("For this window only. The kubeconfig doesn't change."),
-    });
-    // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context` doesn't change the selection.
-    await choices.setContext(answer.context.name);
-    await worker.configure();
-    views.reset();
-  },
-});
+export async function selectContext({ worker, choices, views }: Deps): Promise<void> {
+  const contexts = await worker.request(stateRequests.contexts);
+  const chosen = choices.context;
+  const items = contexts.map((context) => ({
+    label: context.name,
+    description:
+      context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
+    detail: `${context.server} · ${context.user}`,
+    context,
+  }));
+  const answer = await pick(items, {
+    title: vscode.l10n.t('Select Context'),
+    placeHolder: vscode.l10n.t("For this window only. The kubeconfig doesn't change."),
+  });
+  // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context` doesn't change the selection.
+  await choices.setContext(answer.context.name);
+  await worker.configure();
+  views.reset();
+}

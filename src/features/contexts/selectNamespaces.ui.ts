@@ -1,24 +1,29 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand } from '../../host/command.ts';
+import type { Choices } from '../../host/choices.ts';
 import { askText, pickSome } from '../../host/quickInput.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { stateRequests } from '../../state/protocol.ts';
+import type { Views } from '../tree/views.ui.ts';
+
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly choices: Choices;
+  readonly views: Pick<Views, 'reset'>;
+}
 
 /** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
-export const selectNamespaces: MakeCommand = ({ worker, choices, views }) => ({
-  id: 'kubesets.selectNamespaces',
-  async run() {
-    const known = await worker.request(stateRequests.namespaces).catch((error: unknown) => {
-      if (error instanceof UserError && error.code === 'forbidden') return undefined;
-      throw error;
-    });
-    const current = choices.namespaces;
-    const names = known ? await choose(known, current) : await typed(current);
-    await choices.setNamespaces(names.length > 0 ? names : undefined);
-    await worker.configure();
-    views.reset();
-  },
-});
+export async function selectNamespaces({ worker, choices, views }: Deps): Promise<void> {
+  const known = await worker.request(stateRequests.namespaces).catch((error: unknown) => {
+    if (error instanceof UserError && error.code === 'forbidden') return undefined;
+    throw error;
+  });
+  const current = choices.namespaces;
+  const names = known ? await choose(known, current) : await typed(current);
+  await choices.setNamespaces(names.length > 0 ? names : undefined);
+  await worker.configure();
+  views.reset();
+}
 
 /** Returns the selected namespaces, or an empty list for all. */
 async function choose(

@@ -1,47 +1,40 @@
 import * as vscode from 'vscode';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
-import { yamlScheme } from '../../host/contributions.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { positionOf } from '../../state/members/member.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { formatKey, memberRowKey } from '../../state/rows/keys.ts';
 import type { Row } from '../../state/rows/rows.ts';
 import { detailsText } from './detailsText.ts';
-import { LiveDocuments } from './liveDocuments.ui.ts';
+import type { LiveDocuments } from './liveDocuments.ui.ts';
 import { detailsRequests, type RowRef } from './protocol.ts';
 
-export const showDetails: MakeCommand = ({ worker }) => {
-  const documents = new LiveDocuments('kubesets-details');
-  return {
-    id: 'kubesets.showDetails',
-    async run(...args) {
-      await forEachSelected(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
-        documents.open(`${object.name}.kube-details`, object.key, async (isRefresh) =>
-          detailsText(
-            await worker.request(detailsRequests.details, { ...object.ref, isRefresh }),
-            object.ref.target.context,
-          ),
-        ),
-      );
-    },
-  };
-};
+export async function showDetails(
+  { worker, details }: { worker: WorkerClient; details: LiveDocuments },
+  ...args: readonly unknown[]
+): Promise<void> {
+  await forEachSelected(await objects(worker, args, vscode.l10n.t('Show Details')), nameOf, (object) =>
+    details.open(`${object.name}.kube-details`, object.key, async (isRefresh) =>
+      detailsText(
+        await worker.request(detailsRequests.details, { ...object.ref, isRefresh }),
+        object.ref.target.context,
+      ),
+    ),
+  );
+}
 
 /** *Show YAML*: the object as the API server returns it, without managed fields. */
-export const showYaml: MakeCommand = ({ worker }) => {
-  const documents = new LiveDocuments(yamlScheme);
-  return {
-    id: 'kubesets.showYaml',
-    async run(...args) {
-      await forEachSelected(await objects(worker, args, vscode.l10n.t('Show YAML')), nameOf, (object) =>
-        documents.open(`${object.name}.yaml`, object.key, (isRefresh) =>
-          worker.request(detailsRequests.yaml, { ...object.ref, isRefresh }),
-        ),
-      );
-    },
-  };
-};
+export async function showYaml(
+  { worker, yaml }: { worker: WorkerClient; yaml: LiveDocuments },
+  ...args: readonly unknown[]
+): Promise<void> {
+  await forEachSelected(await objects(worker, args, vscode.l10n.t('Show YAML')), nameOf, (object) =>
+    yaml.open(`${object.name}.yaml`, object.key, (isRefresh) =>
+      worker.request(detailsRequests.yaml, { ...object.ref, isRefresh }),
+    ),
+  );
+}
 
 interface ShownObject {
   readonly name: string;
@@ -52,7 +45,7 @@ interface ShownObject {
 const nameOf = ({ name }: ShownObject): string => name;
 
 async function objects(
-  worker: CommandDeps['worker'],
+  worker: WorkerClient,
   [clicked, selected]: readonly unknown[],
   title: string,
 ): Promise<readonly ShownObject[]> {

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { systemClock } from '../../base/timers.ts';
+import type { Commands } from '../../host/command.ts';
 import type { LiveCluster } from '../../host/liveCluster.ts';
 import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -25,6 +26,7 @@ import { registerSetActions } from './codeLens/setActions.ui.ts';
 import { WorkspaceManifests } from './workspaceManifests.ui.ts';
 
 export interface EditorDeps {
+  readonly commands: Commands;
   readonly extensionUri: vscode.Uri;
   readonly worker: WorkerClient;
   readonly log: { info(message: string): void; error(message: string): void };
@@ -58,7 +60,7 @@ export function registerEditor(deps: EditorDeps): Editor {
 }
 
 /** Nothing is read or parsed until a manifest is opened. */
-function registerFeatures({ extensionUri, worker, log, cluster, settings }: EditorDeps): Features {
+function registerFeatures({ commands, extensionUri, worker, log, cluster, settings }: EditorDeps): Features {
   const store = new DisposableStore();
   const documents = new Documents();
   const info = (message: string): void => log.info(message);
@@ -81,8 +83,8 @@ function registerFeatures({ extensionUri, worker, log, cluster, settings }: Edit
   store.add(registerCompletion({ loader: language, cluster: clusterNames(cluster) }));
   store.add(registerHover({ loader: language, settings }));
   store.add(registerNames({ linter }));
-  const lenses = store.add(registerCodeLenses({ documents, worker, cluster }));
-  store.add(registerSetActions({ documents, cluster, rowOf: (set) => lenses.rowOf(set) }));
+  const lenses = store.add(registerCodeLenses({ commands, documents, worker, cluster }));
+  store.add(registerSetActions({ commands, documents, cluster, rowOf: (set) => lenses.rowOf(set) }));
   return {
     manifests() {
       workspace.start();

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand } from '../../host/command.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, listNames } from '../../host/selection.ts';
+import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
@@ -17,55 +17,55 @@ import { singleForwardsOf } from './stopForward.ui.ts';
  * *Copy Connection String* copies URLs for clients on the user's machine. The credentials are taken from the pod's environment
  * variables.
  */
-export const copyForwardConnection: MakeCommand = ({ worker, settings }) => ({
-  id: 'kubesets.copyForwardConnection',
-  async run(...args) {
-    const forwards = singleForwardsOf(args);
-    const copied: { readonly name: string; readonly text: string }[] = [];
-    const unread = new Set<string>();
-    try {
-      await forEachSelected(
-        forwards,
-        (row) => present(row).label,
-        async (row) => {
-          const address = await reachableAddress(row.address, row.localPort);
-          if (address.includes('/')) throw notDirect(address);
-          const { id } = row;
-          let member: { readonly name: string; readonly namespace: string };
-          let answer: ConnectionString;
-          if (row.kind === 'names') {
-            const set = await chooseSet(worker, row);
-            answer = await worker.request(nameRequests.connectionString, { id, set, address });
-            member = set;
-          } else {
-            answer = await worker.request(forwardRequests.connectionString, { id, address });
-            member = { name: row.member, namespace: row.namespace };
-          }
-          copied.push({ name: member.name, text: answer.text });
-          for (const name of answer.unread) unread.add(`${member.namespace}/${name}`);
-        },
-      );
-    } finally {
-      if (copied.length > 0) await vscode.env.clipboard.writeText(copied.map(({ text }) => text).join('\n'));
-    }
-    if (copied.length === 0) return;
-    if (unread.size === 0) {
-      showStatus(vscode.l10n.t('Copied connection string of {0}', listNames(copied.map(({ name }) => name))));
-      return;
-    }
-    void notify(
-      'warning',
-      settings.cluster.readSecrets
-        ? vscode.l10n.t(
-            "Copied without credentials: you don't have permission to read {0}. Add the user and password yourself.",
-            [...unread].join(', '),
-          )
-        : vscode.l10n.t(
-            'Copied without credentials, because the setting kubesets.readSecrets is off. Add the user and password yourself.',
-          ),
+export async function copyForwardConnection(
+  { worker, settings }: { worker: WorkerClient; settings: Settings },
+  ...args: readonly unknown[]
+): Promise<void> {
+  const forwards = singleForwardsOf(args);
+  const copied: { readonly name: string; readonly text: string }[] = [];
+  const unread = new Set<string>();
+  try {
+    await forEachSelected(
+      forwards,
+      (row) => present(row).label,
+      async (row) => {
+        const address = await reachableAddress(row.address, row.localPort);
+        if (address.includes('/')) throw notDirect(address);
+        const { id } = row;
+        let member: { readonly name: string; readonly namespace: string };
+        let answer: ConnectionString;
+        if (row.kind === 'names') {
+          const set = await chooseSet(worker, row);
+          answer = await worker.request(nameRequests.connectionString, { id, set, address });
+          member = set;
+        } else {
+          answer = await worker.request(forwardRequests.connectionString, { id, address });
+          member = { name: row.member, namespace: row.namespace };
+        }
+        copied.push({ name: member.name, text: answer.text });
+        for (const name of answer.unread) unread.add(`${member.namespace}/${name}`);
+      },
     );
-  },
-});
+  } finally {
+    if (copied.length > 0) await vscode.env.clipboard.writeText(copied.map(({ text }) => text).join('\n'));
+  }
+  if (copied.length === 0) return;
+  if (unread.size === 0) {
+    showStatus(vscode.l10n.t('Copied connection string of {0}', listNames(copied.map(({ name }) => name))));
+    return;
+  }
+  void notify(
+    'warning',
+    settings.cluster.readSecrets
+      ? vscode.l10n.t(
+          "Copied without credentials: you don't have permission to read {0}. Add the user and password yourself.",
+          [...unread].join(', '),
+        )
+      : vscode.l10n.t(
+          'Copied without credentials, because the setting kubesets.readSecrets is off. Add the user and password yourself.',
+        ),
+  );
+}
 
 /** Returns the StatefulSet to connect to. If there are several in the namespaces, the user selects one. */
 async function chooseSet(worker: WorkerClient, { id, namespaces }: NamesRow): Promise<SetRef> {

@@ -1,91 +1,93 @@
 import * as vscode from 'vscode';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { showStatus } from '../../host/notify.ts';
 import { selectedMembers, selectedSet, setOf, type SelectedMember } from '../../host/pickers.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import { completeStep } from '../../host/walkthrough.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { memberAt } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import type { ForwardRow, ForwardSetRow } from '../../state/rows/rows.ts';
+import type { Views } from '../tree/views.ui.ts';
 import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
+import type { ForwardClient } from './forwardClient.ts';
 import type { StartForward } from './protocol.ts';
 import { forwardsOf } from './stopForward.ui.ts';
 
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly forwards: ForwardClient;
+  readonly views: Pick<Views, 'reveal'>;
+}
+
+/** The last forward that was started. */
+type Started = ForwardRow | ForwardSetRow | undefined;
+
 type Identity = StartForward['identity'];
 
-export const portForward: MakeCommand = (deps) => ({
-  id: 'kubesets.portForward',
-  async run(...args) {
-    const title = vscode.l10n.t('Port Forward');
-    const targets = await selectedMembers(deps.worker, args, {
-      title,
-      skipsSingleChoice: true,
-      accepts: (row) => row.state !== 'excluded',
-      none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
-    });
-    const [arg] = args;
-    const wanted = isManifestSelection(arg) ? arg.manifest.port : undefined;
-    // Asks only once for pods with the same ports.
-    const chosen = new Map<string, Ports>();
-    return startAll(deps, targets, present, async (target) => {
-      const declared = portsOf(target);
-      const key = JSON.stringify(declared);
-      const { remotePort, localPort } =
-        chosen.get(key) ??
-        (wanted === undefined ? await askPorts(declared, title) : portsFor(wanted, declared));
-      chosen.set(key, { remotePort, localPort: nextPort(localPort) });
-      return { identity: { ...identityOf(target), remotePort }, localPort };
-    });
-  },
-});
+export async function portForward(deps: Deps, ...args: readonly unknown[]): Promise<Started> {
+  const title = vscode.l10n.t('Port Forward');
+  const targets = await selectedMembers(deps.worker, args, {
+    title,
+    skipsSingleChoice: true,
+    accepts: (row) => row.state !== 'excluded',
+    none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
+  });
+  const [arg] = args;
+  const wanted = isManifestSelection(arg) ? arg.manifest.port : undefined;
+  // Asks only once for pods with the same ports.
+  const chosen = new Map<string, Ports>();
+  return startAll(deps, targets, present, async (target) => {
+    const declared = portsOf(target);
+    const key = JSON.stringify(declared);
+    const { remotePort, localPort } =
+      chosen.get(key) ??
+      (wanted === undefined ? await askPorts(declared, title) : portsFor(wanted, declared));
+    chosen.set(key, { remotePort, localPort: nextPort(localPort) });
+    return { identity: { ...identityOf(target), remotePort }, localPort };
+  });
+}
 
 /** *Port Forward All* forwards consecutive local ports to all pods of the selected sets. */
-export const portForwardAll: MakeCommand = (deps) => ({
-  id: 'kubesets.portForwardAll',
-  async run(...args) {
-    const title = vscode.l10n.t('Port Forward All');
-    const selected = rowsOf(args[0], args[1]).flatMap(setOf);
-    const sets = selected.length > 0 ? selected : [await selectedSet(deps.worker, args[0], title)];
-    return startAll(deps, sets, setLabel, async (ref) => {
-      const { set, ports: declared } = await deps.worker.request(stateRequests.members, ref);
-      const { remotePort, localPort } = await askPorts(declared, title);
-      const member = { kind: 'set', setKind: set.kind, set: set.name } as const;
-      return { identity: { ...clusterRef(set), namespace: set.namespace, member, remotePort }, localPort };
-    });
-  },
-});
+export async function portForwardAll(deps: Deps, ...args: readonly unknown[]): Promise<Started> {
+  const title = vscode.l10n.t('Port Forward All');
+  const selected = rowsOf(args[0], args[1]).flatMap(setOf);
+  const sets = selected.length > 0 ? selected : [await selectedSet(deps.worker, args[0], title)];
+  return startAll(deps, sets, setLabel, async (ref) => {
+    const { set, ports: declared } = await deps.worker.request(stateRequests.members, ref);
+    const { remotePort, localPort } = await askPorts(declared, title);
+    const member = { kind: 'set', setKind: set.kind, set: set.name } as const;
+    return { identity: { ...clusterRef(set), namespace: set.namespace, member, remotePort }, localPort };
+  });
+}
 
-export const changeForwardPorts: MakeCommand = (deps) => ({
-  id: 'kubesets.changeForwardPorts',
-  async run(...args) {
-    const { forwards } = deps;
-    const [row] = forwardsOf(args);
-    const known = row && forwards.started.get(row.id);
-    if (!known) return undefined;
-    const { identity, localPort } = known;
-    const title = vscode.l10n.t('Change Ports');
-    const ports = await typePorts(title, { remotePort: identity.remotePort, localPort });
-    await forwards.stop(row.id);
-    return startAll(deps, [row], present, () =>
-      Promise.resolve({
-        identity: { ...identity, remotePort: ports.remotePort },
-        localPort: ports.localPort,
-      }),
-    );
-  },
-});
+export async function changeForwardPorts(deps: Deps, ...args: readonly unknown[]): Promise<Started> {
+  const { forwards } = deps;
+  const [row] = forwardsOf(args);
+  const known = row && forwards.started.get(row.id);
+  if (!known) return undefined;
+  const { identity, localPort } = known;
+  const title = vscode.l10n.t('Change Ports');
+  const ports = await typePorts(title, { remotePort: identity.remotePort, localPort });
+  await forwards.stop(row.id);
+  return startAll(deps, [row], present, () =>
+    Promise.resolve({
+      identity: { ...identity, remotePort: ports.remotePort },
+      localPort: ports.localPort,
+    }),
+  );
+}
 
 /** Starts a forward for each target and reveals the last one. */
 async function startAll<T>(
-  { forwards, views }: CommandDeps,
+  { forwards, views }: Deps,
   targets: readonly T[],
   present: (target: T) => { readonly label: string },
   requestFor: (target: T) => Promise<StartForward>,
-): Promise<ForwardRow | ForwardSetRow | undefined> {
+): Promise<Started> {
   const started: (ForwardRow | ForwardSetRow)[] = [];
   await forEachSelected(
     targets,

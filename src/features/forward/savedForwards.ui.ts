@@ -1,26 +1,35 @@
 import * as vscode from 'vscode';
-import type { MakeCommand } from '../../host/command.ts';
 import { notify, showStatus } from '../../host/notify.ts';
-import { lostForwardsText } from './forwardClient.ts';
+import { lostForwardsText, type ForwardClient } from './forwardClient.ts';
+import type { StartForward } from './protocol.ts';
 
-export const saveForwards: MakeCommand = ({ forwards, choices }) => ({
-  id: 'kubesets.saveForwards',
-  async run() {
-    await choices.setForwards(forwards.started);
-    showStatus(
-      forwards.started.size === 0
-        ? vscode.l10n.t('Removed the saved port forwards')
-        : vscode.l10n.t('Saved the port forwards with the workspace'),
-    );
-  },
-});
+interface Deps {
+  readonly forwards: ForwardClient;
+  /** VS Code stores this outside the workspace folders, so a repository can't change it. */
+  readonly workspaceState: vscode.Memento;
+}
+
+const savedIn = (state: vscode.Memento) => new Map(state.get<[string, StartForward][]>('forwards'));
+
+/** Shows *Restore Port Forwards* only if some are saved. */
+export function offerSavedForwards(workspaceState: vscode.Memento): void {
+  const hasSaved = savedIn(workspaceState).size > 0;
+  void vscode.commands.executeCommand('setContext', 'kubesets.hasSavedForwards', hasSaved);
+}
+
+export async function saveForwards({ forwards, workspaceState }: Deps): Promise<void> {
+  await workspaceState.update('forwards', [...forwards.started]);
+  offerSavedForwards(workspaceState);
+  showStatus(
+    forwards.started.size === 0
+      ? vscode.l10n.t('Removed the saved port forwards')
+      : vscode.l10n.t('Saved the port forwards with the workspace'),
+  );
+}
 
 /** *Restore Port Forwards* starts the saved port forwards, but only on the same server and as the same user. */
-export const restoreForwards: MakeCommand = ({ forwards, choices }) => ({
-  id: 'kubesets.restoreForwards',
-  async run() {
-    const { lost } = await forwards.restore(choices.forwards);
-    await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
-    if (lost.length > 0) void notify('warning', lostForwardsText(lost));
-  },
-});
+export async function restoreForwards({ forwards, workspaceState }: Deps): Promise<void> {
+  const { lost } = await forwards.restore(savedIn(workspaceState));
+  await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
+  if (lost.length > 0) void notify('warning', lostForwardsText(lost));
+}

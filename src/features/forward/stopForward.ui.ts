@@ -1,31 +1,31 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { present } from '../../state/rows/present.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import type { ForwardClient } from './forwardClient.ts';
 import { forwardRequests } from './protocol.ts';
+
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly forwards: ForwardClient;
+}
 
 type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
-export const stopForward: MakeCommand = ({ worker, forwards }) => ({
-  id: 'kubesets.stopForward',
-  async run(...args) {
-    const selected = forwardsOf(args);
-    await stopAll(forwards, selected.length > 0 ? selected : [await pickForward(worker)]);
-  },
-});
+export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
+  const selected = forwardsOf(args);
+  await stopAll(forwards, selected.length > 0 ? selected : [await pickForward(worker)]);
+}
 
-export const stopAllForwards: MakeCommand = ({ worker, forwards }) => ({
-  id: 'kubesets.stopAllForwards',
-  async run() {
-    forwards.forget();
-    if (!worker.running) return;
-    await stopAll(forwards, await worker.request(forwardRequests.forwards));
-  },
-});
+export async function stopAllForwards({ worker, forwards }: Deps): Promise<void> {
+  forwards.forget();
+  if (!worker.running) return;
+  await stopAll(forwards, await worker.request(forwardRequests.forwards));
+}
 
 /**
  * Returns the selected rows that can be stopped. A forward that belongs to a set can only be stopped together with the set's
@@ -51,7 +51,7 @@ export function singleForwardsOf([clicked, selected]: readonly unknown[]): reado
   return [...new Map(forwards.map((forward) => [forward.id, forward])).values()];
 }
 
-function stopAll(forwards: CommandDeps['forwards'], rows: readonly TopRow[]): Promise<void> {
+function stopAll(forwards: ForwardClient, rows: readonly TopRow[]): Promise<void> {
   return forEachSelected(
     rows,
     (forward) => present(forward).label,
@@ -59,7 +59,7 @@ function stopAll(forwards: CommandDeps['forwards'], rows: readonly TopRow[]): Pr
   );
 }
 
-async function pickForward(worker: CommandDeps['worker']): Promise<TopRow> {
+async function pickForward(worker: WorkerClient): Promise<TopRow> {
   const forwards = worker.running ? await worker.request(forwardRequests.forwards) : [];
   if (forwards.length === 0) {
     void notify('information', vscode.l10n.t('No port forwards.'));

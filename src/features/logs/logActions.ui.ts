@@ -1,82 +1,73 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand } from '../../host/command.ts';
 import { showStatus, withStatus } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { parseFilter, parseRange, type LogRange } from './logs.ts';
+import type { PodLogs } from './podLogs.ui.ts';
 import { logRequests } from './protocol.ts';
+
+interface Deps {
+  readonly podLogs: PodLogs;
+}
 
 // The commands in a log editor's title bar.
 
-export const filterLog: MakeCommand = ({ podLogs }) => ({
-  id: 'kubesets.filterLog',
-  async run(arg) {
-    const log = podLogs.find(arg);
-    const filter = await askText({
-      title: vscode.l10n.t('Filter Log'),
-      prompt: vscode.l10n.t('Text or /regular expression/. Start with ! to hide matching lines.'),
-      value: log.view.filter,
-      problemOf: filterProblem,
-    });
-    await withStatus(vscode.l10n.t('Searching the log…'), () => podLogs.show(log, { filter }));
-  },
-});
+export async function filterLog({ podLogs }: Deps, arg?: unknown): Promise<void> {
+  const log = podLogs.find(arg);
+  const filter = await askText({
+    title: vscode.l10n.t('Filter Log'),
+    prompt: vscode.l10n.t('Text or /regular expression/. Start with ! to hide matching lines.'),
+    value: log.view.filter,
+    problemOf: filterProblem,
+  });
+  await withStatus(vscode.l10n.t('Searching the log…'), () => podLogs.show(log, { filter }));
+}
 
-export const pauseLog: MakeCommand = ({ podLogs }) => ({
-  id: 'kubesets.pauseLog',
-  run: (arg) => podLogs.show(podLogs.find(arg), { paused: true }),
-});
+export function pauseLog({ podLogs }: Deps, arg?: unknown): Promise<void> {
+  return podLogs.show(podLogs.find(arg), { paused: true });
+}
 
-export const resumeLog: MakeCommand = ({ podLogs }) => ({
-  id: 'kubesets.resumeLog',
-  run: (arg) => podLogs.show(podLogs.find(arg), { paused: false }),
-});
+export function resumeLog({ podLogs }: Deps, arg?: unknown): Promise<void> {
+  return podLogs.show(podLogs.find(arg), { paused: false });
+}
 
-export const toggleLogTimestamps: MakeCommand = ({ podLogs }) => ({
-  id: 'kubesets.toggleLogTimestamps',
-  async run(arg) {
-    const log = podLogs.find(arg);
-    await podLogs.show(log, { timestamps: !log.view.timestamps });
-  },
-});
+export async function toggleLogTimestamps({ podLogs }: Deps, arg?: unknown): Promise<void> {
+  const log = podLogs.find(arg);
+  await podLogs.show(log, { timestamps: !log.view.timestamps });
+}
 
-export const togglePreviousLog: MakeCommand = ({ podLogs }) => ({
-  id: 'kubesets.togglePreviousLog',
-  async run(arg) {
-    const log = podLogs.find(arg);
-    await podLogs.read(log, { ...log.range, previous: !log.range.previous });
-  },
-});
+export async function togglePreviousLog({ podLogs }: Deps, arg?: unknown): Promise<void> {
+  const log = podLogs.find(arg);
+  await podLogs.read(log, { ...log.range, previous: !log.range.previous });
+}
 
-export const selectLogRange: MakeCommand = ({ podLogs }) => ({
-  id: 'kubesets.selectLogRange',
-  async run(arg) {
-    const log = podLogs.find(arg);
-    const range = await pickRange(vscode.l10n.t('Select Log Time Range'));
-    await podLogs.read(log, { ...range, ...(log.range.previous ? { previous: true } : {}) });
-  },
-});
+export async function selectLogRange({ podLogs }: Deps, arg?: unknown): Promise<void> {
+  const log = podLogs.find(arg);
+  const range = await pickRange(vscode.l10n.t('Select Log Time Range'));
+  await podLogs.read(log, { ...range, ...(log.range.previous ? { previous: true } : {}) });
+}
 
-export const saveLog: MakeCommand = ({ worker, podLogs }) => ({
-  id: 'kubesets.saveLog',
-  async run(arg) {
-    const { uri } = podLogs.find(arg);
-    const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file('/');
-    const target = await vscode.window.showSaveDialog({ defaultUri: vscode.Uri.joinPath(folder, uri.path) });
-    if (!target) return;
-    if (target.scheme !== 'file') {
-      const message = vscode.l10n.t(
-        "Can't save to {0}. Select a folder in the local file system.",
-        target.toString(true),
-      );
-      throw new UserError({ code: 'invalid', message });
-    }
-    await withStatus(vscode.l10n.t('Saving the log…'), () =>
-      worker.request(logRequests.saveLog, { id: uri.toString(), path: target.fsPath }),
+export async function saveLog(
+  { worker, podLogs }: Deps & { worker: WorkerClient },
+  arg?: unknown,
+): Promise<void> {
+  const { uri } = podLogs.find(arg);
+  const folder = vscode.workspace.workspaceFolders?.[0]?.uri ?? vscode.Uri.file('/');
+  const target = await vscode.window.showSaveDialog({ defaultUri: vscode.Uri.joinPath(folder, uri.path) });
+  if (!target) return;
+  if (target.scheme !== 'file') {
+    const message = vscode.l10n.t(
+      "Can't save to {0}. Select a folder in the local file system.",
+      target.toString(true),
     );
-    showStatus(vscode.l10n.t('Saved {0}', target.fsPath));
-  },
-});
+    throw new UserError({ code: 'invalid', message });
+  }
+  await withStatus(vscode.l10n.t('Saving the log…'), () =>
+    worker.request(logRequests.saveLog, { id: uri.toString(), path: target.fsPath }),
+  );
+  showStatus(vscode.l10n.t('Saved {0}', target.fsPath));
+}
 
 function filterProblem(filter: string): string | undefined {
   const { text, flags } = parseFilter(filter);

@@ -1,38 +1,38 @@
 import * as vscode from 'vscode';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { containersPicker } from '../../host/pickContainer.ts';
-import { isMember, selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
+import { selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowsOf } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
-import type { PodFacts } from '../../state/rows/rows.ts';
+import { isMember, type PodFacts } from '../../state/rows/rows.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice =
   { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };
 
 /** *Show Pod Logs*: follows the log of a pod, or the merged logs of several pods or of a whole set. */
-export const showPodLogs: MakeCommand = ({ worker, podLogs }) => ({
-  id: 'kubesets.showLogs',
-  async run(...args) {
-    const title = vscode.l10n.t('Show Pod Logs');
-    const pickContainers = containersPicker();
-    const rows = rowsOf(args[0], args[1]);
-    const pods = rows.flatMap((row) => (isMember(row) && row.pod ? [row.pod] : []));
-    const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
-    for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
-    if (choices.length === 0) choices.push(await choose(worker, args, title));
-    for (const choice of choices) {
-      if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice.containers));
-      else await openPods(podLogs, choice.pods, pickContainers);
-    }
-  },
-});
+export async function showPodLogs(
+  { worker, podLogs }: { worker: WorkerClient; podLogs: PodLogs },
+  ...args: readonly unknown[]
+): Promise<void> {
+  const title = vscode.l10n.t('Show Pod Logs');
+  const pickContainers = containersPicker();
+  const rows = rowsOf(args[0], args[1]);
+  const pods = rows.flatMap((row) => (isMember(row) && row.pod ? [row.pod] : []));
+  const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
+  for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
+  if (choices.length === 0) choices.push(await choose(worker, args, title));
+  for (const choice of choices) {
+    if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice.containers));
+    else await openPods(podLogs, choice.pods, pickContainers);
+  }
+}
 
-async function contentOf(worker: CommandDeps['worker'], set: SetRef) {
+async function contentOf(worker: WorkerClient, set: SetRef) {
   const { kind, namespace, name } = set;
   const { members, containers } = await worker.request(stateRequests.members, {
     kind,
@@ -45,11 +45,7 @@ async function contentOf(worker: CommandDeps['worker'], set: SetRef) {
 }
 
 /** Asks the user to choose pods, unless the command was invoked on tree rows. */
-async function choose(
-  worker: CommandDeps['worker'],
-  args: readonly unknown[],
-  title: string,
-): Promise<Choice> {
+async function choose(worker: WorkerClient, args: readonly unknown[], title: string): Promise<Choice> {
   const [arg] = args;
   const isOnePod = isManifestSelection(arg) && arg.manifest.ordinal !== undefined;
   if (isOnePod || rowsOf(arg, args[1]).length > 0)

@@ -1,14 +1,22 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import type { CommandDeps } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import type { Views } from '../tree/views.ui.ts';
 import type { MapMessage, MapQuery, MapRequest, MapStart } from './map.ts';
 import { mapPage } from './mapPage.ts';
 import { mapRequests, mapClosed } from './protocol.ts';
 
-interface Deps extends Pick<CommandDeps, 'worker' | 'views' | 'log' | 'extensionUri'> {
+export interface MapDeps {
+  readonly worker: WorkerClient;
+  readonly views: Pick<Views, 'revealRow'>;
+  readonly log: vscode.LogOutputChannel;
+  readonly extensionUri: vscode.Uri;
+}
+
+interface Deps extends MapDeps {
   /** Returns why the map may be outdated, or ''. */
   status(): string;
 }

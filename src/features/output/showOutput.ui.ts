@@ -1,9 +1,5 @@
-import type { MakeCommand } from '../../host/command.ts';
+import type * as vscode from 'vscode';
 
-export const showOutput: MakeCommand = ({ log }) => ({
-  id: 'kubesets.showLog',
-  run() {
-    log.show();
-    return Promise.resolve();
-  },
-});
+export function showOutput({ log }: { log: vscode.LogOutputChannel }): void {
+  log.show();
+}

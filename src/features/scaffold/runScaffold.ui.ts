@@ -1,4 +1,7 @@
 import * as vscode from 'vscode';
+import type { Choices } from '../../host/choices.ts';
+import type { LiveCluster } from '../../host/liveCluster.ts';
+import type { Settings } from '../../host/settings.ts';
 import { catalogue, type ListedSystem } from '../../manifests/scaffold/catalogue.ts';
 import { installGuides } from '../../manifests/scaffold/installGuides.ts';
 import {
@@ -9,13 +12,19 @@ import {
 } from '../../manifests/scaffold/existingObjects.ts';
 import { problemOf, scaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, Question, System } from '../../manifests/scaffold/system.ts';
+import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { showInstallGuide } from './installGuide.ui.ts';
 import { askAll, type Step } from '../../host/multiStep.ts';
 import { liveObjects, withPlacement } from './scaffoldFacts.ui.ts';
 import { exists, freeName, openUnsaved, saveFiles, targetFolder } from './scaffoldFolder.ui.ts';
-import type { CommandDeps } from '../../host/command.ts';
 
-type Deps = Pick<CommandDeps, 'choices' | 'manifests' | 'cluster' | 'settings'>;
+export interface ScaffoldDeps {
+  readonly choices: Choices;
+  readonly cluster: LiveCluster;
+  readonly settings: Settings;
+  /** Returns the workspace manifests that have been read so far. Reading starts on the first call. */
+  manifests(): Iterable<{ readonly uri: string; readonly manifest: Manifest }>;
+}
 
 const systemStepId = 'system';
 const fileStepId = 'file';
@@ -24,7 +33,7 @@ const fileStepId = 'file';
 export async function runScaffold(
   kind: System['kind'],
   title: string,
-  deps: Deps,
+  deps: ScaffoldDeps,
   target: unknown,
 ): Promise<void> {
   const systems = catalogue(kind);
@@ -89,7 +98,7 @@ function questionsFor(system: System | undefined, answers: Answers): readonly Qu
 }
 
 /** Returns the previous run's answers, omitting any that are no longer valid. */
-function lastAnswers(system: System, { choices }: Deps): Answers {
+function lastAnswers(system: System, { choices }: ScaffoldDeps): Answers {
   const last = choices.scaffold(system.id);
   const valid = system.questions.filter((question) => {
     const answer = last[question.id];
@@ -127,7 +136,7 @@ async function questionStep(
   question: Question,
   answers: Answers,
   findObjects: FindObjects,
-  cluster: CommandDeps['cluster'],
+  cluster: LiveCluster,
 ): Promise<Step> {
   const { id, title } = question;
   const base = { id: `${system.id}/${id}`, title, value: answers[id] ?? question.default };

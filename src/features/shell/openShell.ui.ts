@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import type { MakeCommand } from '../../host/command.ts';
 import { containerPicker } from '../../host/pickContainer.ts';
 import { selectedPods } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
@@ -12,25 +11,25 @@ import { shellRequests, shellData } from './protocol.ts';
 
 let count = 0;
 
-export const openShell: MakeCommand = ({ worker }) => ({
-  id: 'kubesets.openShell',
-  async run(...args) {
-    const pickContainer = containerPicker();
-    await forEachSelected(
-      await selectedPods(worker, args, vscode.l10n.t('Open Shell')),
-      ({ pod }) => pod.ref.name,
-      async ({ pod }) => {
-        const container = await pickContainer(pod.containers);
-        const terminal = vscode.window.createTerminal({
-          name: pod.ref.name,
-          iconPath: new vscode.ThemeIcon('terminal'),
-          pty: new Shell(worker, pod.ref, container),
-        });
-        terminal.show();
-      },
-    );
-  },
-});
+export async function openShell(
+  { worker }: { worker: WorkerClient },
+  ...args: readonly unknown[]
+): Promise<void> {
+  const pickContainer = containerPicker();
+  await forEachSelected(
+    await selectedPods(worker, args, vscode.l10n.t('Open Shell')),
+    ({ pod }) => pod.ref.name,
+    async ({ pod }) => {
+      const container = await pickContainer(pod.containers);
+      const terminal = vscode.window.createTerminal({
+        name: pod.ref.name,
+        iconPath: new vscode.ThemeIcon('terminal'),
+        pty: new Shell(worker, pod.ref, container),
+      });
+      terminal.show();
+    },
+  );
+}
 
 class Shell implements vscode.Pseudoterminal {
   readonly #worker: WorkerClient;

@@ -1,19 +1,19 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand } from '../../host/command.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import type { Views } from './views.ui.ts';
 
 /** Shows the row of a StatefulSet or DaemonSet. Runs from its CodeLens in a manifest. */
-export const revealSet: MakeCommand = ({ views }) => ({
-  id: 'kubesets.revealSet',
-  async run(arg) {
-    const set = arg as SetRef;
-    await vscode.commands.executeCommand('kubesets.sets.focus', { preserveFocus: true });
-    if (await views.revealSet(set)) return;
-    throw new UserError({
-      code: 'no-such-member',
-      message: vscode.l10n.t("{0} isn't in the Sets view.", set.name),
-      remedy: vscode.l10n.t('Check the selected context and namespaces, or refresh the view.'),
-    });
-  },
-});
+export async function revealSet(
+  { views }: { views: Pick<Views, 'revealSet'> },
+  arg?: unknown,
+): Promise<void> {
+  const set = arg as SetRef;
+  await vscode.commands.executeCommand('kubesets.sets.focus', { preserveFocus: true });
+  if (await views.revealSet(set)) return;
+  throw new UserError({
+    code: 'no-such-member',
+    message: vscode.l10n.t("{0} isn't in the Sets view.", set.name),
+    remedy: vscode.l10n.t('Check the selected context and namespaces, or refresh the view.'),
+  });
+}

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Coalescer, systemClock } from '../../base/timers.ts';
+import { contextValueOf, type Access, type Commands } from '../../host/command.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import {
-  type ConnectionState,
   type RowChange,
   type ViewName,
   stateRequests,
@@ -37,6 +37,7 @@ const UPDATE_INTERVAL = 220;
 export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #view: ViewName;
   readonly #worker: WorkerClient;
+  readonly #commands: Commands;
   readonly #onFailure: (error: unknown) => void;
   readonly #changed = new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>();
   readonly #nodes = new Map<string, RowNode>();
@@ -61,12 +62,13 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly onDidLoadRoot = this.#rootLoaded.event;
   #rows = 0;
   #onlyProblems = false;
-  #denied: NonNullable<ConnectionState['denied']> = {};
+  #access: Access = { readOnly: false, isProtected: false, denied: {} };
   #actions: readonly ActionNode[] = [];
 
-  constructor(view: ViewName, worker: WorkerClient, onFailure: (error: unknown) => void) {
+  constructor(view: ViewName, worker: WorkerClient, commands: Commands, onFailure: (error: unknown) => void) {
     this.#view = view;
     this.#worker = worker;
+    this.#commands = commands;
     this.#onFailure = onFailure;
     this.#store.add(this.#changed);
     this.#store.add(this.#rootLoaded);
@@ -143,7 +145,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     item.id = node.row.key;
     item.description = p.description;
     item.iconPath = new vscode.ThemeIcon(p.icon, p.color ? new vscode.ThemeColor(p.color) : undefined);
-    item.contextValue = [p.contextValue, ...this.#deniedFor(node.row).map((name) => `no-${name}`)].join('+');
+    item.contextValue = contextValueOf(this.#commands, node.row, this.#access);
     item.accessibilityInformation = { label: p.accessibilityLabel };
     item.tooltip = p.tooltip.join('\n');
     return item;
@@ -153,18 +155,12 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return 'action' in node ? undefined : node.parent;
   }
 
-  /** Hides the menu items of operations that the user isn't allowed to perform. */
-  deny(denied: ConnectionState['denied'] = {}): void {
-    if (JSON.stringify(denied) === JSON.stringify(this.#denied)) return;
-    this.#denied = denied;
+  /** Hides the menu items of commands that the user isn't allowed to run. */
+  setAccess({ readOnly = false, isProtected = false, denied = {} }: Access): void {
+    const access = { readOnly, isProtected, denied };
+    if (JSON.stringify(access) === JSON.stringify(this.#access)) return;
+    this.#access = access;
     this.#update(undefined);
-  }
-
-  #deniedFor(row: Row): readonly string[] {
-    if (row.kind === 'node') return this.#denied[''] ?? [];
-    if (row.kind === 'claim') return this.#denied[row.namespace] ?? [];
-    const namespace = 'set' in row ? row.set?.namespace : undefined;
-    return (namespace === undefined ? undefined : this.#denied[namespace]) ?? [];
   }
 
   collapsed({ row: { key } }: RowNode): void {

@@ -1,4 +1,4 @@
-import type { DeniedOperations } from '../../operations/plan/deniedOperations.worker.ts';
+import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
 import { rowCollapsed, stateRequests } from '../../state/protocol.ts';
 import { parseKey } from '../../state/rows/keys.ts';
 import type { Row } from '../../state/rows/rows.ts';
@@ -7,7 +7,7 @@ import type { Services } from '../../state/session/services.ts';
 
 export function serveTree(
   { router, sessions, rows, log }: Services,
-  operations: DeniedOperations,
+  denied: DeniedPermissions,
   forwardRows: { children(key: string): readonly Row[] },
 ): void {
   router.on(stateRequests.children, ({ view, key }) => {
@@ -20,7 +20,9 @@ export function serveTree(
       const parsed = parseKey(key);
       const namespace = parsed?.kind === 'namespace' ? parsed.name : '';
       if (namespace !== '' || view === 'nodes') {
-        operations.load(sessions.current, namespace).catch((error: unknown) => log('debug', String(error)));
+        denied
+          .load(sessions.current, namespace, sessions.settings.permissions ?? [])
+          .catch((error: unknown) => log('debug', String(error)));
       }
     }
     return service.children(view, key);

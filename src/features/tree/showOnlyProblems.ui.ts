@@ -1,12 +1,14 @@
-import type { MakeCommand } from '../../host/command.ts';
+import type { Views } from './views.ui.ts';
+
+interface Deps {
+  readonly views: Pick<Views, 'showOnlyProblems'>;
+}
 
 /** *Show Only Problems* hides the rows of healthy workloads and pods in the Sets view. */
-export const showOnlyProblems: MakeCommand = ({ views }) => ({
-  id: 'kubesets.showOnlyProblems',
-  run: () => Promise.resolve(views.showOnlyProblems(true)),
-});
+export function showOnlyProblems({ views }: Deps): void {
+  views.showOnlyProblems(true);
+}
 
-export const showAll: MakeCommand = ({ views }) => ({
-  id: 'kubesets.showAll',
-  run: () => Promise.resolve(views.showOnlyProblems(false)),
-});
+export function showAll({ views }: Deps): void {
+  views.showOnlyProblems(false);
+}

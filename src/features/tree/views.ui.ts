@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { systemClock } from '../../base/timers.ts';
+import type { Commands } from '../../host/command.ts';
 import { viewIds, type Problem } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
@@ -19,6 +20,7 @@ const RESTART_NOTICE_MS = 60_000;
 const CONNECTING_DELAY_MS = 500;
 
 interface Deps {
+  readonly commands: Commands;
   readonly worker: WorkerClient;
   readonly forwards: Pick<ForwardClient, 'onDidRestore'>;
   readonly log: vscode.LogOutputChannel;
@@ -164,9 +166,9 @@ export class Views implements Disposable {
   }
 
   #create(name: ViewName): void {
-    const { worker, log } = this.#deps;
+    const { commands, worker, log } = this.#deps;
     const tree = this.#store.add(
-      new RowTree(name, worker, (error) => log.error(`${name}: ${String(error)}`)),
+      new RowTree(name, worker, commands, (error) => log.error(`${name}: ${String(error)}`)),
     );
     const view = this.#store.add(
       vscode.window.createTreeView(viewIds[name], { treeDataProvider: tree, canSelectMany: true }),
@@ -209,7 +211,7 @@ export class Views implements Disposable {
     const { watch, retryIn = 0 } = state;
     this.#connection =
       watch.is === 'retrying' ? { ...state, watch: { ...watch, at: systemClock.now() + retryIn } } : state;
-    for (const { tree } of this.#trees.values()) tree.deny(state.denied);
+    for (const { tree } of this.#trees.values()) tree.setAccess(state);
     void vscode.commands.executeCommand('setContext', 'kubesets.readOnly', state.readOnly === true);
     void vscode.commands.executeCommand('setContext', 'kubesets.protected', state.isProtected === true);
     this.#update();

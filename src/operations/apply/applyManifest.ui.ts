@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus } from '../../host/notify.ts';
 import { listNames } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { isSetKind } from '../../state/objects/setKinds.ts';
@@ -13,7 +13,12 @@ import { confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
 import { kubectlText, specPatch, type KubectlCommand } from '../plan/kubectl.ui.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
 import { planRequests } from '../plan/protocol.ts';
-import { replaceCommands, replacePermissions, replaceSet } from '../volumes/growVolumes.ui.ts';
+import {
+  replaceCommands,
+  replacePermissions,
+  replaceSet,
+  type ReplaceDeps,
+} from '../volumes/growVolumes.ui.ts';
 import { volumeRequests, type ReplacePlan } from '../volumes/protocol.ts';
 import {
   affectedPods,
@@ -22,9 +27,13 @@ import {
   showFindings,
   throwIfFailed,
 } from './applyOutcomes.ui.ts';
-import { showDiff } from './diffManifest.ui.ts';
+import { showDiff, type DiffDeps } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { applyRequests, type ApplyOutcome } from './protocol.ts';
+
+interface Deps extends DiffDeps, ReplaceDeps {
+  readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
+}
 
 const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'Namespace',
@@ -37,68 +46,65 @@ const CLUSTER_WIDE: ReadonlySet<string> = new Set([
 ]);
 
 /** *Apply Manifest* validates the manifest with a dry run and applies it after confirmation. */
-export const applyManifest: MakeCommand = (deps) => ({
-  id: 'kubesets.applyManifest',
-  async run(...args) {
-    const { worker } = deps;
-    const manifests = await openManifests(args, worker);
-    const objects = manifests.flatMap((manifest) => manifest.objects);
-    const where = await worker.request(stateRequests.where);
-    const dryRun = (force: readonly boolean[]): Promise<readonly ApplyOutcome[]> =>
-      Promise.resolve(
-        withStatus(vscode.l10n.t('Checking the manifest in {0}…', where.context), () =>
-          worker.request(applyRequests.apply, { objects, where, dryRun: true, force }),
-        ),
-      );
-    let tried = await dryRun([]);
-    let plans = await planReplacements(deps, where, manifests, tried);
-    const force = await askAboutConflicts(objects, tried);
-    if (force.includes(true)) {
-      // Repeat the dry run, because the server reports no changes or other errors for an object with a conflict.
-      tried = await dryRun(force);
-      plans = await planReplacements(deps, where, manifests, tried);
-    }
-    if (plans.length > 0) {
-      for (const plan of plans) await checkReplacement(deps, plan);
-      for (const plan of plans) await offerReplacement(deps, plan);
-      tried = await dryRun(force);
-      showFindings(deps, manifests, tried);
-    }
-    throwIfFailed(objects, tried, 'conflict');
-    if (tried.every((outcome) => outcome.is === 'unchanged')) {
-      void notify(
-        'information',
-        plans.length > 0
-          ? vscode.l10n.t(
-              'Re-created {0}. The manifest has no other changes.',
-              listNames(plans.map(({ set }) => set.name)),
-            )
-          : vscode.l10n.t('No changes: {0} already matches the manifest.', where.context),
-      );
-      return;
-    }
-    const claims = await checkClaims(deps, where, affectedPods(objects, tried, where.namespace));
-    await agree(deps, where, manifests, { tried, force, claims });
-    assertUnedited(manifests);
-    assertSameEffect(objects, tried, await dryRun(force));
-    await claims.assertUnchanged();
-    const done = await applyUntilDone(deps, where, objects, force);
-    showFindings(deps, manifests, done);
-    throwIfFailed(objects, done, 'conflict');
-    showStatus(
-      objects.length === 1
-        ? vscode.l10n.t('Applied 1 object to {0}', where.context)
-        : vscode.l10n.t('Applied {0} objects to {1}', objects.length, where.context),
+export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Promise<void> {
+  const { worker } = deps;
+  const manifests = await openManifests(args, worker);
+  const objects = manifests.flatMap((manifest) => manifest.objects);
+  const where = await worker.request(stateRequests.where);
+  const dryRun = (force: readonly boolean[]): Promise<readonly ApplyOutcome[]> =>
+    Promise.resolve(
+      withStatus(vscode.l10n.t('Checking the manifest in {0}…', where.context), () =>
+        worker.request(applyRequests.apply, { objects, where, dryRun: true, force }),
+      ),
     );
-    const sets: readonly Omit<SetRef, 'uid'>[] = objects.flatMap(
-      ({ kind, name, namespace = where.namespace }) =>
-        isSetKind(kind) ? [{ context: where.context, kind, namespace, name }] : [],
+  let tried = await dryRun([]);
+  let plans = await planReplacements(deps, where, manifests, tried);
+  const force = await askAboutConflicts(objects, tried);
+  if (force.includes(true)) {
+    // Repeat the dry run, because the server reports no changes or other errors for an object with a conflict.
+    tried = await dryRun(force);
+    plans = await planReplacements(deps, where, manifests, tried);
+  }
+  if (plans.length > 0) {
+    for (const plan of plans) await checkReplacement(deps, plan);
+    for (const plan of plans) await offerReplacement(deps, plan);
+    tried = await dryRun(force);
+    showFindings(deps, manifests, tried);
+  }
+  throwIfFailed(objects, tried, 'conflict');
+  if (tried.every((outcome) => outcome.is === 'unchanged')) {
+    void notify(
+      'information',
+      plans.length > 0
+        ? vscode.l10n.t(
+            'Re-created {0}. The manifest has no other changes.',
+            listNames(plans.map(({ set }) => set.name)),
+          )
+        : vscode.l10n.t('No changes: {0} already matches the manifest.', where.context),
     );
-    if (sets.length === 0) return;
-    await vscode.commands.executeCommand('kubesets.sets.focus', { preserveFocus: true });
-    await deps.views.openSets(sets);
-  },
-});
+    return;
+  }
+  const claims = await checkClaims(deps, where, affectedPods(objects, tried, where.namespace));
+  await agree(deps, where, manifests, { tried, force, claims });
+  assertUnedited(manifests);
+  assertSameEffect(objects, tried, await dryRun(force));
+  await claims.assertUnchanged();
+  const done = await applyUntilDone(deps, where, objects, force);
+  showFindings(deps, manifests, done);
+  throwIfFailed(objects, done, 'conflict');
+  showStatus(
+    objects.length === 1
+      ? vscode.l10n.t('Applied 1 object to {0}', where.context)
+      : vscode.l10n.t('Applied {0} objects to {1}', objects.length, where.context),
+  );
+  const sets: readonly Omit<SetRef, 'uid'>[] = objects.flatMap(
+    ({ kind, name, namespace = where.namespace }) =>
+      isSetKind(kind) ? [{ context: where.context, kind, namespace, name }] : [],
+  );
+  if (sets.length === 0) return;
+  await vscode.commands.executeCommand('kubesets.sets.focus', { preserveFocus: true });
+  await deps.views.openSets(sets);
+}
 
 /** Throws if a document was edited after its diff was shown. */
 function assertUnedited(manifests: readonly OpenManifest[]): void {
@@ -148,7 +154,7 @@ function isImmutable(outcome: ApplyOutcome | undefined): boolean {
 
 /** Plans to re-create StatefulSets whose immutable fields change. @throws UserError for any other error in the manifests */
 async function planReplacements(
-  deps: CommandDeps,
+  deps: Deps,
   where: Where,
   manifests: readonly OpenManifest[],
   tried: readonly ApplyOutcome[],
@@ -169,14 +175,17 @@ async function planReplacements(
 }
 
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
-async function checkReplacement({ worker }: CommandDeps, { set, manifest }: ReplacePlan): Promise<void> {
+async function checkReplacement(
+  { worker }: { worker: WorkerClient },
+  { set, manifest }: ReplacePlan,
+): Promise<void> {
   await worker.request(planRequests.checkChange, { target: set, needs: replacePermissions(set) });
   await worker.request(volumeRequests.replaceSet, { set, manifest, dryRun: true });
 }
 
 /** @throws UserError (`cancelled`) unless the set was re-created */
 async function offerReplacement(
-  deps: CommandDeps,
+  deps: Deps,
   { set, manifest, fields, changes, managers }: ReplacePlan,
 ): Promise<void> {
   const { spec } = JSON.parse(manifest) as { readonly spec: Record<string, unknown> };
@@ -219,7 +228,7 @@ async function offerReplacement(
 
 /** Applies the objects. After a failure, shows what was applied, and lets the user try the rest again. */
 async function applyUntilDone(
-  { worker }: CommandDeps,
+  { worker }: { worker: WorkerClient },
   where: Where,
   objects: readonly ManifestObject[],
   force: readonly boolean[],
@@ -292,7 +301,7 @@ async function askAboutConflicts(
 }
 
 async function agree(
-  deps: CommandDeps,
+  deps: Deps,
   where: Where,
   manifests: readonly OpenManifest[],
   { tried, force, claims }: { tried: readonly ApplyOutcome[]; force: readonly boolean[]; claims: ClaimCheck },

@@ -1,15 +1,19 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { CommandDeps } from '../../host/command.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
 import type { AffectedPods } from '../plan/protocol.ts';
 import type { OpenManifest } from './manifestDocument.ui.ts';
 import type { ApplyOutcome } from './protocol.ts';
 
+export interface FindingsDeps {
+  /** Shows the server's errors in the document, unless it was edited after the request. */
+  showServerFindings(open: Required<Omit<OpenManifest, 'folder'>>, outcomes: readonly ApplyOutcome[]): void;
+}
+
 /** Shows the server's errors in the manifests. `outcomes` has one entry per object, in the order of the manifests. */
 export function showFindings(
-  deps: CommandDeps,
+  deps: FindingsDeps,
   manifests: readonly OpenManifest[],
   outcomes: readonly ApplyOutcome[],
 ): void {

@@ -1,46 +1,47 @@
 import * as vscode from 'vscode';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { notify, withStatus } from '../../host/notify.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
-import { conflictLines, showFindings, throwIfFailed } from './applyOutcomes.ui.ts';
+import { conflictLines, showFindings, throwIfFailed, type FindingsDeps } from './applyOutcomes.ui.ts';
+import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests } from './manifestDocument.ui.ts';
 import { type ApplyOutcome, applyRequests } from './protocol.ts';
 
+export interface DiffDeps extends FindingsDeps {
+  readonly worker: WorkerClient;
+  readonly differences: DiffDocuments;
+}
+
 /** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
-export const diffManifest: MakeCommand = (deps) => {
-  return {
-    id: 'kubesets.diffManifest',
-    async run(...args) {
-      const { worker } = deps;
-      const manifests = await openManifests(args, worker);
-      const objects = manifests.flatMap((manifest) => manifest.objects);
-      const where = await worker.request(stateRequests.where);
-      const { outcomes, differs } = await showDiff(deps, where, objects);
-      showFindings(deps, manifests, outcomes);
-      // Report failures after the other objects are shown.
-      throwIfFailed(objects, outcomes);
-      const conflicts = conflictLines(objects, outcomes);
-      if (conflicts.length > 0) {
-        void notify(
-          'warning',
-          vscode.l10n.t(
-            'The comparison includes fields that other tools manage: {0}',
-            conflicts.map((line) => line.trim()).join('; '),
-          ),
-        );
-      } else if (!differs) {
-        void notify(
-          'information',
-          vscode.l10n.t('No differences: {0} already matches the manifest.', where.context),
-        );
-      }
-    },
-  };
-};
+export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]): Promise<void> {
+  const { worker } = deps;
+  const manifests = await openManifests(args, worker);
+  const objects = manifests.flatMap((manifest) => manifest.objects);
+  const where = await worker.request(stateRequests.where);
+  const { outcomes, differs } = await showDiff(deps, where, objects);
+  showFindings(deps, manifests, outcomes);
+  // Report failures after the other objects are shown.
+  throwIfFailed(objects, outcomes);
+  const conflicts = conflictLines(objects, outcomes);
+  if (conflicts.length > 0) {
+    void notify(
+      'warning',
+      vscode.l10n.t(
+        'The comparison includes fields that other tools manage: {0}',
+        conflicts.map((line) => line.trim()).join('; '),
+      ),
+    );
+  } else if (!differs) {
+    void notify(
+      'information',
+      vscode.l10n.t('No differences: {0} already matches the manifest.', where.context),
+    );
+  }
+}
 
 export async function showDiff(
-  { worker, differences }: CommandDeps,
+  { worker, differences }: DiffDeps,
   where: Where,
   objects: readonly ManifestObject[],
 ): Promise<{ readonly outcomes: readonly ApplyOutcome[]; readonly differs: boolean }> {

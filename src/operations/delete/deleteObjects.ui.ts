@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { CommandDeps } from '../../host/command.ts';
 import { withProgress } from '../../host/notify.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ChangeAction } from '../plan/confirm.ui.ts';
+import { confirmChange, type ChangeAction, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { deleteDialog } from './deleteDialog.ts';
 import { deletionCommands, deletionNeeds } from './deletionSteps.ui.ts';
 import { type DeletePlan, deleteRequests, deleteProgress } from './protocol.ts';
@@ -19,7 +19,7 @@ interface Alternative extends ChangeAction {
 
 /** Asks the user to confirm everything that will be deleted, then deletes the objects in order and waits until they are gone. */
 export async function deleteObjects(
-  deps: CommandDeps,
+  deps: ConfirmDeps,
   objects: readonly ManifestObject[],
   options: { readonly target?: ClusterRef; readonly alternative?: Alternative } = {},
 ): Promise<void> {
@@ -65,7 +65,11 @@ export async function deleteObjects(
   });
 }
 
-async function run({ worker }: CommandDeps, plan: DeletePlan, claims: 'keep' | 'delete'): Promise<void> {
+async function run(
+  { worker }: { worker: WorkerClient },
+  plan: DeletePlan,
+  claims: 'keep' | 'delete',
+): Promise<void> {
   const id = `delete-${++count}`;
   await withProgress(vscode.l10n.t('Deleting from {0}', plan.context), async (report, token) => {
     let done = 0;

@@ -1,53 +1,45 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import type { NodeRow } from '../../state/rows/rows.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange } from '../plan/confirm.ui.ts';
+import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { kubectlText } from '../plan/kubectl.ui.ts';
 import { type Eviction, nodeRequests } from './protocol.ts';
 
-export const cordonNode: MakeCommand = (deps) => ({
-  id: 'kubesets.cordon',
-  async run(...args) {
-    const nodes = await selectedNodes(deps, args, vscode.l10n.t('Cordon'), false);
-    await change(deps, nodes, true, nodes.length === 1 ? await preview(deps, nodes[0]) : []);
-  },
-});
+export async function cordonNode(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+  const nodes = await selectedNodes(deps, args, vscode.l10n.t('Cordon'), false);
+  await change(deps, nodes, true, nodes.length === 1 ? await preview(deps, nodes[0]) : []);
+}
 
-export const uncordonNode: MakeCommand = (deps) => ({
-  id: 'kubesets.uncordon',
-  run: async (...args) =>
-    change(deps, await selectedNodes(deps, args, vscode.l10n.t('Uncordon'), true), false, []),
-});
+export async function uncordonNode(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+  return change(deps, await selectedNodes(deps, args, vscode.l10n.t('Uncordon'), true), false, []);
+}
 
-export const previewDrain: MakeCommand = (deps) => ({
-  id: 'kubesets.previewDrain',
-  async run(arg) {
-    const [node] = await selectedNodes(deps, [arg], vscode.l10n.t('Preview Drain'));
-    const copy = vscode.l10n.t('Copy as kubectl');
-    const answer = await showDialog({
-      message: vscode.l10n.t('Drain preview for node {0}', node.name),
-      detail: await preview(deps, node),
-      actions: [copy],
-    });
-    if (answer !== copy) return;
-    const command = ['drain', node.name, '--ignore-daemonsets'];
-    await vscode.env.clipboard.writeText(kubectlText([command], node, deps.settings.cluster));
-    showStatus(vscode.l10n.t('Copied to the clipboard. Nothing was changed.'));
-  },
-});
+export async function previewDrain(deps: ConfirmDeps, arg?: unknown): Promise<void> {
+  const [node] = await selectedNodes(deps, [arg], vscode.l10n.t('Preview Drain'));
+  const copy = vscode.l10n.t('Copy as kubectl');
+  const answer = await showDialog({
+    message: vscode.l10n.t('Drain preview for node {0}', node.name),
+    detail: await preview(deps, node),
+    actions: [copy],
+  });
+  if (answer !== copy) return;
+  const command = ['drain', node.name, '--ignore-daemonsets'];
+  await vscode.env.clipboard.writeText(kubectlText([command], node, deps.settings.cluster));
+  showStatus(vscode.l10n.t('Copied to the clipboard. Nothing was changed.'));
+}
 
 type Nodes = readonly [NodeRow, ...NodeRow[]];
 
 /** Returns the selected nodes, or else asks for one. `cordoned` limits the choice to nodes in this state. */
 async function selectedNodes(
-  { worker }: CommandDeps,
+  { worker }: { worker: WorkerClient },
   [clicked, selected]: readonly unknown[],
   title: string,
   cordoned?: boolean,
@@ -68,7 +60,7 @@ async function selectedNodes(
 }
 
 function change(
-  deps: CommandDeps,
+  deps: ConfirmDeps,
   nodes: Nodes,
   unschedulable: boolean,
   drain: Dialog['detail'],
@@ -122,7 +114,7 @@ function question(names: readonly string[], unschedulable: boolean): readonly [s
 }
 
 async function preview(
-  { worker }: CommandDeps,
+  { worker }: { worker: WorkerClient },
   { context, clusterId, name }: NodeRow,
 ): Promise<readonly (string | readonly string[])[]> {
   const target = { context, ...(clusterId === undefined ? {} : { clusterId }) };

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { CommandDeps } from '../../host/command.ts';
 import { listNames } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
 import { type AffectedPods, type TerminatingClaims, planRequests } from './protocol.ts';
 
@@ -17,7 +17,7 @@ export interface ClaimCheck {
 
 /** Asks the server whether claims of these pods are being deleted. @throws UserError if it can't be reached */
 export async function checkClaims(
-  { worker }: Pick<CommandDeps, 'worker'>,
+  { worker }: { worker: WorkerClient },
   target: ClusterRef,
   pods: readonly AffectedPods[],
 ): Promise<ClaimCheck> {

@@ -1,15 +1,19 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import type { CommandDeps } from '../../host/command.ts';
 import { notify, showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
+import type { Settings } from '../../host/settings.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { ClaimCheck } from './claimCheck.ui.ts';
 import { kubectlText, type KubectlCommand } from './kubectl.ui.ts';
 import { planRequests } from './protocol.ts';
 
-type Deps = Pick<CommandDeps, 'worker' | 'settings'>;
+export interface ConfirmDeps {
+  readonly worker: WorkerClient;
+  readonly settings: Settings;
+}
 
 export interface Confirmation extends Dialog {
   /** The text that the user must type to confirm in a protected context. */
@@ -25,7 +29,7 @@ export interface Confirmation extends Dialog {
  * Returns the index of the chosen action. Fails without asking if the context is read-only or a permission is missing.
  * @throws UserError (`cancelled`) if the user doesn't agree
  */
-export async function confirm(deps: Deps, question: Confirmation): Promise<number> {
+export async function confirm(deps: ConfirmDeps, question: Confirmation): Promise<number> {
   const isProtected = await check(deps, question);
   const answer = await showDialog(question);
   if (answer === undefined) throw cancelled();
@@ -58,7 +62,7 @@ export interface Change extends ChangeAction, Omit<Confirmation, 'actions' | 'ne
 }
 
 /** Makes a change after the user has confirmed it. @throws UserError (`cancelled`) if they don't */
-export async function confirmChange(deps: Deps, change: Change): Promise<void> {
+export async function confirmChange(deps: ConfirmDeps, change: Change): Promise<void> {
   const { target, claims, others = [] } = change;
   const isProtected = await check(deps, change);
   const choices: readonly ChangeAction[] = [change, ...others];
@@ -124,7 +128,7 @@ async function choose(choices: readonly ChangeAction[], placeHolder: string): Pr
 }
 
 async function copyCommands(
-  { settings }: Deps,
+  { settings }: ConfirmDeps,
   { target }: Change,
   choices: readonly ChangeAction[],
 ): Promise<void> {
@@ -135,12 +139,12 @@ async function copyCommands(
 }
 
 /** Asks the user to type a name if the context is protected. Use it for changes that were confirmed without a dialog. */
-export async function confirmName(deps: Deps, question: Confirmation): Promise<void> {
+export async function confirmName(deps: ConfirmDeps, question: Confirmation): Promise<void> {
   if (await check(deps, question)) await confirmByName(question);
 }
 
 function check(
-  { worker }: Deps,
+  { worker }: ConfirmDeps,
   { target, needs = [] }: Pick<Confirmation, 'target' | 'needs'>,
 ): Promise<boolean> {
   return worker.request(planRequests.checkChange, { target, needs });

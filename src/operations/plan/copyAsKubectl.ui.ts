@@ -1,9 +1,10 @@
 import * as vscode from 'vscode';
-import type { MakeCommand } from '../../host/command.ts';
 import { showStatus } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { listNames, rowsOf } from '../../host/selection.ts';
+import type { Settings } from '../../host/settings.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import type { SetRef, ClusterRef } from '../../state/objects/refs.ts';
 import type { Row } from '../../state/rows/rows.ts';
@@ -20,23 +21,22 @@ interface KubectlObject {
   readonly ports: readonly PortFacts[];
 }
 
-export const copyAsKubectl: MakeCommand = ({ worker, settings }) => ({
-  id: 'kubesets.copyAsKubectl',
-  async run(clicked, selected) {
-    const title = vscode.l10n.t('Copy as kubectl');
-    const rows = rowsOf(clicked, selected).flatMap((row) => objectOf(row) ?? []);
-    const objects = rows.length > 0 ? rows : [setObject(await selectedSet(worker, clicked, title), [])];
-    const choices = kubectlChoices(objects).map(({ label, commands }) => {
-      const lines = objects.map(({ target }, i) =>
-        kubectlText([commands[i] ?? []], target, settings.cluster),
-      );
-      return { label, description: listNames(objects.map(({ path }) => path)), text: lines.join('\n') };
-    });
-    const { text } = await pick(choices, { title, placeHolder: vscode.l10n.t('Select a command') });
-    await vscode.env.clipboard.writeText(text);
-    showStatus(vscode.l10n.t('Copied to the clipboard.'));
-  },
-});
+export async function copyAsKubectl(
+  { worker, settings }: { worker: WorkerClient; settings: Settings },
+  clicked?: unknown,
+  selected?: unknown,
+): Promise<void> {
+  const title = vscode.l10n.t('Copy as kubectl');
+  const rows = rowsOf(clicked, selected).flatMap((row) => objectOf(row) ?? []);
+  const objects = rows.length > 0 ? rows : [setObject(await selectedSet(worker, clicked, title), [])];
+  const choices = kubectlChoices(objects).map(({ label, commands }) => {
+    const lines = objects.map(({ target }, i) => kubectlText([commands[i] ?? []], target, settings.cluster));
+    return { label, description: listNames(objects.map(({ path }) => path)), text: lines.join('\n') };
+  });
+  const { text } = await pick(choices, { title, placeHolder: vscode.l10n.t('Select a command') });
+  await vscode.env.clipboard.writeText(text);
+  showStatus(vscode.l10n.t('Copied to the clipboard.'));
+}
 
 /** Returns the commands to choose from. Each choice has one command per object. */
 function kubectlChoices(

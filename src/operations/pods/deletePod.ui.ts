@@ -1,49 +1,48 @@
 import * as vscode from 'vscode';
-import type { MakeCommand } from '../../host/command.ts';
 import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange } from '../plan/confirm.ui.ts';
+import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { deletions, podDeletions } from '../rollout/rollout.ui.ts';
 import { podRequests } from './protocol.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
-export const deletePod: MakeCommand = ({ worker, settings }) => ({
-  id: 'kubesets.deletePod',
-  async run(...args) {
-    const targets = await selectedPods(worker, args, vscode.l10n.t('Delete Pod'));
-    const pods = targets.map(({ pod }) => pod.ref);
-    const [first] = pods;
-    if (!first) return;
-    const one = pods.length === 1;
-    const claims = await checkClaims({ worker }, first, pods);
-    await confirmChange(
-      { worker, settings },
-      {
-        message: one
-          ? vscode.l10n.t('Delete pod {0}?', first.name)
-          : vscode.l10n.t('Delete {0} pods?', pods.length),
-        detail: [
-          ...(one ? [] : [pods.map(({ namespace, name }) => `${namespace}/${name}`)]),
-          consequences(targets, claims.areKept),
-        ],
-        claims,
-        action: vscode.l10n.t('Delete'),
-        name: one ? first.name : first.context,
-        target: first,
-        ...(one ? { namespace: first.namespace } : {}),
-        needs: podDeletions(pods),
-        kubectl: deletions(pods),
-        run: (dryRun) =>
-          forEachSelected(
-            pods,
-            ({ name }) => name,
-            (pod) => worker.request(podRequests.deletePod, { pod, dryRun }),
-          ),
-      },
-    );
-  },
-});
+export async function deletePod(
+  { worker, settings }: ConfirmDeps,
+  ...args: readonly unknown[]
+): Promise<void> {
+  const targets = await selectedPods(worker, args, vscode.l10n.t('Delete Pod'));
+  const pods = targets.map(({ pod }) => pod.ref);
+  const [first] = pods;
+  if (!first) return;
+  const one = pods.length === 1;
+  const claims = await checkClaims({ worker }, first, pods);
+  await confirmChange(
+    { worker, settings },
+    {
+      message: one
+        ? vscode.l10n.t('Delete pod {0}?', first.name)
+        : vscode.l10n.t('Delete {0} pods?', pods.length),
+      detail: [
+        ...(one ? [] : [pods.map(({ namespace, name }) => `${namespace}/${name}`)]),
+        consequences(targets, claims.areKept),
+      ],
+      claims,
+      action: vscode.l10n.t('Delete'),
+      name: one ? first.name : first.context,
+      target: first,
+      ...(one ? { namespace: first.namespace } : {}),
+      needs: podDeletions(pods),
+      kubectl: deletions(pods),
+      run: (dryRun) =>
+        forEachSelected(
+          pods,
+          ({ name }) => name,
+          (pod) => worker.request(podRequests.deletePod, { pod, dryRun }),
+        ),
+    },
+  );
+}
 
 function consequences(targets: readonly SelectedPod[], keepsVolumes: boolean): readonly string[] {
   const lines = new Set(targets.map((target) => consequence(target, targets, keepsVolumes)));

@@ -1,76 +1,73 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { withProgress, type ReportProgress } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { setKinds } from '../../state/objects/setKinds.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange } from '../plan/confirm.ui.ts';
+import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { deletions } from '../rollout/rollout.ui.ts';
 import { podRequests, type Recovery } from './protocol.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
-export const failoverDrill: MakeCommand = (deps) => ({
-  id: 'kubesets.failoverDrill',
-  async run(arg) {
-    const { worker } = deps;
-    const title = vscode.l10n.t('Run Failover Drill');
-    const set = await selectedSet(worker, arg, title);
-    if (await worker.request(planRequests.checkChange, { target: set, needs: [] })) {
-      throw new UserError({
-        code: 'forbidden',
-        message: vscode.l10n.t('{0} is a protected context. Run failover drills elsewhere.', set.context),
-      });
-    }
-    const pods = await readyPods(deps, set);
-    const each = { label: vscode.l10n.t('Each pod in turn'), description: String(pods.length), pods };
-    const choices = pods.map((pod) => ({ label: pod.name, description: '', pods: [pod] }));
-    const chosen = await pick(pods.length > 1 ? [...choices, each] : choices, {
-      title,
-      placeHolder: vscode.l10n.t('Select the pods to delete'),
+export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<void> {
+  const { worker } = deps;
+  const title = vscode.l10n.t('Run Failover Drill');
+  const set = await selectedSet(worker, arg, title);
+  if (await worker.request(planRequests.checkChange, { target: set, needs: [] })) {
+    throw new UserError({
+      code: 'forbidden',
+      message: vscode.l10n.t('{0} is a protected context. Run failover drills elsewhere.', set.context),
     });
-    const [only] = chosen.pods;
-    await confirmChange(deps, {
-      message:
-        chosen.pods.length === 1
-          ? vscode.l10n.t(
-              'Delete pod {0} to test the failover of {1} {2}?',
-              only?.name ?? '',
-              set.kind,
-              set.name,
-            )
-          : vscode.l10n.t(
-              'Delete {0} pods one at a time to test the failover of {1} {2}?',
-              chosen.pods.length,
-              set.kind,
-              set.name,
-            ),
-      detail: [
-        vscode.l10n.t(
-          '{0} {1} will re-create each pod. The drill continues when the new pod is ready.',
-          set.kind,
-          set.name,
-        ),
-        vscode.l10n.t('Open connections will be closed.'),
-      ],
-      claims: await checkClaims(deps, set, chosen.pods),
-      action: vscode.l10n.t('Run Drill'),
-      name: set.name,
-      target: set,
-      namespace: set.namespace,
-      needs: [{ verb: 'delete', resource: 'pods', namespace: set.namespace }],
-      kubectl: replacementCommands(set, chosen.pods, pods.length),
-      run: (dryRun) => (dryRun ? tryDeletion(deps, chosen.pods) : run(deps, set, chosen.pods)),
-    });
-  },
-});
+  }
+  const pods = await readyPods(deps, set);
+  const each = { label: vscode.l10n.t('Each pod in turn'), description: String(pods.length), pods };
+  const choices = pods.map((pod) => ({ label: pod.name, description: '', pods: [pod] }));
+  const chosen = await pick(pods.length > 1 ? [...choices, each] : choices, {
+    title,
+    placeHolder: vscode.l10n.t('Select the pods to delete'),
+  });
+  const [only] = chosen.pods;
+  await confirmChange(deps, {
+    message:
+      chosen.pods.length === 1
+        ? vscode.l10n.t(
+            'Delete pod {0} to test the failover of {1} {2}?',
+            only?.name ?? '',
+            set.kind,
+            set.name,
+          )
+        : vscode.l10n.t(
+            'Delete {0} pods one at a time to test the failover of {1} {2}?',
+            chosen.pods.length,
+            set.kind,
+            set.name,
+          ),
+    detail: [
+      vscode.l10n.t(
+        '{0} {1} will re-create each pod. The drill continues when the new pod is ready.',
+        set.kind,
+        set.name,
+      ),
+      vscode.l10n.t('Open connections will be closed.'),
+    ],
+    claims: await checkClaims(deps, set, chosen.pods),
+    action: vscode.l10n.t('Run Drill'),
+    name: set.name,
+    target: set,
+    namespace: set.namespace,
+    needs: [{ verb: 'delete', resource: 'pods', namespace: set.namespace }],
+    kubectl: replacementCommands(set, chosen.pods, pods.length),
+    run: (dryRun) => (dryRun ? tryDeletion(deps, chosen.pods) : run(deps, set, chosen.pods)),
+  });
+}
 
 export function replacementCommands(
   set: SetRef,
@@ -87,7 +84,7 @@ export function waitCommand(set: SetRef, pods: number): KubectlCommand {
 
 /** Replaces pods one after the other. Before each replacement, waits until all pods of the set are ready. */
 export async function replaceInTurn(
-  deps: CommandDeps,
+  deps: ConfirmDeps,
   title: string,
   set: SetRef,
   pods: readonly PodRef[],
@@ -112,7 +109,7 @@ export async function replaceInTurn(
 const POLL_INTERVAL = 500;
 
 async function untilReady(
-  { worker }: CommandDeps,
+  { worker }: { worker: WorkerClient },
   set: SetRef,
   report: ReportProgress,
   token: vscode.CancellationToken,
@@ -127,7 +124,7 @@ async function untilReady(
 }
 
 /** Lists the pods, the highest ordinal first. @throws UserError if one isn't ready */
-async function readyPods({ worker }: CommandDeps, set: SetRef): Promise<readonly PodRef[]> {
+async function readyPods({ worker }: { worker: WorkerClient }, set: SetRef): Promise<readonly PodRef[]> {
   const { members } = await worker.request(stateRequests.members, set);
   const unready = members.find(({ state }) => state !== 'ready');
   if (unready || members.length === 0) {
@@ -140,11 +137,14 @@ async function readyPods({ worker }: CommandDeps, set: SetRef): Promise<readonly
   return members.flatMap(({ pod }) => pod?.ref ?? []).reverse();
 }
 
-export async function tryDeletion({ worker }: CommandDeps, pods: readonly PodRef[]): Promise<void> {
+export async function tryDeletion(
+  { worker }: { worker: WorkerClient },
+  pods: readonly PodRef[],
+): Promise<void> {
   for (const pod of pods) await worker.request(podRequests.deletePod, { pod, dryRun: true });
 }
 
-async function run(deps: CommandDeps, set: SetRef, pods: readonly PodRef[]): Promise<void> {
+async function run(deps: ConfirmDeps, set: SetRef, pods: readonly PodRef[]): Promise<void> {
   const date = new Date();
   const recoveries: Recovery[] = [];
   const title = vscode.l10n.t('Failover drill of {0}', set.name);

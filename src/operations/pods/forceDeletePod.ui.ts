@@ -1,67 +1,63 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { type PodNode, nodeRequests } from '../nodes/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange } from '../plan/confirm.ui.ts';
+import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { podDeletions } from '../rollout/rollout.ui.ts';
 import { podRequests } from './protocol.ts';
 
 /** *Force Delete Pod*: removes pods from the API server without waiting for their nodes. Suggests a normal deletion if a node is ready. */
-export const forceDeletePod: MakeCommand = (deps) => ({
-  id: 'kubesets.forceDeletePod',
-  async run(...args) {
-    const { worker } = deps;
-    const targets = await selectedPods(worker, args, vscode.l10n.t('Force Delete Pod'));
-    const all = await Promise.all(
-      targets.map(async (target) => {
-        const { ref: pod } = target.pod;
-        return { target, pod, node: await worker.request(nodeRequests.podNode, { pod }) };
-      }),
-    );
-    const pods = (await isNormalChosen(deps, all)) ? all.filter(({ node }) => node.is !== 'ready') : all;
-    if (pods.length < all.length) {
-      const rows = all.flatMap(({ target, node }) => (node.is === 'ready' ? [{ row: target }] : []));
-      await vscode.commands.executeCommand('kubesets.deletePod', rows[0], rows);
-    }
-    const [first] = pods;
-    if (!first) return;
-    const refs = pods.map(({ pod }) => pod);
-    const { pod } = first;
-    const one = pods.length === 1;
-    await confirmChange(deps, {
-      message: one
-        ? vscode.l10n.t('Force delete pod {0}?', pod.name)
-        : vscode.l10n.t('Force delete {0} pods?', pods.length),
-      detail: [
-        ...(one ? [] : [refs.map(({ namespace, name }) => `${namespace}/${name}`)]),
-        [...new Set(pods.map(({ node }) => nodeText(node)))],
-        riskText(pods),
-      ],
-      claims: await checkClaims(deps, pod, refs),
-      action: vscode.l10n.t('Force Delete'),
-      isDefault: false,
-      name: one ? pod.name : pod.context,
-      target: pod,
-      ...(one ? { namespace: pod.namespace } : {}),
-      needs: podDeletions(refs),
-      kubectl: refs.map(({ namespace, name }) => [
-        ...['-n', namespace, 'delete', `pod/${name}`],
-        ...['--force', '--grace-period=0'],
-      ]),
-      run: (dryRun) =>
-        forEachSelected(
-          refs,
-          ({ name }) => name,
-          (ref) => worker.request(podRequests.deletePod, { pod: ref, force: true, dryRun }),
-        ),
-    });
-  },
-});
+export async function forceDeletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+  const { worker } = deps;
+  const targets = await selectedPods(worker, args, vscode.l10n.t('Force Delete Pod'));
+  const all = await Promise.all(
+    targets.map(async (target) => {
+      const { ref: pod } = target.pod;
+      return { target, pod, node: await worker.request(nodeRequests.podNode, { pod }) };
+    }),
+  );
+  const pods = (await isNormalChosen(deps, all)) ? all.filter(({ node }) => node.is !== 'ready') : all;
+  if (pods.length < all.length) {
+    const rows = all.flatMap(({ target, node }) => (node.is === 'ready' ? [{ row: target }] : []));
+    await vscode.commands.executeCommand('kubesets.deletePod', rows[0], rows);
+  }
+  const [first] = pods;
+  if (!first) return;
+  const refs = pods.map(({ pod }) => pod);
+  const { pod } = first;
+  const one = pods.length === 1;
+  await confirmChange(deps, {
+    message: one
+      ? vscode.l10n.t('Force delete pod {0}?', pod.name)
+      : vscode.l10n.t('Force delete {0} pods?', pods.length),
+    detail: [
+      ...(one ? [] : [refs.map(({ namespace, name }) => `${namespace}/${name}`)]),
+      [...new Set(pods.map(({ node }) => nodeText(node)))],
+      riskText(pods),
+    ],
+    claims: await checkClaims(deps, pod, refs),
+    action: vscode.l10n.t('Force Delete'),
+    isDefault: false,
+    name: one ? pod.name : pod.context,
+    target: pod,
+    ...(one ? { namespace: pod.namespace } : {}),
+    needs: podDeletions(refs),
+    kubectl: refs.map(({ namespace, name }) => [
+      ...['-n', namespace, 'delete', `pod/${name}`],
+      ...['--force', '--grace-period=0'],
+    ]),
+    run: (dryRun) =>
+      forEachSelected(
+        refs,
+        ({ name }) => name,
+        (ref) => worker.request(podRequests.deletePod, { pod: ref, force: true, dryRun }),
+      ),
+  });
+}
 
 interface PodOnNode {
   readonly target: SelectedPod;
@@ -70,7 +66,7 @@ interface PodOnNode {
 }
 
 /** If some pods are on ready nodes, asks whether to delete these pods normally. @throws `cancelled` */
-async function isNormalChosen(deps: CommandDeps, pods: readonly PodOnNode[]): Promise<boolean> {
+async function isNormalChosen(deps: ConfirmDeps, pods: readonly PodOnNode[]): Promise<boolean> {
   const normal = pods.filter(({ node }) => node.is === 'ready');
   const [first] = normal;
   if (!first) return false;

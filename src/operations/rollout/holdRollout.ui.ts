@@ -1,93 +1,87 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type Change } from '../plan/confirm.ui.ts';
+import { confirmChange, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { type SetSpec, planRequests } from '../plan/protocol.ts';
 import { rolloutRequests } from './protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
-export const holdRollout: MakeCommand = (deps) => ({
-  id: 'kubesets.holdRollout',
-  async run(arg) {
-    const { set, spec, outdated } = await read(deps, arg, vscode.l10n.t('Hold Rollout'));
-    const to = outdated ?? spec.pods;
-    if (to <= spec.partition) {
-      throw new UserError({
-        code: 'invalid',
-        message:
-          spec.partition > 0
-            ? vscode.l10n.t('The rollout of {0} is already on hold.', set.name)
-            : vscode.l10n.t('All pods of {0} are already updated.', set.name),
-      });
-    }
-    const last = podName(set, spec, to - 1);
-    const claims = await checkClaims(deps, set, [set]);
-    await change(deps, set, spec, to, {
-      message: vscode.l10n.t('Hold the rollout of StatefulSet {0}?', set.name),
-      action: vscode.l10n.t('Hold'),
-      claims,
-      detail: [
-        ...(claims.areKept ? [] : [vscode.l10n.t('Holding the rollout deletes no pods.')]),
-        outdated === undefined
-          ? vscode.l10n.t(
-              "Changes to its pod template won't affect any pods until you choose Continue Rollout.",
-            )
-          : to === 1
-            ? vscode.l10n.t('{0} keeps its revision until you choose Continue Rollout.', last)
-            : vscode.l10n.t(
-                'The pods from {0} to {1} keep their revision until you choose Continue Rollout.',
-                podName(set, spec, 0),
-                last,
-              ),
-      ],
+export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<void> {
+  const { set, spec, outdated } = await read(deps, arg, vscode.l10n.t('Hold Rollout'));
+  const to = outdated ?? spec.pods;
+  if (to <= spec.partition) {
+    throw new UserError({
+      code: 'invalid',
+      message:
+        spec.partition > 0
+          ? vscode.l10n.t('The rollout of {0} is already on hold.', set.name)
+          : vscode.l10n.t('All pods of {0} are already updated.', set.name),
     });
-  },
-});
+  }
+  const last = podName(set, spec, to - 1);
+  const claims = await checkClaims(deps, set, [set]);
+  await change(deps, set, spec, to, {
+    message: vscode.l10n.t('Hold the rollout of StatefulSet {0}?', set.name),
+    action: vscode.l10n.t('Hold'),
+    claims,
+    detail: [
+      ...(claims.areKept ? [] : [vscode.l10n.t('Holding the rollout deletes no pods.')]),
+      outdated === undefined
+        ? vscode.l10n.t(
+            "Changes to its pod template won't affect any pods until you choose Continue Rollout.",
+          )
+        : to === 1
+          ? vscode.l10n.t('{0} keeps its revision until you choose Continue Rollout.', last)
+          : vscode.l10n.t(
+              'The pods from {0} to {1} keep their revision until you choose Continue Rollout.',
+              podName(set, spec, 0),
+              last,
+            ),
+    ],
+  });
+}
 
 /** *Continue Rollout*: updates only the next pod, or all remaining pods. */
-export const continueRollout: MakeCommand = (deps) => ({
-  id: 'kubesets.continueRollout',
-  async run(arg) {
-    const title = vscode.l10n.t('Continue Rollout');
-    const { set, spec } = await read(deps, arg, title);
-    const held = Math.min(spec.partition, spec.pods);
-    if (held === 0) {
-      throw new UserError({
-        code: 'invalid',
-        message: vscode.l10n.t("The rollout of {0} isn't on hold.", set.name),
-      });
-    }
-    const next = podName(set, spec, held - 1);
-    const all = {
-      label: vscode.l10n.t('All pods'),
-      description: vscode.l10n.t('{0} remaining', held),
-      to: 0,
-    };
-    const one = {
-      label: vscode.l10n.t('Only {0}', next),
-      description: vscode.l10n.t('as a canary'),
-      to: held - 1,
-    };
-    const { to } =
-      held === 1
-        ? all
-        : await pick([one, all], { title, placeHolder: vscode.l10n.t('Select the pods to update') });
-    const claims = await checkClaims(deps, set, [
-      { ...set, lowest: spec.firstOrdinal + to, highest: spec.firstOrdinal + held - 1 },
-    ]);
-    await change(deps, set, spec, to, {
-      message: vscode.l10n.t('Continue the rollout of StatefulSet {0}?', set.name),
-      action: vscode.l10n.t('Continue'),
-      claims,
-      detail: [continuationText(next, podName(set, spec, to), spec, claims.areKept)],
+export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise<void> {
+  const title = vscode.l10n.t('Continue Rollout');
+  const { set, spec } = await read(deps, arg, title);
+  const held = Math.min(spec.partition, spec.pods);
+  if (held === 0) {
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t("The rollout of {0} isn't on hold.", set.name),
     });
-  },
-});
+  }
+  const next = podName(set, spec, held - 1);
+  const all = {
+    label: vscode.l10n.t('All pods'),
+    description: vscode.l10n.t('{0} remaining', held),
+    to: 0,
+  };
+  const one = {
+    label: vscode.l10n.t('Only {0}', next),
+    description: vscode.l10n.t('as a canary'),
+    to: held - 1,
+  };
+  const { to } =
+    held === 1
+      ? all
+      : await pick([one, all], { title, placeHolder: vscode.l10n.t('Select the pods to update') });
+  const claims = await checkClaims(deps, set, [
+    { ...set, lowest: spec.firstOrdinal + to, highest: spec.firstOrdinal + held - 1 },
+  ]);
+  await change(deps, set, spec, to, {
+    message: vscode.l10n.t('Continue the rollout of StatefulSet {0}?', set.name),
+    action: vscode.l10n.t('Continue'),
+    claims,
+    detail: [continuationText(next, podName(set, spec, to), spec, claims.areKept)],
+  });
+}
 
 function continuationText(
   from: string,
@@ -117,7 +111,7 @@ interface Rollout {
   readonly outdated: number | undefined;
 }
 
-async function read({ worker }: CommandDeps, arg: unknown, title: string): Promise<Rollout> {
+async function read({ worker }: { worker: WorkerClient }, arg: unknown, title: string): Promise<Rollout> {
   const set = await selectedSet(worker, arg, title, 'StatefulSet');
   const [spec, [, ...older]] = await Promise.all([
     worker.request(planRequests.setSpec, { set }),
@@ -139,7 +133,7 @@ function podName({ name }: SetRef, { firstOrdinal }: SetSpec, offset: number): s
 }
 
 function change(
-  deps: CommandDeps,
+  deps: ConfirmDeps,
   set: SetRef,
   { partition: from, generation }: SetSpec,
   to: number,

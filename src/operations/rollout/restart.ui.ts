@@ -1,77 +1,73 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { setPath, selectedSets } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
 import { isAvailable } from '../../state/members/podState.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange } from '../plan/confirm.ui.ts';
+import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from '../pods/failoverDrill.ui.ts';
 import { podRequests } from '../pods/protocol.ts';
 import { rolloutRequests } from './protocol.ts';
 import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
 
-export const restartSet: MakeCommand = (deps) => ({
-  id: 'kubesets.restartSet',
-  async run(...args) {
-    const { worker } = deps;
-    const sets = await selectedSets(worker, args, vscode.l10n.t('Restart'));
-    const [first] = sets;
-    const found = await Promise.all(
-      sets.map(async (set) => ({ set, spec: await worker.request(planRequests.setSpec, { set }) })),
-    );
-    const manual = found.find(({ spec }) => spec.updatesOnDelete)?.set;
-    const one = sets.length === 1;
-    if (manual && one) return restartOnDelete(deps, manual);
-    if (manual) {
-      throw new UserError({
-        code: 'invalid',
-        message: vscode.l10n.t('The update strategy of {0} is OnDelete.', manual.name),
-        remedy: vscode.l10n.t('Restart {0} separately.', manual.name),
-      });
-    }
-    const claims = await checkClaims(
-      deps,
-      first,
-      found.map(({ set, spec }) => rolloutPods(set, spec)),
-    );
-    await confirmChange(deps, {
-      message: one
-        ? vscode.l10n.t('Restart the pods of {0} {1}?', first.kind, first.name)
-        : vscode.l10n.t('Restart the pods of {0} workloads?', sets.length),
-      detail: [
-        ...found.flatMap(({ set, spec }) => {
-          const lines = rolloutText(set, spec, claims.areKept);
-          return one ? lines : [`${set.kind} ${set.namespace}/${set.name}: ${lines.join(' ')}`];
-        }),
-        vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'),
-      ],
-      claims,
-      action: vscode.l10n.t('Restart'),
-      name: one ? first.name : first.context,
-      target: first,
-      ...(one ? { namespace: first.namespace } : {}),
-      needs: found.flatMap(({ set, spec }) => rolloutPermissions(set, spec.unready)),
-      kubectl: found.flatMap(({ set, spec }) => [
-        ['-n', set.namespace, 'rollout', 'restart', setPath(set)],
-        ...deletions(spec.unready),
-      ]),
-      run: (dryRun) =>
-        forEachSelected(
-          found,
-          ({ set }) => set.name,
-          ({ set, spec: { generation, unready } }) =>
-            worker.request(rolloutRequests.restartSet, { set, generation, unready, dryRun }),
-        ),
+export async function restartSet(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+  const { worker } = deps;
+  const sets = await selectedSets(worker, args, vscode.l10n.t('Restart'));
+  const [first] = sets;
+  const found = await Promise.all(
+    sets.map(async (set) => ({ set, spec: await worker.request(planRequests.setSpec, { set }) })),
+  );
+  const manual = found.find(({ spec }) => spec.updatesOnDelete)?.set;
+  const one = sets.length === 1;
+  if (manual && one) return restartOnDelete(deps, manual);
+  if (manual) {
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('The update strategy of {0} is OnDelete.', manual.name),
+      remedy: vscode.l10n.t('Restart {0} separately.', manual.name),
     });
-  },
-});
+  }
+  const claims = await checkClaims(
+    deps,
+    first,
+    found.map(({ set, spec }) => rolloutPods(set, spec)),
+  );
+  await confirmChange(deps, {
+    message: one
+      ? vscode.l10n.t('Restart the pods of {0} {1}?', first.kind, first.name)
+      : vscode.l10n.t('Restart the pods of {0} workloads?', sets.length),
+    detail: [
+      ...found.flatMap(({ set, spec }) => {
+        const lines = rolloutText(set, spec, claims.areKept);
+        return one ? lines : [`${set.kind} ${set.namespace}/${set.name}: ${lines.join(' ')}`];
+      }),
+      vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'),
+    ],
+    claims,
+    action: vscode.l10n.t('Restart'),
+    name: one ? first.name : first.context,
+    target: first,
+    ...(one ? { namespace: first.namespace } : {}),
+    needs: found.flatMap(({ set, spec }) => rolloutPermissions(set, spec.unready)),
+    kubectl: found.flatMap(({ set, spec }) => [
+      ['-n', set.namespace, 'rollout', 'restart', setPath(set)],
+      ...deletions(spec.unready),
+    ]),
+    run: (dryRun) =>
+      forEachSelected(
+        found,
+        ({ set }) => set.name,
+        ({ set, spec: { generation, unready } }) =>
+          worker.request(rolloutRequests.restartSet, { set, generation, unready, dryRun }),
+      ),
+  });
+}
 
 /** With the update strategy OnDelete, the controller replaces only pods that are deleted. */
-async function restartOnDelete(deps: CommandDeps, set: SetRef): Promise<void> {
+async function restartOnDelete(deps: ConfirmDeps, set: SetRef): Promise<void> {
   const { worker } = deps;
   const { members } = await worker.request(stateRequests.members, set);
   const found = members.flatMap((member) => {

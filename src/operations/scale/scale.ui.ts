@@ -1,50 +1,46 @@
 import * as vscode from 'vscode';
-import type { MakeCommand } from '../../host/command.ts';
 import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
 import { claimBase } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rangeText } from '../plan/changeText.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange } from '../plan/confirm.ui.ts';
+import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { type SetSpec, planRequests } from '../plan/protocol.ts';
 import { scaleRequests } from './protocol.ts';
 
-export const scaleSet: MakeCommand = ({ worker, settings }) => ({
-  id: 'kubesets.scaleSet',
-  async run(arg) {
-    const set = await selectedSet(worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
-    const spec = await worker.request(planRequests.setSpec, { set });
-    const from = spec.pods;
-    const text = await askText({
-      title: vscode.l10n.t('Scale {0}', set.name),
-      prompt: vscode.l10n.t('Number of pods. Currently: {0}', from),
-      value: String(from),
-      problemOf: (value) =>
-        /^\d{1,4}$/.test(value.trim()) ? undefined : vscode.l10n.t('Enter a number from 0 to 9999.'),
-    });
-    const to = Number(text);
-    if (to === from) return;
-    const removed = to < from ? [{ ...set, lowest: spec.firstOrdinal + to }] : [];
-    const claims = await checkClaims({ worker }, set, removed);
-    await confirmChange(
-      { worker, settings },
-      {
-        message: vscode.l10n.t('Scale StatefulSet {0} from {1} to {2}?', set.name, from, to),
-        detail: [...consequences(set, spec, to, claims.areKept)],
-        claims,
-        action: vscode.l10n.t('Scale'),
-        name: set.name,
-        target: set,
-        namespace: set.namespace,
-        needs: [setPermission(set, 'patch', 'scale')],
-        kubectl: [['-n', set.namespace, 'scale', `statefulset/${set.name}`, `--replicas=${to}`]],
-        run: (dryRun) =>
-          worker.request(scaleRequests.scaleSet, { set, generation: spec.generation, from, to, dryRun }),
-      },
-    );
-  },
-});
+export async function scaleSet({ worker, settings }: ConfirmDeps, arg?: unknown): Promise<void> {
+  const set = await selectedSet(worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
+  const spec = await worker.request(planRequests.setSpec, { set });
+  const from = spec.pods;
+  const text = await askText({
+    title: vscode.l10n.t('Scale {0}', set.name),
+    prompt: vscode.l10n.t('Number of pods. Currently: {0}', from),
+    value: String(from),
+    problemOf: (value) =>
+      /^\d{1,4}$/.test(value.trim()) ? undefined : vscode.l10n.t('Enter a number from 0 to 9999.'),
+  });
+  const to = Number(text);
+  if (to === from) return;
+  const removed = to < from ? [{ ...set, lowest: spec.firstOrdinal + to }] : [];
+  const claims = await checkClaims({ worker }, set, removed);
+  await confirmChange(
+    { worker, settings },
+    {
+      message: vscode.l10n.t('Scale StatefulSet {0} from {1} to {2}?', set.name, from, to),
+      detail: [...consequences(set, spec, to, claims.areKept)],
+      claims,
+      action: vscode.l10n.t('Scale'),
+      name: set.name,
+      target: set,
+      namespace: set.namespace,
+      needs: [setPermission(set, 'patch', 'scale')],
+      kubectl: [['-n', set.namespace, 'scale', `statefulset/${set.name}`, `--replicas=${to}`]],
+      run: (dryRun) =>
+        worker.request(scaleRequests.scaleSet, { set, generation: spec.generation, from, to, dryRun }),
+    },
+  );
+}
 
 function* consequences(set: SetRef, spec: SetSpec, to: number, keepsVolumes: boolean): Generator<string> {
   const { pods: from, firstOrdinal: first } = spec;

@@ -1,50 +1,52 @@
 import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
-import type { MakeCommand, CommandDeps } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
 import { notify, withProgress, withStatus } from '../../host/notify.ts';
 import { setPermission, selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { confirmChange, confirmName, type Change } from '../plan/confirm.ui.ts';
+import { confirmChange, confirmName, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { type GrowPlan, type VolumeTemplate, volumeRequests } from './protocol.ts';
-import type { Replacement } from './replacements.ui.ts';
+import type { Replacement, Replacements } from './replacements.ui.ts';
+
+export interface ReplaceDeps extends ConfirmDeps {
+  readonly replacements: Replacements;
+  readonly log: vscode.LogOutputChannel;
+}
 
 /**
  * *Grow Volumes*: grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its pods keep running.
  * After an interruption, the user can run the command again to continue.
  */
-export const growVolumes: MakeCommand = (deps) => ({
-  id: 'kubesets.growVolumes',
-  async run(arg) {
-    const { worker } = deps;
-    const set = await selectedSet(worker, arg, vscode.l10n.t('Grow Volumes'), 'StatefulSet');
-    const template = await pickTemplate(deps, set);
-    const text = await askText({
-      title: vscode.l10n.t('Grow Volumes of {0}', set.name),
-      prompt: vscode.l10n.t('New size of each volume. Currently: {0}', template.size),
-      value: template.size,
-      problemOf: (value) => sizeProblem(value.trim(), template.size),
-    });
-    const size = text.trim();
-    const wanted = { set, template: template.name, size };
-    const plan = await worker.request(volumeRequests.planGrow, wanted);
-    if (plan.claims.length === 0 && !plan.replaces) {
-      void notify('information', vscode.l10n.t('The volumes of {0} are already {1}.', set.name, size));
-      return;
-    }
-    await confirmChange(deps, {
-      ...question(set, { template, size, plan }),
-      action: vscode.l10n.t('Grow'),
-      kubectl: growCommands(set, { template, size, plan }),
-      run: (dryRun) => (dryRun ? tryGrowth(deps, wanted) : grow(deps, wanted, plan)),
-    });
-  },
-});
+export async function growVolumes(deps: ReplaceDeps, arg?: unknown): Promise<void> {
+  const { worker } = deps;
+  const set = await selectedSet(worker, arg, vscode.l10n.t('Grow Volumes'), 'StatefulSet');
+  const template = await pickTemplate(deps, set);
+  const text = await askText({
+    title: vscode.l10n.t('Grow Volumes of {0}', set.name),
+    prompt: vscode.l10n.t('New size of each volume. Currently: {0}', template.size),
+    value: template.size,
+    problemOf: (value) => sizeProblem(value.trim(), template.size),
+  });
+  const size = text.trim();
+  const wanted = { set, template: template.name, size };
+  const plan = await worker.request(volumeRequests.planGrow, wanted);
+  if (plan.claims.length === 0 && !plan.replaces) {
+    void notify('information', vscode.l10n.t('The volumes of {0} are already {1}.', set.name, size));
+    return;
+  }
+  await confirmChange(deps, {
+    ...question(set, { template, size, plan }),
+    action: vscode.l10n.t('Grow'),
+    kubectl: growCommands(set, { template, size, plan }),
+    run: (dryRun) => (dryRun ? tryGrowth(deps, wanted) : grow(deps, wanted, plan)),
+  });
+}
 
 /** Accepts the current size, because some claims may still be smaller. */
 function sizeProblem(size: string, current: string): string | undefined {
@@ -62,12 +64,12 @@ interface Wanted {
 }
 
 /** Validates the new sizes on the server without changing anything. Planning already does this for the claims. */
-async function tryGrowth({ worker }: CommandDeps, wanted: Wanted): Promise<void> {
+async function tryGrowth({ worker }: { worker: WorkerClient }, wanted: Wanted): Promise<void> {
   const { replaces, manifest } = await worker.request(volumeRequests.planGrow, wanted);
   if (replaces) await worker.request(volumeRequests.replaceSet, { set: wanted.set, manifest, dryRun: true });
 }
 
-async function grow(deps: CommandDeps, wanted: Wanted, { claims, replaces }: GrowPlan): Promise<void> {
+async function grow(deps: ReplaceDeps, wanted: Wanted, { claims, replaces }: GrowPlan): Promise<void> {
   const { worker } = deps;
   const { set, size } = wanted;
   await withProgress(vscode.l10n.t('Growing volumes of {0}', set.name), async (report, token) => {
@@ -96,7 +98,7 @@ async function grow(deps: CommandDeps, wanted: Wanted, { claims, replaces }: Gro
 }
 
 /** Re-creates a StatefulSet, but not its pods. Stores the definition until the set exists again. */
-export async function replaceSet(deps: CommandDeps, replacement: Replacement): Promise<void> {
+export async function replaceSet(deps: ReplaceDeps, replacement: Replacement): Promise<void> {
   const { worker, replacements } = deps;
   const isResumed = replacements.unfinished.some(({ set }) => set.uid === replacement.set.uid);
   await replacements.add(replacement);
@@ -120,13 +122,13 @@ function mayBeMissing(error: unknown, isResumed: boolean): boolean {
 }
 
 /** Offers to complete replacements that were interrupted, for example because the window was closed. */
-export function resumeReplacements(deps: CommandDeps): void {
+export function resumeReplacements(deps: ReplaceDeps): void {
   for (const replacement of deps.replacements.unfinished) {
     resume(deps, replacement).catch((error: unknown) => void showError(error, deps.log));
   }
 }
 
-async function resume(deps: CommandDeps, replacement: Replacement): Promise<void> {
+async function resume(deps: ReplaceDeps, replacement: Replacement): Promise<void> {
   const { name, namespace, context } = replacement.set;
   const again = vscode.l10n.t('Resume');
   const discard = vscode.l10n.t('Discard');
@@ -153,7 +155,7 @@ async function resume(deps: CommandDeps, replacement: Replacement): Promise<void
   await replaceSet(deps, replacement);
 }
 
-async function pickTemplate({ worker }: CommandDeps, set: SetRef): Promise<VolumeTemplate> {
+async function pickTemplate({ worker }: { worker: WorkerClient }, set: SetRef): Promise<VolumeTemplate> {
   const templates = await worker.request(volumeRequests.volumeTemplates, { set });
   const [only, ...more] = templates;
   if (!only) {

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/errors.ts';
 import type { ForwardRow, ForwardSetRow, ForwardState } from './rows.ts';
-import { contextValue, join, warningIcon, type RowText } from './rowText.ts';
+import { join, warningIcon, type RowText } from './rowText.ts';
 
 interface Facts {
   readonly state: ForwardState;
@@ -18,11 +18,6 @@ export function forwardText(row: ForwardRow): RowText {
     label,
     description,
     ...iconOf(row),
-    contextValue: contextValue(
-      'forward',
-      ['open', row.state.is !== 'closed'],
-      ['member', row.memberOf !== undefined],
-    ),
     tooltip: [
       label,
       description,
@@ -59,7 +54,6 @@ export function forwardSetText(row: ForwardSetRow): RowText {
     label,
     description,
     ...iconOf(all),
-    contextValue: 'forwardSet',
     tooltip: [label, description, l10n.t('Context {0}, namespace {1}', row.context, row.namespace)],
   };
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { NamesRow } from './rows.ts';
 import { statusText } from './forwardText.ts';
-import { contextValue, join, warningIcon, type RowText } from './rowText.ts';
+import { join, warningIcon, type RowText } from './rowText.ts';
 
 export function namesText(row: NamesRow): RowText {
   const { state, lastError, rejected } = row;
@@ -14,7 +14,6 @@ export function namesText(row: NamesRow): RowText {
     label,
     description,
     ...(lastError !== undefined && state.is !== 'closed' ? warningIcon : { icon }),
-    contextValue: contextValue('names', ['open', state.is !== 'closed']),
     tooltip: [
       label,
       ...[lastError, rejected].filter((text) => text !== undefined),

@@ -5,15 +5,7 @@ import type { StateFacts } from '../members/podState.ts';
 import type { NodePodRow, NodeMemberRow, MemberState, Reason, OrdinalRow } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
-import {
-  contextValue,
-  join,
-  restartsText,
-  stateIcon,
-  warningIcon,
-  withClaimWarning,
-  type RowText,
-} from './rowText.ts';
+import { join, restartsText, stateIcon, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 
 type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
@@ -33,7 +25,6 @@ export function podText(row: PodRow): RowText {
     label: labelOf(row),
     description: join(memberText(row), containers, nearLimitText(row.usage), restarts, revision, recreated),
     ...iconOf(row),
-    contextValue: contextValue(row.kind, ['pod', pod !== undefined], ['forwardable', state !== 'excluded']),
     tooltip: [
       titleOf(row),
       ...(pod?.node ? [l10n.t('Node {0}', pod.node)] : []),

@@ -8,7 +8,6 @@ import { namesText } from './namesText.ts';
 import { podText } from './podText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
 import {
-  contextValue,
   errorIcon,
   join,
   podsText,
@@ -54,7 +53,6 @@ function textOf(row: Row): RowText {
         label: row.group === 'retainedVolumes' ? l10n.t('Retained volumes') : l10n.t('Leftover pods'),
         description: String(row.count),
         icon: row.group === 'retainedVolumes' ? 'archive' : 'question',
-        contextValue: row.group,
         tooltip: [
           row.group === 'retainedVolumes'
             ? l10n.t('Volume claims that no pod uses, because their StatefulSet was scaled down or deleted')
@@ -75,7 +73,6 @@ function textOf(row: Row): RowText {
         label: l10n.t("Can't show {0}", row.what),
         description: row.error.message,
         icon: 'lock',
-        contextValue: 'problem',
         tooltip: row.error.remedy ? [row.error.message, row.error.remedy] : [row.error.message],
       };
     case 'forward':
@@ -98,7 +95,6 @@ function namespaceText(row: NamespaceRow): RowText {
     label: row.name,
     description,
     icon: 'symbol-namespace',
-    contextValue: 'namespace',
     tooltip: [l10n.t('Namespace {0}', row.name), description],
   };
 }
@@ -117,7 +113,6 @@ function foldText({ set, of, count }: FoldRow): RowText {
     label,
     description,
     ...stateIcon(of),
-    contextValue: 'fold',
     tooltip: [
       of === 'excluded' ? l10n.t('Nodes on which {0} must not run', set.name) : `${label}: ${description}`,
     ],
@@ -133,7 +128,6 @@ function claimText(row: ClaimRow): RowText {
     description,
     ...(row.phase === 'Bound' ? {} : warningIcon),
     icon: 'archive',
-    contextValue: contextValue('claim', ['retained', row.retained !== undefined]),
     tooltip: [`PersistentVolumeClaim ${row.namespace}/${row.name}`, description],
   };
 }
@@ -146,7 +140,6 @@ function containerRowText(row: ContainerRow): RowText {
     label: row.name,
     description: join(row.cause ? causeText(row.cause) : status, restarts),
     ...(row.cause ? errorIcon : warningIcon),
-    contextValue: 'container',
     tooltip: [row.cause ? reasonText(row.cause) : `${row.name}: ${status}`, restarts].filter(Boolean),
   };
 }
@@ -158,7 +151,6 @@ function warningText(row: WarningRow): RowText {
     label: row.reason,
     description: join(causeText({ code: 'event', reason: row.reason, message: row.message }), times),
     ...warningIcon,
-    contextValue: 'warning',
     tooltip: [row.message, times].filter(Boolean),
   };
 }
@@ -180,7 +172,6 @@ function nodeText(row: NodeRow): RowText {
     label: row.name,
     description,
     ...(row.ready ? { icon: 'server' } : warningIcon),
-    contextValue: contextValue('node', ['cordoned', row.unschedulable]),
     tooltip: [
       l10n.t('Node {0}', row.name),
       description,

@@ -7,8 +7,6 @@ export interface Presentation {
   readonly description: string;
   readonly icon: string;
   readonly color?: string;
-  /** `noun+flag+flag`, for the `when` clauses of menus. */
-  readonly contextValue: string;
   /** The tooltip, as lines of plain text. It includes the description. */
   readonly tooltip: readonly string[];
   readonly accessibilityLabel: string;
@@ -46,13 +44,6 @@ export function stateIcon(state: MemberState): Icon {
 
 export const warningIcon: Icon = { icon: 'warning', color: WARNING };
 export const errorIcon: Icon = { icon: 'error', color: ERROR };
-
-export function contextValue(
-  noun: string,
-  ...flags: readonly (readonly [flag: string, isSet: boolean])[]
-): string {
-  return [noun, ...flags.filter(([, isSet]) => isSet).map(([flag]) => flag)].join('+');
-}
 
 export function join(...parts: readonly (string | undefined)[]): string {
   return parts.filter(Boolean).join(' · ');

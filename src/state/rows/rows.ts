@@ -371,3 +371,7 @@ export type Row =
   | ForwardRow
   | ForwardSetRow
   | NamesRow;
+
+export function isMember(row: Row): row is OrdinalRow | NodeMemberRow | NodePodRow {
+  return row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod';
+}

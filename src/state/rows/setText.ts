@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { UnreadyMember, SetRow } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
-import { contextValue, errorIcon, join, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
+import { errorIcon, join, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 
 /** For example `2/3 ready`. */
@@ -27,7 +27,6 @@ export function setText(row: SetRow): RowText {
       nearText(row),
     ),
     ...setIcon(row, problem),
-    contextValue: contextValue(row.kind, ['forwardable', podsOf(row) > 0], ...rolloutFlags(row)),
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
       join(blockedText(row, problem), readyText(row), progress),
@@ -75,15 +74,6 @@ function startText(unready: UnreadyMember | undefined): string {
   if (!unready || unready.isProblem) return '';
   const { member, state } = unready;
   return state === 'terminating' ? l10n.t('terminating {0}', member) : l10n.t('starting {0}', member);
-}
-
-function rolloutFlags(row: SetRow): readonly (readonly [flag: string, isSet: boolean])[] {
-  if (row.kind === 'daemonset') return [];
-  return [
-    ['blocked', row.blocked !== undefined],
-    ['held', row.held],
-    ['claims', row.hasClaims === true],
-  ];
 }
 
 function podsOf(row: SetRow): number {

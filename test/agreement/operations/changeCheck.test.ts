@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { commands } from '../../../src/commands.ts';
+import { permissionsOf } from '../../../src/host/command.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
@@ -80,7 +82,8 @@ test('reports a missing permission, and lists the commands that menus must hide'
   ];
   await cluster.must(bind);
   const kubeconfig = await cluster.user(user, [], namespace.name);
-  const worker = new TestWorker({ kubeconfig: [kubeconfig], protectedContexts: ['*'] });
+  const permissions = permissionsOf(commands);
+  const worker = new TestWorker({ kubeconfig: [kubeconfig], protectedContexts: ['*'], permissions });
   try {
     await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
     const rows = await eventually('the set has a row', async () => {
@@ -99,25 +102,26 @@ test('reports a missing permission, and lists the commands that menus must hide'
       message: `You don't have permission to patch statefulsets/scale in namespace ${namespace.name}.`,
     });
     const denied = await eventually('menus are updated', () => worker.state?.denied?.[namespace.name]);
-    assert.deepEqual(denied, [
-      'scale',
-      'updateStatefulSet',
-      'updateDaemonSet',
-      'deleteStatefulSet',
-      'deleteDaemonSet',
-      'deleteClaim',
-      'grow',
-      'deletePod',
-      'shell',
+    assert.deepEqual(denied.toSorted(), [
+      'create pods/exec',
+      'create statefulsets.apps',
+      'delete daemonsets.apps',
+      'delete persistentvolumeclaims',
+      'delete pods',
+      'delete statefulsets.apps',
+      'patch daemonsets.apps',
+      'patch persistentvolumeclaims',
+      'patch statefulsets.apps',
+      'patch statefulsets.apps/scale',
     ]);
     await worker.all('nodes');
     assert.deepEqual(await eventually('node menus are updated', () => worker.state?.denied?.['']), [
-      'cordon',
+      'patch nodes',
     ]);
 
     await cluster.must(bind.map((arg) => arg.replace('view', 'edit')));
     await eventually('edit is allowed', async () => {
-      const fresh = new TestWorker({ kubeconfig: [kubeconfig] });
+      const fresh = new TestWorker({ kubeconfig: [kubeconfig], permissions });
       try {
         await fresh.client.request(stateRequests.show, { view: 'sets', visible: true });
         await eventually('rows', async () => (await fresh.all('sets')).length > 1);

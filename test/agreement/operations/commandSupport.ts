@@ -1,13 +1,18 @@
-import type { CommandDeps } from '../../../src/host/command.ts';
 import type { TestWorker } from '../../support/worker.ts';
+import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
 import type { DryRun } from '../../../src/operations/plan/protocol.ts';
 import type { podRequests } from '../../../src/operations/pods/protocol.ts';
+
+/** Apply Manifest uses the dependencies of all other operations. */
+type Deps = Parameters<typeof applyManifest>[0];
+
+export type OperationCommand = (deps: Deps, ...args: unknown[]) => Promise<void>;
 
 /** Returns dependencies for commands, including the real worker. `before` is awaited before each request, except dry runs. */
 export function commandDeps(
   { client, settings }: TestWorker,
   before: (method: string) => Promise<void> | void = () => undefined,
-): CommandDeps {
+): Deps {
   const request = async (
     type: typeof podRequests.deletePod,
     params: DryRun | undefined,

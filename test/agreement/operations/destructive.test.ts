@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
-import type { MakeCommand } from '../../../src/host/command.ts';
+import type { CommandFunction } from '../../../src/host/command.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually } from '../../support/worker.ts';
@@ -156,7 +156,7 @@ interface Person {
 /** Runs a command of the extension with the real worker and a fake editor. */
 async function runCommand(
   { worker: { client } }: RecordedWorker,
-  make: MakeCommand,
+  command: CommandFunction,
   args: readonly unknown[],
   { button, meanwhile, token }: Person,
 ): Promise<void> {
@@ -169,7 +169,8 @@ async function runCommand(
     },
   };
   fake.reset(button);
-  await make({ worker, settings: { cluster: { protectedContexts: [], kubeconfig: [] } } } as never).run(
+  await command(
+    { worker, settings: { cluster: { protectedContexts: [], kubeconfig: [] } } } as never,
     ...args,
   );
 }
@@ -339,7 +340,7 @@ async function checkScale(product: RecordedWorker, world: World, plan: WorldPlan
   fake.reset('0', 'Scale');
   const { client } = product.worker;
   const settings = { cluster: { protectedContexts: [], kubeconfig: [] } };
-  await scaleSet({ worker: client, settings } as never).run({ row: { kind: 'statefulset', set } });
+  await scaleSet({ worker: client, settings } as never, { row: { kind: 'statefulset', set } });
   const [, listed = ''] = /^These pods will be deleted: (.*)\.$/m.exec(fake.texts('dialog')[0] ?? '') ?? [];
   assert.deepEqual(listed.split(', ').sort(), before);
   const sent = product.proxy.changes.splice(0).filter(({ method }) => method !== 'POST');

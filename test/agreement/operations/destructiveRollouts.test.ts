@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
-import type { MakeCommand } from '../../../src/host/command.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import type { Change } from '../../support/recordingProxy.ts';
 import { eventually } from '../../support/worker.ts';
-import { commandDeps } from './commandSupport.ts';
+import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { labelOf, RecordedWorker } from './deleteSupport.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
@@ -43,7 +42,7 @@ const shapeArbitrary = fc.record({
 type Shape = typeof shapeArbitrary extends fc.Arbitrary<infer T> ? T : never;
 
 interface Operation {
-  readonly make: MakeCommand;
+  readonly command: OperationCommand;
   readonly answers: readonly string[];
   readonly onDelete?: true;
   /** The spec fields to set in the manifest that the command applies. */
@@ -55,38 +54,38 @@ interface Operation {
 }
 
 const operations: Readonly<Record<string, Operation>> = {
-  restart: { make: restartSet, answers: ['Dry Run', 'Restart'], sends: ['PATCH StatefulSet'] },
-  'restart-each': { make: restartSet, answers: ['Dry Run', 'Restart'], onDelete: true },
+  restart: { command: restartSet, answers: ['Dry Run', 'Restart'], sends: ['PATCH StatefulSet'] },
+  'restart-each': { command: restartSet, answers: ['Dry Run', 'Restart'], onDelete: true },
   'roll-back': {
-    make: rollBack,
+    command: rollBack,
     answers: ['Revision 1', 'Dry Run', 'Roll Back'],
     before: ['new'],
     sends: ['PATCH StatefulSet'],
   },
-  unblock: { make: unblockRollout, answers: ['Dry Run', 'Delete'], before: ['broken', 'old'] },
-  drill: { make: failoverDrill, answers: ['Each pod in turn', 'Dry Run', 'Run Drill'] },
-  force: { make: forceDeletePod, answers: ['Force Delete…', 'Dry Run', 'Force Delete'] },
-  grow: { make: growVolumes, answers: ['2Mi', 'Dry Run', 'Grow'], sends: ['DELETE StatefulSet'] },
+  unblock: { command: unblockRollout, answers: ['Dry Run', 'Delete'], before: ['broken', 'old'] },
+  drill: { command: failoverDrill, answers: ['Each pod in turn', 'Dry Run', 'Run Drill'] },
+  force: { command: forceDeletePod, answers: ['Force Delete…', 'Dry Run', 'Force Delete'] },
+  grow: { command: growVolumes, answers: ['2Mi', 'Dry Run', 'Grow'], sends: ['DELETE StatefulSet'] },
   continue: {
-    make: continueRollout,
+    command: continueRollout,
     answers: ['All pods', 'Dry Run', 'Continue'],
     before: ['new'],
     sends: ['PATCH StatefulSet'],
   },
   'apply-fewer': {
-    make: applyManifest,
+    command: applyManifest,
     answers: ['Take Over These Fields', 'Apply'],
     applies: { replicas: 1 },
     sends: ['PATCH StatefulSet'],
   },
   'apply-immutable': {
-    make: applyManifest,
+    command: applyManifest,
     answers: ['Dry Run', 'Re-create'],
     applies: { podManagementPolicy: 'Parallel' },
     sends: ['DELETE StatefulSet'],
   },
   orphan: {
-    make: deleteRows,
+    command: deleteRows,
     answers: ['Dry Run', 'Delete, Keep Pods', 'Delete, Keep Pods'],
     sends: ['DELETE StatefulSet'],
   },
@@ -204,7 +203,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
 
   const expected = new Map<string, readonly string[]>();
   const [before, claims] = [await uids('pods'), await uids('pvc')];
-  for (const [name, { make, answers, applies, sends = [] }] of Object.entries(operations)) {
+  for (const [name, { command, answers, applies, sends = [] }] of Object.entries(operations)) {
     const sets = await uids('statefulsets');
     const set: SetRef = {
       ...{ kind: 'StatefulSet', context: 'recorded', namespace: namespace.name },
@@ -224,7 +223,7 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
     proxy.changes.splice(0);
     fake.reset(...answers);
     const resizer = name === 'grow' ? fakeResizer(cluster, namespace.name) : undefined;
-    await make(commandDeps(worker)).run(applies ? fileFor(set, applies) : { row });
+    await command(commandDeps(worker), applies ? fileFor(set, applies) : { row });
     await resizer?.[Symbol.asyncDispose]();
     const dialog = fake.texts('dialog').at(-1) ?? '';
     const listed = sends.includes('DELETE StatefulSet') ? [] : listedPods(dialog, all);

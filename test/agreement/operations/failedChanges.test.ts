@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import type { MakeCommand } from '../../../src/host/command.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { commandDeps } from './commandSupport.ts';
+import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { RecordedWorker } from './deleteSupport.ts';
 import { applyRequests } from '../../../src/operations/apply/protocol.ts';
 import { nodeRequests } from '../../../src/operations/nodes/protocol.ts';
@@ -70,27 +69,31 @@ const node: Row = (context) => ({
 const file = (): Uri => new Uri('/db.yaml');
 
 interface Command {
-  readonly make: MakeCommand;
+  readonly command: OperationCommand;
   readonly arg: Row | (() => Uri);
   readonly answers: readonly string[];
 }
 
 const commands: Readonly<Record<string, Command>> = {
-  'Apply Manifest': { make: applyManifest, arg: file, answers: ['Take Over These Fields', 'Apply'] },
-  'Delete Manifest Objects in Order': { make: deleteManifest, arg: file, answers: ['Delete, Keep Claims'] },
-  Scale: { make: scaleSet, arg: set('db'), answers: ['2', 'Scale'] },
-  Restart: { make: restartSet, arg: set('db'), answers: ['Restart'] },
-  'Roll Back': { make: rollBack, arg: set('db'), answers: ['Revision 1', 'Roll Back'] },
-  'Unblock Rollout': { make: unblockRollout, arg: set('stuck'), answers: ['Delete'] },
-  'Hold Rollout': { make: holdRollout, arg: set('db'), answers: ['Hold'] },
-  'Continue Rollout': { make: continueRollout, arg: set('held'), answers: ['Continue'] },
-  'Grow Volumes': { make: growVolumes, arg: set('db'), answers: ['2Mi', 'Grow'] },
-  'Run Failover Drill': { make: failoverDrill, arg: set('db'), answers: ['db-0', 'Run Drill'] },
-  Delete: { make: deleteRows, arg: set('db'), answers: ['Delete, Keep Claims'] },
-  'Delete Pod': { make: deletePod, arg: pod, answers: ['Delete'] },
-  'Force Delete Pod': { make: forceDeletePod, arg: pod, answers: ['Force Delete…', 'Force Delete'] },
-  Cordon: { make: cordonNode, arg: node, answers: ['Cordon'] },
-  Uncordon: { make: uncordonNode, arg: node, answers: ['Uncordon'] },
+  'Apply Manifest': { command: applyManifest, arg: file, answers: ['Take Over These Fields', 'Apply'] },
+  'Delete Manifest Objects in Order': {
+    command: deleteManifest,
+    arg: file,
+    answers: ['Delete, Keep Claims'],
+  },
+  Scale: { command: scaleSet, arg: set('db'), answers: ['2', 'Scale'] },
+  Restart: { command: restartSet, arg: set('db'), answers: ['Restart'] },
+  'Roll Back': { command: rollBack, arg: set('db'), answers: ['Revision 1', 'Roll Back'] },
+  'Unblock Rollout': { command: unblockRollout, arg: set('stuck'), answers: ['Delete'] },
+  'Hold Rollout': { command: holdRollout, arg: set('db'), answers: ['Hold'] },
+  'Continue Rollout': { command: continueRollout, arg: set('held'), answers: ['Continue'] },
+  'Grow Volumes': { command: growVolumes, arg: set('db'), answers: ['2Mi', 'Grow'] },
+  'Run Failover Drill': { command: failoverDrill, arg: set('db'), answers: ['db-0', 'Run Drill'] },
+  Delete: { command: deleteRows, arg: set('db'), answers: ['Delete, Keep Claims'] },
+  'Delete Pod': { command: deletePod, arg: pod, answers: ['Delete'] },
+  'Force Delete Pod': { command: forceDeletePod, arg: pod, answers: ['Force Delete…', 'Force Delete'] },
+  Cordon: { command: cordonNode, arg: node, answers: ['Cordon'] },
+  Uncordon: { command: uncordonNode, arg: node, answers: ['Uncordon'] },
 };
 
 const changing: ReadonlySet<string> = new Set(
@@ -168,14 +171,14 @@ async function create(): Promise<void> {
 /** Runs a command with the real worker and a fake editor. Awaits `meanwhile` before each change that the command makes. */
 async function run(
   worker: TestWorker,
-  { make, arg, answers }: Command,
+  { command, arg, answers }: Command,
   meanwhile: () => Promise<void>,
 ): Promise<unknown> {
   const deps = commandDeps(worker, (method) => (changing.has(method) ? meanwhile() : undefined));
   const { context } = await worker.client.request(stateRequests.where);
   fake.reset(...answers);
   try {
-    await make(deps).run(arg(context));
+    await command(deps, arg(context));
     return undefined;
   } catch (error) {
     return error;

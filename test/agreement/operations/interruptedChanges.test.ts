@@ -74,7 +74,7 @@ function definition(name: string, spec: object = {}): string {
 async function apply(text: string, answers: readonly string[], deps = commandDeps(worker)): Promise<void> {
   fake.files = { '/a.yaml': text };
   fake.reset(...answers);
-  await applyManifest(deps).run(new Uri('/a.yaml'));
+  await applyManifest(deps, new Uri('/a.yaml'));
 }
 
 async function create(name: string) {
@@ -190,7 +190,7 @@ test('explains a changed selector, and a conflict with Scale', async () => {
   const selector = { matchExpressions: [{ key: 'app', operator: 'Exists' }] };
   await assert.rejects(apply(definition('own', { selector }), []), /selector of StatefulSet own/);
   fake.reset('2', 'Scale');
-  await scaleSet(commandDeps(worker)).run({ row: { kind: 'statefulset', set } });
+  await scaleSet(commandDeps(worker), { row: { kind: 'statefulset', set } });
   await assert.rejects(apply(definition('own'), []), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /replicas was changed with Scale.*replicas: changed with Scale/s);
 });
@@ -203,7 +203,7 @@ test('Grow Volumes rejects a smaller size, and explains how to finish after a ca
   );
   const grow = async (...answers: string[]) => {
     fake.reset(...answers);
-    await commands.growVolumes(deps).run({ row: { kind: 'statefulset', set } });
+    await commands.growVolumes(deps, { row: { kind: 'statefulset', set } });
   };
   await assert.rejects(grow('1M'), { code: 'cancelled' });
   assert.match(fake.texts('input').join(), /at least 1Mi/);
@@ -249,7 +249,7 @@ test('stops waiting for a claim if its new size is infeasible', async () => {
 test('the kubectl commands of Grow Volumes have the same result', async (t) => {
   const { set } = await create('manual');
   fake.reset('1.5Mi', 'Copy as kubectl');
-  await commands.growVolumes(commandDeps(worker)).run({ row: { kind: 'statefulset', set } });
+  await commands.growVolumes(commandDeps(worker), { row: { kind: 'statefulset', set } });
   assert.match(fake.clipboard, /wait pvc.* &&\n.*whenDeleted: Retain/s);
   await using _resizer = fakeResizer(cluster, namespace);
   await runClipboard(t);

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, test } from 'node:test';
 import pg from 'pg';
-import type { MakeCommand } from '../../../src/host/command.ts';
+import type { CommandFunction } from '../../../src/host/command.ts';
 import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
 import type { PodFacts } from '../../../src/state/rows/rows.ts';
 import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
@@ -159,9 +159,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     await died;
   }
 
-  async function run(make: MakeCommand, ...answers: readonly string[]): Promise<void> {
+  async function run(command: CommandFunction, ...answers: readonly string[]): Promise<void> {
     fake.reset(...answers);
-    await make(deps() as never).run({ row: { kind: 'statefulset', set: (await members()).set } });
+    await command(deps() as never, { row: { kind: 'statefulset', set: (await members()).set } });
   }
 
   before(async () => {
@@ -239,7 +239,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
       return result;
     };
     fake.reset('2Gi', 'Grow');
-    const growing = growVolumes({ ...deps(), worker: { request } } as never).run({
+    const growing = growVolumes({ ...deps(), worker: { request } } as never, {
       row: { kind: 'statefulset', set: (await members()).set },
     });
     await Promise.race([

@@ -236,7 +236,7 @@ test('with the update strategy OnDelete, a restart repairs an unready pod, even 
     await it.worker.client.request(stateRequests.show, { view: 'sets', visible: false });
     await it.worker.client.request(stateRequests.configure, { ...it.worker.settings, context: 'other' });
   });
-  await restartSet(deps).run({ row: { kind: 'statefulset', set } });
+  await restartSet(deps, { row: { kind: 'statefulset', set } });
   assert.match(fake.texts('dialog')[0] ?? '', /aren't ready and will be deleted first: db-1\./);
   await isReady(it, 'db-0:3 db-1:3 db-2:3');
 });
@@ -306,7 +306,7 @@ test('cancels a change if the spec was changed while its dialog was open', async
         await shared.must(['-n', row.set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
     });
     fake.reset(...answers);
-    await assert.rejects(make(deps).run({ row }), /db was changed in the meantime/, request.method);
+    await assert.rejects(make(deps, { row }), /db was changed in the meantime/, request.method);
   }
 });
 
@@ -322,7 +322,7 @@ test('Unblock Rollout keeps a pod that is ready by now', async () => {
       ? Promise.resolve({ by: 'outdated', pods: [member] })
       : deps.worker.request(type, params);
   fake.reset('Delete');
-  await unblockRollout({ ...deps, worker: { request } } as never).run({ row: await it.row() });
+  await unblockRollout({ ...deps, worker: { request } } as never, { row: await it.row() });
   assert.deepEqual(fake.texts('information'), ["Pod db-0 is ready now and wasn't deleted."]);
   assert.equal(await it.ready(), 'db-0:1');
 });
@@ -380,6 +380,6 @@ test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kube
   await it.apply(options);
   await isBlocked(it, 'outdated', 'db-1');
   fake.reset('Delete');
-  await unblockRollout(commandDeps(it.worker)).run({ row: await it.row() });
+  await unblockRollout(commandDeps(it.worker), { row: await it.row() });
   await isReady(it, 'db-0:1 db-1:1');
 });

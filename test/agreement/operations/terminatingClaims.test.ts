@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { MakeCommand } from '../../../src/host/command.ts';
 import type { Row } from '../../../src/state/rows/rows.ts';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { commandDeps } from './commandSupport.ts';
+import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { claim, statefulSet, type Manifest, type SetOptions } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 
@@ -96,7 +95,7 @@ await kubectl('delete', 'pvc', ...doomed, '--wait=false');
 
 /** Runs a command on the rows with these labels, or on a manifest. Cancels the dialog that follows `answers`, and returns its text. */
 async function dialogOf(
-  make: MakeCommand,
+  command: OperationCommand,
   on: readonly string[] | Manifest,
   answers: readonly string[] = [],
 ): Promise<string> {
@@ -106,7 +105,7 @@ async function dialogOf(
       : await Promise.all(on.map(async (label) => ({ row: await row(label) })));
   fake.files = { '/set.yaml': JSON.stringify(on) };
   fake.reset(...answers);
-  await assert.rejects(make(commandDeps(worker)).run(targets[0], targets), { code: 'cancelled' });
+  await assert.rejects(command(commandDeps(worker), targets[0], targets), { code: 'cancelled' });
   return fake.texts('dialog').at(-1) ?? '';
 }
 
@@ -170,7 +169,7 @@ for (const [title, name, ...run] of dialogs) {
 
 test('Preview Drain starts with the data loss', async () => {
   fake.reset(node);
-  await previewDrain(commandDeps(worker)).run(undefined);
+  await previewDrain(commandDeps(worker), undefined);
   // The node may also have pods of other tests, so the claims that the dialog names vary.
   assert.match(fake.texts('dialog').join(), /^.*\nData loss: /);
 });
@@ -201,7 +200,7 @@ test("promises nothing if the user can't read claims", async () => {
       (await limited.all('sets')).find((one) => one.kind === 'ordinal' && one.pod?.ref.name === 'db-1'),
     );
     fake.reset();
-    await assert.rejects(deletePod(commandDeps(limited)).run({ row: pod }), { code: 'cancelled' });
+    await assert.rejects(deletePod(commandDeps(limited), { row: pod }), { code: 'cancelled' });
     const dialog = fake.texts('dialog').join();
     assert.match(dialog, /^.*\nCouldn't check whether volume claims are being deleted/);
     assert.doesNotMatch(dialog, PROMISE);
@@ -218,7 +217,7 @@ test('keeps the pod if its claim is deleted while the dialog is open', async () 
     kubectl('get', 'pod/late-0', '-o', 'jsonpath={.metadata.uid} {.metadata.deletionTimestamp}');
   const before = await pod();
   fake.reset('Delete');
-  await assert.rejects(deletePod(deps).run({ row: await row('late-0') }), {
+  await assert.rejects(deletePod(deps, { row: await row('late-0') }), {
     code: 'conflict',
     message: /data-late-0/,
   });
@@ -230,6 +229,6 @@ test('deletes the pod after the warning, and the claim disappears with it', asyn
     kubectl('get', 'pvc/uploads', '--ignore-not-found', '-o', 'jsonpath={.metadata.uid}');
   assert.notEqual(await uid(), '');
   fake.reset('Delete');
-  await deletePod(commandDeps(worker)).run({ row: await row('web-0') });
+  await deletePod(commandDeps(worker), { row: await row('web-0') });
   await eventually('the claim is gone', async () => (await uid()) === '');
 });

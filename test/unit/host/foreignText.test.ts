@@ -24,7 +24,7 @@ test("the name of a Secret can't add a link to a warning", async () => {
     namespace: 'a',
   };
   const settings = { cluster: { readSecrets: true } };
-  await copyForwardConnection({ worker, settings } as never).run({ row });
+  await copyForwardConnection({ worker, settings } as never, { row });
   assert.match(fake.texts('warning').join(), /Update now/);
   assert.doesNotMatch(fake.texts('warning').join(), link);
 });

@@ -74,7 +74,7 @@ test('Delete Pod deletes all selected pods after one confirmation that names the
   const { sent, deps: all } = deps();
   fake.reset('Delete');
   const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
-  await deletePod(all).run(pods[1], pods);
+  await deletePod(all, pods[1], pods);
   assert.deepEqual(
     sent.map(({ method, params }) => [method, (params as { pod: { uid: string } }).pod.uid]),
     ['uid-0', 'uid-1', 'uid-2'].map((uid) => [podRequests.deletePod.method, uid]),
@@ -87,7 +87,7 @@ test('Delete Pod deletes all selected pods after one confirmation that names the
 test("Delete Pod ignores selected rows that aren't pods, such as the set of a selected pod", async () => {
   const { sent, deps: all } = deps();
   fake.reset('Delete');
-  await deletePod(all).run(ordinalRow(0), [setRow, ordinalRow(0), claim, ordinalRow(1, false)]);
+  await deletePod(all, ordinalRow(0), [setRow, ordinalRow(0), claim, ordinalRow(1, false)]);
   assert.deepEqual(sent.length, 1);
   assert.match(fake.texts('dialog')[0] ?? '', /^Delete pod web-0\?/);
 });
@@ -100,7 +100,7 @@ test('Delete Pod asks for a pod if a set is selected without any of its pods', a
     members: [ordinalRow(4).row, ordinalRow(5).row],
   }));
   fake.reset('web-5', 'Delete');
-  await deletePod(all).run({ row: other }, [{ row: other }, setRow]);
+  await deletePod(all, { row: other }, [{ row: other }, setRow]);
   assert.match(fake.texts('dialog')[0] ?? '', /^Delete 2 pods\?\nshop\/web-0\nshop\/web-5\n/);
   assert.equal(sent.filter(({ method }) => method === podRequests.deletePod.method).length, 2);
 });
@@ -111,7 +111,7 @@ test("deletes the other pods if one can't be deleted, and reports that one", asy
   });
   fake.reset('Delete');
   const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
-  await assert.rejects(deletePod(all).run(pods[0], pods), { message: 'web-1: The pod was re-created.' });
+  await assert.rejects(deletePod(all, pods[0], pods), { message: 'web-1: The pod was re-created.' });
   assert.equal(sent.length, 3);
 });
 
@@ -119,7 +119,7 @@ test("uses only the clicked row if it isn't selected", async () => {
   const { sent, deps: all } = deps();
   fake.reset('Delete');
   // VS Code passes no selection if the clicked row isn't selected.
-  await deletePod(all).run(ordinalRow(7), undefined);
+  await deletePod(all, ordinalRow(7), undefined);
   assert.deepEqual(
     sent.map(({ params }) => (params as { pod: { name: string } }).pod.name),
     ['web-7'],
@@ -132,7 +132,7 @@ test('Port Forward starts a forward for each selected pod, each on its own port'
     id: '',
     localPort,
   }));
-  await portForward(all).run(ordinalRow(0), [ordinalRow(0), ordinalRow(1), ordinalRow(2, false)]);
+  await portForward(all, ordinalRow(0), [ordinalRow(0), ordinalRow(1), ordinalRow(2, false)]);
   assert.deepEqual(
     sent.map(({ params }) => (params as { localPort: number }).localPort),
     [8080, 8081, 8082],
@@ -143,9 +143,9 @@ test('Port Forward starts a forward for each selected pod, each on its own port'
 test('Stop Port Forward and Copy Address apply to all selected forwards', async () => {
   const { sent, deps: all } = deps();
   const rows = [forward('a', 8080), forward('b', 8081)];
-  await copyForwardAddress(all).run(rows[0], rows);
+  await copyForwardAddress(all, rows[0], rows);
   assert.equal(fake.clipboard, 'localhost:8080\nlocalhost:8081');
-  await stopForward(all).run(rows[1], rows);
+  await stopForward(all, rows[1], rows);
   assert.deepEqual(
     sent.map(({ params }) => params),
     [{ id: 'a' }, { id: 'b' }],
@@ -155,7 +155,7 @@ test('Stop Port Forward and Copy Address apply to all selected forwards', async 
 test("Delete Pod doesn't promise a new pod on a node that isn't ready", async () => {
   const facts = { kind: 'nodeMember', node: 'n1', state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
   fake.reset('Delete');
-  await deletePod(deps().deps).run({
+  await deletePod(deps().deps, {
     row: { ...ordinalRow(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } },
   });
   assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
@@ -164,7 +164,7 @@ test("Delete Pod doesn't promise a new pod on a node that isn't ready", async ()
     return { row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } } };
   });
   fake.reset('Delete');
-  await deletePod(deps().deps).run(rows[0], rows);
+  await deletePod(deps().deps, rows[0], rows);
   const said = fake.texts('dialog').join();
   assert.deepEqual(said.match(/Node n1 is not ready|Data outside/g), [
     'Node n1 is not ready',

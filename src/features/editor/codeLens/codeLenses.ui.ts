@@ -1,14 +1,16 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import type { Commands } from '../../../host/command.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { NamedSet } from '../../../state/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { SetLenses } from './lensCode.ui.ts';
 import type { FollowedSet } from './protocol.ts';
-import { setIn } from './setCommands.ts';
+import { setIn } from './setCommands.ui.ts';
 
 interface CodeLensDeps {
+  readonly commands: Commands;
   readonly documents: Documents;
   readonly worker: WorkerClient;
   readonly cluster: LiveCluster;
@@ -25,14 +27,14 @@ interface CodeLenses extends Disposable {
 }
 
 /** Shows CodeLenses in files with StatefulSets and DaemonSets. Loads the CodeLens code when the first such file is shown. */
-export function registerCodeLenses({ documents, worker, cluster }: CodeLensDeps): CodeLenses {
+export function registerCodeLenses(deps: CodeLensDeps): CodeLenses {
   const store = new DisposableStore();
   const changed = store.add(new vscode.EventEmitter<void>());
   let loading: Promise<SetLenses> | undefined;
   let loaded: SetLenses | undefined;
   const load = async (): Promise<SetLenses> => {
     const code = await import('./lensCode.ui.ts');
-    loaded = new code.SetLenses({ documents, worker, cluster, isEnabled, changed: () => changed.fire() });
+    loaded = new code.SetLenses({ ...deps, isEnabled, changed: () => changed.fire() });
     return store.add(loaded);
   };
   store.add(
@@ -48,7 +50,7 @@ export function registerCodeLenses({ documents, worker, cluster }: CodeLensDeps)
       {
         onDidChangeCodeLenses: changed.event,
         async provideCodeLenses(document, token) {
-          const manifest = isEnabled(document) ? documents.get(document) : undefined;
+          const manifest = isEnabled(document) ? deps.documents.get(document) : undefined;
           if (!manifest?.documents.some(({ objects }) => objects.some(setIn))) return [];
           return [...(await (await (loading ??= load())).lenses(document, token))];
         },

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import type { Commands } from '../../../host/command.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { KubeObject } from '../../../manifests/yaml/parse.ts';
@@ -8,14 +9,13 @@ import type { NamedSet } from '../../../state/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
 import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
-import { actionsFor } from './setActions.ui.ts';
-import { commandsOf } from './setCommands.ts';
 import { fileLenses, lensesOf, setsIn } from './setLenses.ui.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;
 
 export interface SetLensesDeps {
+  readonly commands: Commands;
   readonly documents: Documents;
   readonly worker: Pick<WorkerClient, 'publish' | 'on' | 'onDidDie'>;
   readonly cluster: Pick<LiveCluster, 'live' | 'placementPreview' | 'onDidChange'>;
@@ -51,23 +51,14 @@ export class SetLenses implements Disposable {
     const previews = await Promise.all(sets.map(({ object }) => this.#landing(object)));
     if (token.isCancellationRequested) return [];
     if (sets.length === 0) return [];
-    const { live } = this.#deps.cluster;
+    const { commands, cluster } = this.#deps;
+    const { live } = cluster;
     return [
-      ...fileLenses(document.uri, live).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
+      ...fileLenses(commands, document.uri, live).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...sets.flatMap((set, i) => {
         const at = document.positionAt(set.offset);
-        const row = this.rowOf(set.target);
-        const actions = actionsFor(commandsOf(set.object, set.target), {
-          cluster: { live },
-          rowOf: () => row,
-        });
-        const facts = {
-          row,
-          placementPreview: previews[i],
-          live,
-          more: actions.map(({ command }) => command),
-        };
-        return lensesOf(set, facts).map((lens) => toCodeLens(lens, at));
+        const facts = { row: this.rowOf(set.target), placementPreview: previews[i], live };
+        return lensesOf(commands, set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];
   }

@@ -1,34 +1,22 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
-import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
+import { entriesOf, isAllowed, type Commands } from '../../../host/command.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
-import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
+import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
 import { present } from '../../../state/rows/present.ts';
 import { readyText } from '../../../state/rows/setText.ts';
-import type { SetLens } from './placementLens.ts';
-import { placementLens } from './placementLens.ts';
-import { isAllowed } from './commandRules.ui.ts';
-import { firstMember, setIn } from './setCommands.ts';
+import { placementLens, type SetLens } from './placementLens.ts';
+import { offered, setIn, type SetCommand, type SetInText, type SetState } from './setCommands.ui.ts';
 
-export interface SetInText {
-  readonly object: KubeObject;
-  readonly target: ManifestSelection['manifest'];
-  /** Offset of the object in the file, in UTF-16 code units. */
-  readonly offset: number;
-}
-
-export interface SetFacts {
-  readonly row?: StatefulSetRow | DaemonSetRow | undefined;
+export interface SetFacts extends SetState {
   /** The nodes on which the DaemonSet in the editor would run. */
   readonly placementPreview?: PlacementPreview | undefined;
-  /** All commands for the set. */
-  readonly more?: readonly unknown[];
-  readonly live?: LiveContext | undefined;
 }
 
-export function setsIn(manifest: Manifest): readonly SetInText[] {
+/** Returns the sets in a file, with their offsets in UTF-16 code units. */
+export function setsIn(manifest: Manifest): readonly (SetInText & { readonly offset: number })[] {
   if (manifest.templated) return [];
   return manifest.documents.flatMap(({ objects }) =>
     objects.flatMap((object) => {
@@ -39,32 +27,26 @@ export function setsIn(manifest: Manifest): readonly SetInText[] {
 }
 
 /** Returns the commands that apply to the whole file. They appear once, at the top. */
-export function fileLenses(file: unknown, live: LiveContext | undefined): readonly SetLens[] {
-  const lenses: readonly SetLens[] = [
-    {
-      title: l10n.t('Apply Manifest'),
-      tooltip: l10n.t('Apply all objects in this file'),
-      command: 'kubesets.applyManifest',
-      arguments: [file],
-    },
-    {
-      title: l10n.t('Diff Manifest with Cluster'),
-      tooltip: l10n.t('Compare this file with the cluster'),
-      command: 'kubesets.diffManifest',
-      arguments: [file],
-    },
-  ];
-  return lenses.filter(({ command }) => isAllowed(command, live));
+export function fileLenses(
+  commands: Commands,
+  file: unknown,
+  live: LiveContext | undefined,
+): readonly SetLens[] {
+  return entriesOf(commands).flatMap(([name, command]) =>
+    command.fileLens && isAllowed(command, live)
+      ? { ...command.fileLens(), command: `kubesets.${name}`, arguments: [file] }
+      : [],
+  );
 }
 
 /**
  * Returns the most useful commands for a set, followed by the set's state. For a DaemonSet, the node count appears only if applying the
  * manifest would change it.
  */
-export function lensesOf(
-  { object, target }: SetInText,
-  { row, placementPreview, live, more }: SetFacts,
-): readonly SetLens[] {
+export function lensesOf(commands: Commands, set: SetInText, facts: SetFacts): readonly SetLens[] {
+  const { row, placementPreview } = facts;
+  const all = entriesOf(commands);
+  const sorted = all.toSorted(([, a], [, b]) => Number(!a.lens?.first) - Number(!b.lens?.first));
   const nodes = row?.kind === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
   const isChanged =
@@ -73,33 +55,13 @@ export function lensesOf(
       nodes < placementPreview.reaches ||
       nodes > placementPreview.reaches + (placementPreview.notReady ?? 0));
   return [
-    ...commandsFor(row)
-      .filter((command) => isAllowed(command, live, target))
-      .map((command) =>
-        commandLens(command, command === 'kubesets.portForward' ? firstMember(object, target) : target),
-      ),
-    ...(row && more ? [moreLens(target.name, more)] : []),
-    ...(row ? [stateLens(row)] : []),
-    ...(isChanged ? [placementLens(target.name, placementPreview)] : []),
+    ...offered('lens', sorted, set, facts).map(commandLens),
+    ...(row ? [moreLens(set.target.name, offered('action', all, set, facts)), stateLens(row)] : []),
+    ...(isChanged ? [placementLens(set.target.name, placementPreview)] : []),
   ];
 }
 
-type LensCommand = Extract<
-  CommandId,
-  `kubesets.${'portForward' | 'showLogs' | 'scaleSet' | 'restartSet' | 'unblockRollout' | 'continueRollout'}`
->;
-
-/** Returns the commands to show as CodeLenses. The lightbulb offers the rest. If there is no row, the set may not exist yet. */
-function commandsFor(row: SetFacts['row']): readonly LensCommand[] {
-  if (!row) return ['kubesets.portForward'];
-  const always = ['kubesets.portForward', 'kubesets.showLogs'] as const;
-  if (row.kind === 'daemonset') return [...always, 'kubesets.restartSet'];
-  if (row.blocked?.starting === false) return ['kubesets.unblockRollout', ...always];
-  if (row.held) return ['kubesets.continueRollout', ...always];
-  return [...always, 'kubesets.scaleSet', 'kubesets.restartSet'];
-}
-
-function moreLens(name: string, commands: readonly unknown[]): SetLens {
+function moreLens(name: string, commands: readonly SetCommand[]): SetLens {
   return {
     title: l10n.t('More…'),
     tooltip: l10n.t('Show all commands for {0}', name),
@@ -122,30 +84,9 @@ function stateLens(row: StatefulSetRow | DaemonSetRow): SetLens {
   };
 }
 
-function commandLens(command: LensCommand, target: ManifestSelection['manifest']): SetLens {
-  const { kind, name, ordinal } = target;
-  return {
-    title: titleOf(command),
-    tooltip:
-      ordinal === undefined ? `${kind} ${name}` : l10n.t('Forward a local port to {0}', `${name}-${ordinal}`),
-    command,
-    arguments: [{ manifest: target } satisfies ManifestSelection],
-  };
-}
-
-function titleOf(command: LensCommand): string {
-  switch (command) {
-    case 'kubesets.portForward':
-      return l10n.t('Port Forward');
-    case 'kubesets.showLogs':
-      return l10n.t('Show Pod Logs');
-    case 'kubesets.scaleSet':
-      return l10n.t('Scale');
-    case 'kubesets.restartSet':
-      return l10n.t('Restart');
-    case 'kubesets.unblockRollout':
-      return l10n.t('Unblock Rollout');
-    case 'kubesets.continueRollout':
-      return l10n.t('Continue Rollout');
-  }
+function commandLens(command: SetCommand): SetLens {
+  const { kind, name, ordinal } = command.arguments[0].manifest;
+  const tooltip =
+    ordinal === undefined ? `${kind} ${name}` : l10n.t('Forward a local port to {0}', `${name}-${ordinal}`);
+  return { ...command, tooltip };
 }

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../../base/errors.ts';
 import { visible } from '../../../base/visible.ts';
-import type { MakeCommand, CommandDeps } from '../../../host/command.ts';
+import type { Choices } from '../../../host/choices.ts';
 import { pick, pickMany } from '../../../host/quickInput.ts';
 import { rowsOf } from '../../../host/selection.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
@@ -9,40 +9,45 @@ import { clusterRef, type ClusterRef } from '../../../state/objects/refs.ts';
 import { stateRequests } from '../../../state/protocol.ts';
 import { present } from '../../../state/rows/present.ts';
 import { isSetRow, type NamesRow, type Row } from '../../../state/rows/rows.ts';
+import type { Views } from '../../tree/views.ui.ts';
+import type { ForwardClient } from '../forwardClient.ts';
 import { forwardRequests } from '../protocol.ts';
 import { nameRequests } from './protocol.ts';
 
+interface Deps {
+  readonly worker: WorkerClient;
+  readonly forwards: ForwardClient;
+  readonly choices: Choices;
+  readonly views: Pick<Views, 'reveal'>;
+}
+
 /** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
-export const connectByName: MakeCommand = (deps) => ({
-  id: 'kubesets.connectByName',
-  run: (clicked, selected) => start(deps, rowsOf(clicked, selected)),
-});
+export function connectByName(deps: Deps, clicked?: unknown, selected?: unknown): Promise<NamesRow> {
+  return start(deps, rowsOf(clicked, selected));
+}
 
 /** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
-export const openNamesTerminal: MakeCommand = (deps) => ({
-  id: 'kubesets.openNamesTerminal',
-  async run(...[clicked, selected]) {
-    const { worker } = deps;
-    const row = rowsOf(clicked, selected).find((one) => one.kind === 'names') ?? (await chooseProxy(deps));
-    const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
-    const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
-    const namespaces = row.namespaces.map(visible).join(', ');
-    const context = visible(row.context);
-    const terminal = vscode.window.createTerminal({
-      name: `${namespaces} (${context})`,
-      iconPath: new vscode.ThemeIcon('globe'),
-      env: environment(at, new URL(row.server).hostname),
-      message: vscode.l10n.t(
-        'In this terminal, programs that support proxies can reach Services and pods in {0} (context {1}) by name. The proxy rejects all other hosts.',
-        namespaces,
-        context,
-      ),
-      // A restored terminal would have an outdated password.
-      isTransient: true,
-    });
-    terminal.show();
-  },
-});
+export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?: unknown): Promise<void> {
+  const { worker } = deps;
+  const row = rowsOf(clicked, selected).find((one) => one.kind === 'names') ?? (await chooseProxy(deps));
+  const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
+  const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
+  const namespaces = row.namespaces.map(visible).join(', ');
+  const context = visible(row.context);
+  const terminal = vscode.window.createTerminal({
+    name: `${namespaces} (${context})`,
+    iconPath: new vscode.ThemeIcon('globe'),
+    env: environment(at, new URL(row.server).hostname),
+    message: vscode.l10n.t(
+      'In this terminal, programs that support proxies can reach Services and pods in {0} (context {1}) by name. The proxy rejects all other hosts.',
+      namespaces,
+      context,
+    ),
+    // A restored terminal would have an outdated password.
+    isTransient: true,
+  });
+  terminal.show();
+}
 
 /**
  * Returns the proxy variables in upper and lower case, because some programs read only one of the two. Replaces the user's
@@ -60,7 +65,7 @@ function environment(at: string, apiServer: string): Record<string, string> {
 }
 
 /** Returns a proxy of the window's context. */
-async function chooseProxy(deps: CommandDeps): Promise<NamesRow> {
+async function chooseProxy(deps: Deps): Promise<NamesRow> {
   const { context } = await deps.worker.request(stateRequests.where);
   const rows = await deps.worker.request(forwardRequests.forwards);
   const open = rows
@@ -74,10 +79,7 @@ async function chooseProxy(deps: CommandDeps): Promise<NamesRow> {
   return (await pick(items, { placeHolder })).row;
 }
 
-async function start(
-  { worker, forwards, choices, views }: CommandDeps,
-  rows: readonly Row[],
-): Promise<NamesRow> {
+async function start({ worker, forwards, choices, views }: Deps, rows: readonly Row[]): Promise<NamesRow> {
   const where = await worker.request(stateRequests.where);
   const selected = rows.flatMap(locationOf);
   const namespaces =

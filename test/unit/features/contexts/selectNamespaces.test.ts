@@ -16,7 +16,7 @@ async function choose(
   };
   const worker = { request: () => Promise.resolve(['a', 'b', 'c']), configure: () => Promise.resolve() };
   fake.reset(...clicks, 'Enter');
-  await selectNamespaces({ worker, choices, views: { reset: () => undefined } } as never).run();
+  await selectNamespaces({ worker, choices, views: { reset: () => undefined } } as never);
   return chosen;
 }
 

@@ -10,7 +10,6 @@ const { askPorts } = await import('../../../../src/features/forward/askPorts.ui.
 const { restoreForwards, saveForwards } =
   await import('../../../../src/features/forward/savedForwards.ui.ts');
 const { stopForward } = await import('../../../../src/features/forward/stopForward.ui.ts');
-const { Choices } = await import('../../../../src/host/choices.ts');
 
 beforeEach(() => fake.reset());
 
@@ -53,13 +52,12 @@ function deps(running: ReadonlyMap<string, StartForward> = new Map(), members: r
     },
   };
   const memory = new Map<string, unknown>();
-  const choices = new Choices({
-    keys: () => [],
+  const workspaceState = {
     get: (key: string) => memory.get(key),
     update: (key: string, value: unknown) => Promise.resolve(void memory.set(key, value)),
-  } as never);
-  const all = { worker, forwards, choices, views: { reveal: () => Promise.resolve() } } as never;
-  return { all, started, stopped, restored, choices };
+  };
+  const all = { worker, forwards, workspaceState, views: { reveal: () => Promise.resolve() } } as never;
+  return { all, started, stopped, restored, memory };
 }
 
 test('asks for a port only if several are declared, and also accepts undeclared ports', async () => {
@@ -84,7 +82,7 @@ test('asks for a port only if several are declared, and also accepts undeclared 
 
 test('Port Forward All starts a forward for the whole set', async () => {
   const { all, started } = deps();
-  await portForwardAll(all).run({ row: { kind: 'statefulset', set } });
+  await portForwardAll(all, { row: { kind: 'statefulset', set } });
   assert.deepEqual(started, [known]);
   assert.deepEqual(fake.shown, []);
 });
@@ -92,7 +90,7 @@ test('Port Forward All starts a forward for the whole set', async () => {
 test('Change Ports replaces a port forward', async () => {
   const { all, started, stopped } = deps(new Map([['old', known]]));
   fake.reset('9000:5005');
-  await changeForwardPorts(all).run({ row: { kind: 'forwardSet', id: 'old' } });
+  await changeForwardPorts(all, { row: { kind: 'forwardSet', id: 'old' } });
   assert.deepEqual(stopped, ['old']);
   assert.deepEqual(started, [{ identity: { ...known.identity, remotePort: 5005 }, localPort: 9000 }]);
 });
@@ -104,17 +102,17 @@ test('stops all port forwards of a set if the set and one of its forwards are se
     { kind: 'forward', id: 'member', memberOf: 'set' },
     { kind: 'forward', id: 'other' },
   ].map((row) => ({ row }));
-  await stopForward(all).run(rows[0], rows);
+  await stopForward(all, rows[0], rows);
   assert.deepEqual(stopped, ['set', 'other']);
 });
 
 test('saves port forwards with the workspace, and restores them only on request', async () => {
   const running = new Map([['id', known]]);
-  const { all, choices, restored } = deps(running);
-  await saveForwards(all).run();
-  assert.deepEqual(choices.forwards, running);
+  const { all, memory, restored } = deps(running);
+  await saveForwards(all);
+  assert.deepEqual(memory.get('forwards'), [...running]);
   assert.deepEqual(restored, []);
-  await restoreForwards(all).run();
+  await restoreForwards(all);
   assert.deepEqual(restored, [running]);
   assert.deepEqual(fake.texts('warning'), ["Can't restore the port forward on port 8080: No such server."]);
 });
@@ -131,7 +129,7 @@ test('Port Forward asks for a pod only if the set has several', async () => {
   }));
   const clicked = { row: { kind: 'statefulset', set } };
   const one = deps(new Map(), ordinals.slice(0, 1));
-  await portForward(one.all).run(clicked);
+  await portForward(one.all, clicked);
   assert.deepEqual(one.started[0]?.identity.member, { kind: 'ordinal', set: 'web', ordinal: 0 });
-  await assert.rejects(portForward(deps(new Map(), ordinals).all).run(clicked), { code: 'cancelled' });
+  await assert.rejects(portForward(deps(new Map(), ordinals).all, clicked), { code: 'cancelled' });
 });

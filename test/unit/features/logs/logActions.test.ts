@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MakeCommand } from '../../../../src/host/command.ts';
+import type { CommandFunction } from '../../../../src/host/command.ts';
 import type { LogRange } from '../../../../src/features/logs/logs.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
 const { selectLogRange, togglePreviousLog } = await import('../../../../src/features/logs/logActions.ui.ts');
 
 /** Runs a command on a log that shows `range`, and returns the range that it requests. */
-async function requested(verb: MakeCommand, range: LogRange, ...answers: readonly string[]) {
+async function requested(command: CommandFunction, range: LogRange, ...answers: readonly string[]) {
   fake.reset(...answers);
   let result: LogRange | undefined;
   const podLogs = { find: () => ({ range }), read: (_: unknown, next: LogRange) => (result = next) };
-  await verb({ podLogs } as never).run();
+  await command({ podLogs } as never);
   return result;
 }
 

@@ -37,7 +37,7 @@ async function opened(rows: readonly Row[], ...answers: readonly string[]) {
     Promise.resolve({ set, members: name === 'empty' ? [] : members, containers: ['main', 'backup'] });
   const worker = { request };
   const nodes = rows.map((row) => ({ row }));
-  await showPodLogs({ worker, podLogs } as never).run(nodes[0], nodes);
+  await showPodLogs({ worker, podLogs } as never, nodes[0], nodes);
   keys = logs.map(({ name, key }) => `${name}?${key}`);
   return logs.map(({ name, of }) => ({
     name,

@@ -6,7 +6,7 @@ import { Uri, window } from '../../../support/fakeVscode.ts';
 import { statefulSet } from '../../state/support.ts';
 import { connectionChanged } from '../../../../src/state/protocol.ts';
 
-const { showMap } = await import('../../../../src/features/map/showMap.ui.ts');
+const { mapOpener, showMap } = await import('../../../../src/features/map/showMap.ui.ts');
 
 test('a map shows the error if it is opened while the cluster is unreachable', async () => {
   const posted: MapMessage[] = [];
@@ -30,9 +30,9 @@ test('a map shows the error if it is opened while the cluster is unreachable', a
     show: () => Promise.resolve(),
     request: () => Promise.resolve(undefined),
   };
-  const verb = showMap({ worker, extensionUri: new Uri('/extension') } as never);
+  const openMap = mapOpener({ worker, extensionUri: new Uri('/extension') } as never);
   connect({ watch: { is: 'retrying', why: { message: 'No route to host' } } });
-  await verb.run({ row: { kind: 'node' } });
+  await showMap({ openMap } as never, { row: { kind: 'node' } });
   open({ is: 'open' });
   await new Promise(setImmediate);
   assert.deepEqual(posted, [{ status: 'Disconnected: No route to host' }]);
@@ -53,9 +53,11 @@ test('reuses the open map for a re-created set', async () => {
     ...{ on: ignore, onDidRestore: ignore },
     show: () => Promise.resolve(),
   };
-  const verb = showMap({ worker, extensionUri: new Uri('/extension') } as never);
+  const openMap = mapOpener({ worker, extensionUri: new Uri('/extension') } as never);
   const show = (uid: string, context: string): unknown =>
-    verb.run({ row: { kind: 'statefulset', set: setRef(statefulSet({ uid }), { context }) } });
+    showMap({ openMap } as never, {
+      row: { kind: 'statefulset', set: setRef(statefulSet({ uid }), { context }) },
+    });
   await show('first', 'prod');
   await show('second', 'prod');
   await show('first', 'test');

@@ -1,74 +1,67 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { isAllowed } from '../../../../src/features/editor/codeLens/commandRules.ui.ts';
+import { commands } from '../../../../src/commands.ts';
+import { contextValueOf, type Access } from '../../../../src/host/command.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
-import { childRows } from '../../../../src/state/rows/rowTree.ts';
-import { present } from '../../../../src/state/rows/present.ts';
-import { rowSources, statefulSet } from '../../state/support.ts';
+import { childRows, rootRows } from '../../../../src/state/rows/rowTree.ts';
+import { daemonSet, node, pod, rowSources, statefulSet } from '../../state/support.ts';
 
-interface MenuItem {
-  readonly command: string;
-  readonly when: string;
+// packageJson.test.ts checks that a row's menu has exactly the commands in its context value.
+
+const offers = (command: keyof typeof commands, row: Row, access: Access = {}): boolean =>
+  contextValueOf(commands, row, access).split(' ').includes(command);
+
+function setRow(kind: 'statefulset' | 'daemonset', spec: object = {}): Row {
+  const objects =
+    kind === 'statefulset'
+      ? { statefulsets: [statefulSet({ spec })] }
+      : { daemonsets: [daemonSet({ spec })] };
+  return childRows('namespace/ctx/shop', rowSources(objects))[0] ?? assert.fail();
 }
 
-const { contributes } = JSON.parse(readFileSync('package.json', 'utf8')) as {
-  readonly contributes: { readonly menus: Readonly<Record<string, readonly MenuItem[]>> };
-};
+const withClaims = setRow('statefulset', {
+  volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }],
+});
 
-/** Returns whether the context menu of a row offers a command. `keys` are the context keys that are set. */
-function isOffered(command: string, row: Row, ...keys: readonly string[]): boolean {
-  const item = contributes.menus['view/item/context']?.find((one) => one.command === `kubesets.${command}`);
-  return (item ?? assert.fail(command)).when.split(' && ').every((condition) => {
-    const [, subject, pattern = ''] = /^(view|viewItem) =~ \/(.*)\/$/.exec(condition) ?? [];
-    if (subject)
-      return new RegExp(pattern).test(subject === 'view' ? 'kubesets.sets' : present(row).contextValue);
-    assert.match(condition, /^!/);
-    return !keys.includes(condition.slice(1));
-  });
-}
-
-function rowOf(spec: object): Row {
-  const [row] = childRows('namespace/ctx/shop', rowSources({ statefulsets: [statefulSet({ spec })] }));
-  return row ?? assert.fail();
-}
+test('a read-only context offers only commands that change nothing', () => {
+  const set = statefulSet();
+  const sources = rowSources({ statefulsets: [set], pods: [pod('web-0', set)] });
+  const [member] = childRows(setRow('statefulset').key, sources);
+  const reading = 'showDetails showYaml copyAsKubectl portForward showLogs';
+  assert.ok(member);
+  assert.equal(contextValueOf(commands, member, {}), `${reading} openShell deletePod forceDeletePod`);
+  assert.equal(contextValueOf(commands, member, { readOnly: true }), reading);
+  assert.equal(
+    contextValueOf(commands, withClaims, { readOnly: true }),
+    'showDetails showYaml showMap copyAsKubectl portForward portForwardAll connectByName showLogs showRevisions',
+  );
+});
 
 test('Grow Volumes is offered only for StatefulSets with volume claim templates', () => {
-  const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: {} }];
-  assert.equal(isOffered('growVolumes', rowOf({ volumeClaimTemplates })), true);
-  assert.equal(isOffered('growVolumes', rowOf({})), false);
+  assert.equal(offers('growVolumes', withClaims), true);
+  assert.equal(offers('growVolumes', setRow('statefulset')), false);
 });
 
 test('Run Failover Drill is not offered in protected contexts', () => {
-  assert.equal(isOffered('failoverDrill', rowOf({})), true);
-  assert.equal(isOffered('failoverDrill', rowOf({}), 'kubesets.protected'), false);
-  assert.equal(isOffered('restartSet', rowOf({}), 'kubesets.protected'), true);
-  const live = { context: 'prod', server: 'https://prod', namespace: 'shop' };
-  assert.equal(isAllowed('kubesets.failoverDrill', live), true);
-  assert.equal(isAllowed('kubesets.failoverDrill', { ...live, isProtected: true }), false);
-});
-
-test('commands for a single row are hidden if several rows are selected', () => {
-  const items = contributes.menus['view/item/context'] ?? [];
-  const single = items.filter(({ when }) => when.includes('!listMultiSelection'));
-  assert.deepEqual(single.map(({ command }) => command.replace('kubesets.', '')).toSorted(), [
-    ...['continueRollout', 'failoverDrill', 'growVolumes', 'holdRollout', 'previewDrain'],
-    ...['rollBack', 'scaleSet', 'showRevisions', 'unblockRollout'],
-  ]);
+  assert.equal(offers('failoverDrill', withClaims), true);
+  assert.equal(offers('failoverDrill', withClaims, { isProtected: true }), false);
+  assert.equal(offers('restartSet', withClaims, { isProtected: true }), true);
 });
 
 test('Delete, Grow Volumes, Cordon and Uncordon are hidden without permission', () => {
-  for (const [command, value, denied] of [
-    ['delete', 'statefulset+no-deleteDaemonSet', 'deleteStatefulSet'],
-    ['delete', 'daemonset', 'deleteDaemonSet'],
-    ['delete', 'claim+retained', 'deleteClaim'],
-    ['growVolumes', 'statefulset+claims', 'grow'],
-    ['cordon', 'node', 'cordon'],
-    ['uncordon', 'node+cordoned', 'cordon'],
+  const [nodeRow] = rootRows('nodes', rowSources({ nodes: [node('a')] }), undefined);
+  assert.equal(nodeRow?.kind, 'node');
+  const claim = { kind: 'claim', namespace: 'shop', retained: 'uid' } as Row;
+  for (const [command, row, namespace, permission] of [
+    ['delete', withClaims, 'shop', 'delete statefulsets.apps'],
+    ['delete', setRow('daemonset'), 'shop', 'delete daemonsets.apps'],
+    ['delete', claim, 'shop', 'delete persistentvolumeclaims'],
+    ['growVolumes', withClaims, 'shop', 'create statefulsets.apps'],
+    ['cordon', nodeRow, '', 'patch nodes'],
+    ['uncordon', { ...nodeRow, unschedulable: true }, '', 'patch nodes'],
   ] as const) {
-    const item = contributes.menus['view/item/context']?.find((one) => one.command === `kubesets.${command}`);
-    const [, pattern, exact] = /viewItem (?:=~ \/(\S+)\/|== (\S+))/.exec(item?.when ?? '') ?? [];
-    const matches = (text: string): boolean => (pattern ? new RegExp(pattern).test(text) : text === exact);
-    assert.deepEqual([value, `${value}+no-${denied}`].map(matches), [true, false], command);
+    assert.equal(offers(command, row, { denied: { other: [permission] } }), true, command);
+    assert.equal(offers(command, row, { denied: { [namespace]: [permission] } }), false, command);
   }
+  assert.equal(offers('delete', withClaims, { denied: { shop: ['delete daemonsets.apps'] } }), true);
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
+import { commands } from '../../../../src/commands.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
 import '../../../support/fakeVscode.ts';
 import type { RowChange, ViewName } from '../../../../src/state/protocol.ts';
@@ -17,7 +18,7 @@ test('finds a set by its context, namespace and kind, not by its name alone', as
   const never = () => ({ dispose: () => undefined });
   const request = () => Promise.resolve([setIn('old'), setIn('shop')]);
   const worker = { running: true, request, on: never, onDidDie: never };
-  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   await tree.getChildren();
   const wanted = { context: 'test', kind: 'StatefulSet', namespace: 'shop', name: 'web' } as const;
   assert.equal(tree.findSet(wanted)?.row.key, 'shop');
@@ -34,7 +35,7 @@ test('sends updates at least 200 ms apart, because VS Code delays updates that f
     on: (_: unknown, listener: () => void) => changed.event(listener),
     onDidDie: () => ({ dispose: () => undefined }),
   };
-  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   const updates: number[] = [];
   tree.onDidChangeTreeData(() => void updates.push(performance.now()));
   const change = (): void => changed.fire({ view: 'sets', changes: [{ key: '', children: true }] });
@@ -60,7 +61,7 @@ test('reports the current number of problems when the root is loaded', async () 
     on: never,
     onDidDie: never,
   };
-  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   const counts: number[] = [];
   tree.onDidLoadRoot(() => void counts.push(tree.problems));
   await tree.getChildren();
@@ -86,7 +87,7 @@ test('lists problems first, but keeps workloads in place while their pods start'
     on: (_: unknown, listener: () => void) => changed.event(listener),
     onDidDie: () => ({ dispose: () => undefined }),
   };
-  const tree = new RowTree('sets', worker as never, (error) => assert.fail(String(error)));
+  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   const updates: unknown[] = [];
   tree.onDidChangeTreeData((nodes) => void updates.push(nodes));
   const shown = async (key: string): Promise<string> =>

@@ -55,7 +55,7 @@ test('Apply Manifest applies all selected files after one confirmation that list
   const files = Object.keys(fake.files).map((path) => new Uri(path));
   const { applied, found, deps: all } = deps();
   fake.reset('Apply');
-  await applyManifest(all).run(files[0], files);
+  await applyManifest(all, files[0], files);
   const names = applied.map(({ dryRun, objects }) => [dryRun, objects.map(({ name }) => name).join()]);
   assert.deepEqual(names, [
     [true, 'a,b,c'],
@@ -76,7 +76,7 @@ test('applies nothing if a selected file is invalid, and reports that file', asy
   fake.files = { '/a.yaml': configMap('a'), '/b.yaml': 'just: notes\n' };
   const files = Object.keys(fake.files).map((path) => new Uri(path));
   const { applied, deps: all } = deps();
-  await assert.rejects(applyManifest(all).run(files[0], files), {
+  await assert.rejects(applyManifest(all, files[0], files), {
     message: /^b\.yaml: No Kubernetes objects/,
   });
   assert.deepEqual(applied, []);
@@ -90,7 +90,7 @@ test('reveals applied sets in their context and namespace', async () => {
   };
   const { revealed, deps: all } = deps();
   fake.reset('Apply');
-  await applyManifest(all).run(new Uri('/a.yaml'));
+  await applyManifest(all, new Uri('/a.yaml'));
   assert.deepEqual(revealed, [
     { context: 'test', kind: 'StatefulSet', namespace: 'shop', name: 'web' },
     { context: 'test', kind: 'StatefulSet', namespace: 'other', name: 'web' },
@@ -109,7 +109,7 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
   const names = async (path: string): Promise<readonly string[]> => {
     const { applied, deps: all } = deps();
     fake.reset('Apply');
-    await applyManifest(all).run(new Uri(path));
+    await applyManifest(all, new Uri(path));
     return applied[0]?.objects.map(({ name }) => name) ?? [];
   };
   assert.deepEqual(await names('/plain'), ['a', 'b']);
@@ -122,7 +122,7 @@ test('reports applied objects after a failure, and retries only the others', asy
   fake.files = { '/a.yaml': `${configMap('a')}---\n${configMap('b')}` };
   const { applied, deps: all } = deps((name, time) => name === 'b' && time === 3);
   fake.reset('Apply', 'Try Again');
-  await applyManifest(all).run(new Uri('/a.yaml'));
+  await applyManifest(all, new Uri('/a.yaml'));
   assert.deepEqual(
     applied.map(({ objects }) => objects.map(({ name }) => name)),
     [['a', 'b'], ['a', 'b'], ['a', 'b'], ['b']],
@@ -137,7 +137,7 @@ test('shows the diff on request instead of applying', async () => {
   fake.files = { '/a.yaml': configMap('a') };
   const { applied, deps: all } = deps();
   fake.reset('Show Diff');
-  await assert.rejects(applyManifest(all).run(new Uri('/a.yaml')), { code: 'cancelled' });
+  await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
   assert.deepEqual(
     applied.map(({ dryRun }) => dryRun),
     [true],
@@ -150,7 +150,7 @@ test('copies a kubectl command for files instead of applying them', async () => 
   const { applied, deps: all } = deps();
   fake.reset('Copy as kubectl');
   const uris = [new Uri('/a.yaml'), new Uri('/b b.yaml')];
-  await assert.rejects(applyManifest(all).run(uris[0], uris), { code: 'cancelled' });
+  await assert.rejects(applyManifest(all, uris[0], uris), { code: 'cancelled' });
   assert.equal(
     fake.clipboard,
     "kubectl --context test -n shop apply --server-side --field-manager=kube-sets -f /a.yaml -f '/b b.yaml'",
@@ -158,6 +158,6 @@ test('copies a kubectl command for files instead of applying them', async () => 
   assert.equal(applied.length, 1, 'only a dry run');
   fake.files = { '/base/kustomization.yaml': 'resources: []' };
   fake.reset('Copy as kubectl');
-  await assert.rejects(applyManifest(all).run(new Uri('/base')), { code: 'cancelled' });
+  await assert.rejects(applyManifest(all, new Uri('/base')), { code: 'cancelled' });
   assert.match(fake.clipboard, / -k \/base$/);
 });

@@ -17,7 +17,7 @@ const set = { kind: 'StatefulSet', context: 'ctx', namespace: 'shop', name: 'db'
 
 /** Runs a command and returns its dialog. `results` has the worker's response for each method. */
 async function run(
-  make: typeof scaleSet,
+  command: (deps: never, arg: unknown) => Promise<void>,
   results: Readonly<Record<string, unknown>>,
   answers: readonly string[],
   more: object = {},
@@ -26,9 +26,9 @@ async function run(
   const request = ({ method }: { method: string }): Promise<unknown> =>
     Promise.resolve(method === planRequests.terminatingClaims.method ? { names: [] } : results[method]);
   const row =
-    make === previewDrain ? { kind: 'node', context: 'ctx', name: 'n1' } : { kind: 'statefulset', set };
-  const verb = make({ worker: { request }, settings: {}, ...more } as never);
-  await verb.run({ row }).catch((error: { code?: string }) => assert.equal(error.code, 'cancelled'));
+    command === previewDrain ? { kind: 'node', context: 'ctx', name: 'n1' } : { kind: 'statefulset', set };
+  const deps = { worker: { request }, settings: {}, ...more } as never;
+  await command(deps, { row }).catch((error: { code?: string }) => assert.equal(error.code, 'cancelled'));
   return fake.texts('dialog').join();
 }
 
@@ -130,11 +130,11 @@ test('Uncordon changes all selected nodes, or asks for a cordoned node', async (
     if (method === nodeRequests.cordon.method) changed.push(node.name);
     return Promise.resolve(method === stateRequests.nodes.method && nodes);
   };
-  const verb = uncordonNode({ worker: { request } } as never);
+  const deps = { worker: { request } } as never;
   const rows = nodes.slice(1).map((row) => ({ row }));
   fake.reset('Uncordon', 'n3', 'Uncordon');
-  await verb.run(rows[0], rows);
-  await verb.run();
+  await uncordonNode(deps, rows[0], rows);
+  await uncordonNode(deps);
   assert.deepEqual(changed, ['n2', 'n3', 'n3']);
   assert.doesNotMatch(fake.texts('pick').join(), /n1/);
 });

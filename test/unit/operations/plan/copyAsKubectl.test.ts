@@ -20,7 +20,7 @@ function pod(ordinal: number, containers: readonly string[] = ['main']): { row: 
 
 async function copied(label: string, ...rows: readonly { row: Row }[]): Promise<string> {
   fake.reset(label);
-  await copyAsKubectl({ settings: { cluster: { kubeconfig: [] } } } as never).run(rows[0], rows);
+  await copyAsKubectl({ settings: { cluster: { kubeconfig: [] } } } as never, rows[0], rows);
   return fake.clipboard;
 }
 

@@ -14,15 +14,16 @@ const set = { ...ref, kind: 'StatefulSet', name: 'db' };
 
 /** Runs a command, cancels its dialog, and returns the dialog's text. */
 async function dialogOf(
-  make: typeof restartSet,
+  command: typeof restartSet,
   row: object,
   answers: Readonly<Record<string, unknown>>,
 ): Promise<string> {
   fake.reset();
   const request = ({ method }: { method: string }): Promise<unknown> =>
     Promise.resolve(method === planRequests.terminatingClaims.method ? { names: [] } : answers[method]);
-  const verb = make({ worker: { request }, settings: {} } as never);
-  await verb.run({ row }).catch((error: { code?: string }) => assert.equal(error.code, 'cancelled'));
+  await command({ worker: { request }, settings: {} } as never, { row }).catch((error: { code?: string }) =>
+    assert.equal(error.code, 'cancelled'),
+  );
   return fake.texts('dialog').join();
 }
 

@@ -80,6 +80,6 @@ test('explains why a connection string has no password if readSecrets is off', a
     member: 'db-0',
     namespace: 'a',
   };
-  await copyForwardConnection(deps as never).run({ row });
+  await copyForwardConnection(deps as never, { row });
   assert.match(fake.texts('warning').join(), /kubesets\.readSecrets is off/);
 });

@@ -29,7 +29,7 @@ async function run(
   };
   const rows = Object.keys(nodes).map(row);
   const deps = { worker: { request }, settings: { cluster: { kubeconfig: [] } } };
-  await forceDeletePod(deps as never).run(rows[0], rows);
+  await forceDeletePod(deps as never, rows[0], rows);
   return deleted;
 }
 

@@ -43,7 +43,7 @@ async function restart(...states: readonly string[]): Promise<readonly string[]>
   };
   fake.reset('Restart');
   const deps = { worker: { request }, settings: { cluster: { kubeconfig: [] } } };
-  await restartSet(deps as never).run({ row: { kind: 'statefulset', set } });
+  await restartSet(deps as never, { row: { kind: 'statefulset', set } });
   return sent;
 }
 

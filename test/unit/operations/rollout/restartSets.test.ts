@@ -25,7 +25,7 @@ async function restart(...onDelete: readonly boolean[]): Promise<readonly string
   }));
   fake.reset('Restart');
   const deps = { worker: { request }, settings: { cluster: { kubeconfig: [] } } };
-  await restartSet(deps as never).run(rows[1], rows);
+  await restartSet(deps as never, rows[1], rows);
   return restarted;
 }
 

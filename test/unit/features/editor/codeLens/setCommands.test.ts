@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { setCommandsAt } from '../../../../../src/features/editor/codeLens/setCommands.ts';
+import { commands } from '../../../../../src/commands.ts';
+import { setCommandsAt } from '../../../../../src/features/editor/codeLens/setCommands.ui.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
 
 const manifest = `apiVersion: v1
@@ -39,11 +40,18 @@ spec:
         - ports: [{ containerPort: 24231 }]
 `;
 
-function verbsAt(text: string, marker: string, add = 0): readonly string[] {
+function commandsAt(text: string, marker: string, add = 0): readonly string[] {
   const offset = text.indexOf(marker) + add;
   assert.ok(offset >= 0, marker);
-  return setCommandsAt(parse(text), offset).map(({ id, target: { kind, namespace, name, ordinal, port } }) =>
-    [id, kind, namespace ?? '-', name, ordinal ?? '-', port ?? '-'].join(' '),
+  return setCommandsAt(commands, parse(text), offset).map(({ command, arguments: [{ manifest: set }] }) =>
+    [
+      command.replace('kubesets.', ''),
+      set.kind,
+      set.namespace ?? '-',
+      set.name,
+      set.ordinal ?? '-',
+      set.port ?? '-',
+    ].join(' '),
   );
 }
 
@@ -78,14 +86,14 @@ const ofFluentd = [
 
 describe('setCommandsAt', () => {
   it('returns commands on the lines with apiVersion, kind and name', () => {
-    assert.deepEqual(verbsAt(manifest, 'kind: StatefulSet'), ofMongodb);
-    assert.deepEqual(verbsAt(manifest, 'kind: StatefulSet', 5), ofMongodb);
-    assert.deepEqual(verbsAt(manifest, 'kind: DaemonSet'), ofFluentd);
-    assert.deepEqual(verbsAt(manifest, 'apiVersion: apps/v1\nkind: D', 3), ofFluentd);
-    assert.deepEqual(verbsAt(manifest, '  name: mongodb'), ofMongodb);
-    assert.deepEqual(verbsAt(manifest, '  name: fluentd', 15), ofFluentd);
-    assert.deepEqual(verbsAt(manifest.replaceAll('\n', '\r\n'), 'kind: DaemonSet', 15), ofFluentd);
-    assert.deepEqual(verbsAt(manifest.replace('Set\n', 'Set # here\n'), '# here', 4), ofMongodb);
+    assert.deepEqual(commandsAt(manifest, 'kind: StatefulSet'), ofMongodb);
+    assert.deepEqual(commandsAt(manifest, 'kind: StatefulSet', 5), ofMongodb);
+    assert.deepEqual(commandsAt(manifest, 'kind: DaemonSet'), ofFluentd);
+    assert.deepEqual(commandsAt(manifest, 'apiVersion: apps/v1\nkind: D', 3), ofFluentd);
+    assert.deepEqual(commandsAt(manifest, '  name: mongodb'), ofMongodb);
+    assert.deepEqual(commandsAt(manifest, '  name: fluentd', 15), ofFluentd);
+    assert.deepEqual(commandsAt(manifest.replaceAll('\n', '\r\n'), 'kind: DaemonSet', 15), ofFluentd);
+    assert.deepEqual(commandsAt(manifest.replace('Set\n', 'Set # here\n'), '# here', 4), ofMongodb);
   });
 
   it('returns nothing on other lines of a set', () => {
@@ -96,7 +104,7 @@ describe('setCommandsAt', () => {
       'image: mongo',
       '# An agent',
     ])
-      assert.deepEqual(verbsAt(manifest, marker, 1), [], marker);
+      assert.deepEqual(commandsAt(manifest, marker, 1), [], marker);
   });
 
   it('offers to grow volumes only if the set has claim templates', () => {
@@ -104,36 +112,36 @@ describe('setCommandsAt', () => {
       'ordinals:',
       'volumeClaimTemplates: [{ metadata: { name: data } }]\n  ordinals:',
     );
-    const commands = verbsAt(templates, 'kind: StatefulSet');
+    const found = commandsAt(templates, 'kind: StatefulSet');
     assert.deepEqual(
-      commands.filter((id) => !ofMongodb.includes(id)),
+      found.filter((id) => !ofMongodb.includes(id)),
       ['growVolumes StatefulSet db mongodb - -'],
     );
   });
 
   it('offers to forward the port at the cursor', () => {
-    const port = ['forwardPort StatefulSet db mongodb 2 27017', 'portForward StatefulSet db mongodb 2 -'];
-    assert.deepEqual(verbsAt(manifest, 'containerPort: 27017', 2), port);
-    assert.deepEqual(verbsAt(manifest, '27017', 1), port);
-    assert.deepEqual(verbsAt(manifest, '            - containerPort: 27017'), port);
-    assert.deepEqual(verbsAt(manifest, 'name: mongodb\n            - container', 7), port);
-    assert.deepEqual(verbsAt(manifest, '24231', 5), [
-      'forwardPort DaemonSet - fluentd - 24231',
+    const port = ['portForward StatefulSet db mongodb 2 27017', 'portForward StatefulSet db mongodb 2 -'];
+    assert.deepEqual(commandsAt(manifest, 'containerPort: 27017', 2), port);
+    assert.deepEqual(commandsAt(manifest, '27017', 1), port);
+    assert.deepEqual(commandsAt(manifest, '            - containerPort: 27017'), port);
+    assert.deepEqual(commandsAt(manifest, 'name: mongodb\n            - container', 7), port);
+    assert.deepEqual(commandsAt(manifest, '24231', 5), [
+      'portForward DaemonSet - fluentd - 24231',
       'portForward DaemonSet - fluentd - -',
     ]);
   });
 
   it('offers no port forward for a UDP port', () => {
-    assert.deepEqual(verbsAt(manifest, 'protocol: UDP', 2), []);
-    assert.deepEqual(verbsAt(manifest, 'ports:', 2), []);
+    assert.deepEqual(commandsAt(manifest, 'protocol: UDP', 2), []);
+    assert.deepEqual(commandsAt(manifest, 'ports:', 2), []);
   });
 
   it('returns nothing for other objects', () => {
-    assert.deepEqual(verbsAt(manifest, 'kind: Namespace'), []);
-    assert.deepEqual(verbsAt(manifest.replace('apps/v1', 'kruise.io/v1'), 'kind: StatefulSet'), []);
-    assert.deepEqual(verbsAt('apiVersion: apps/v1\nkind: StatefulSet\n', 'kind'), []);
-    assert.deepEqual(verbsAt(manifest.replace('name: mongodb', 'name: {{ .Values.name }}'), 'image'), []);
-    assert.deepEqual(verbsAt('not: [a\nmanifest', 'not'), []);
-    assert.deepEqual(setCommandsAt(parse(''), 0), []);
+    assert.deepEqual(commandsAt(manifest, 'kind: Namespace'), []);
+    assert.deepEqual(commandsAt(manifest.replace('apps/v1', 'kruise.io/v1'), 'kind: StatefulSet'), []);
+    assert.deepEqual(commandsAt('apiVersion: apps/v1\nkind: StatefulSet\n', 'kind'), []);
+    assert.deepEqual(commandsAt(manifest.replace('name: mongodb', 'name: {{ .Values.name }}'), 'image'), []);
+    assert.deepEqual(commandsAt('not: [a\nmanifest', 'not'), []);
+    assert.deepEqual(setCommandsAt(commands, parse(''), 0), []);
   });
 });

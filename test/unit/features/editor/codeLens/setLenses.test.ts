@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { commands } from '../../../../../src/commands.ts';
 import { placementLens, podSpecOf } from '../../../../../src/features/editor/codeLens/placementLens.ts';
 import {
   fileLenses,
@@ -83,7 +84,11 @@ describe('setsIn', () => {
 
 describe('lensesOf', () => {
   const lenses = (index: number, facts: SetFacts = {}) =>
-    lensesOf(set(index), facts).map(({ title, command, arguments: args }) => [title, command, ...args]);
+    lensesOf(commands, set(index), facts).map(({ title, command, arguments: args }) => [
+      title,
+      command,
+      ...args,
+    ]);
   const placementPreview: PlacementPreview = {
     nodes: 7,
     reaches: 5,
@@ -108,38 +113,59 @@ describe('lensesOf', () => {
   it('offers the most useful commands for the state of the set', () => {
     const usual = ['Port Forward', 'Show Pod Logs'];
     const state = '$(warning)\u00a02/3 ready';
-    assert.deepEqual(titles(0, { row }), [...usual, 'Scale', 'Restart', state]);
-    const more = [{ title: 'Roll Back mongodb…', command: 'kubesets.rollBack' }];
-    assert.deepEqual(lenses(0, { row, more }).at(-2), ['More…', 'kubesets.showSetCommands', more]);
+    assert.deepEqual(titles(0, { row }), [...usual, 'Scale', 'Restart', 'More…', state]);
+    const [, command, more] = lenses(0, { row }).at(-2) ?? [];
+    assert.equal(command, 'kubesets.showSetCommands');
+    assert.deepEqual(
+      (more as { title: string }[]).slice(0, 5).map(({ title }) => title),
+      [
+        'Port Forward to mongodb-2…',
+        'Show Pod Logs of mongodb…',
+        'Scale mongodb…',
+        'Restart mongodb…',
+        'Hold Rollout of mongodb…',
+      ],
+    );
     const blocked = { by: 'outdated', pod: 'mongodb-2', starting: false } as const;
-    assert.deepEqual(titles(0, { row: { ...row, blocked } }), ['Unblock Rollout', ...usual, state]);
-    assert.deepEqual(titles(0, { row: { ...row, held: true } }), ['Continue Rollout', ...usual, state]);
+    assert.deepEqual(titles(0, { row: { ...row, blocked } }), ['Unblock Rollout', ...usual, 'More…', state]);
+    assert.deepEqual(titles(0, { row: { ...row, held: true } }), [
+      'Continue Rollout',
+      ...usual,
+      'More…',
+      state,
+    ]);
     const manifest = { kind: 'StatefulSet', namespace: 'db', name: 'mongodb' };
     assert.deepEqual(lenses(0, { row })[2], ['Scale', 'kubesets.scaleSet', { manifest }]);
   });
 
   it('hides commands that are blocked by a read-only context or by missing permissions', () => {
     const live = { context: 'test', server: 's', namespace: 'default' };
-    const file = (facts: SetFacts): unknown[] => fileLenses('file', facts.live).map(({ title }) => title);
+    const file = (facts: SetFacts): unknown[] =>
+      fileLenses(commands, 'file', facts.live).map(({ title }) => title);
     assert.deepEqual(file({ live }), ['Apply Manifest', 'Diff Manifest with Cluster']);
     const readOnly = { live: { ...live, readOnly: true } } as const;
     assert.deepEqual(file(readOnly), ['Diff Manifest with Cluster']);
     assert.deepEqual(titles(0, { row, ...readOnly }), [
       'Port Forward',
       'Show Pod Logs',
+      'More…',
       '$(warning)\u00a02/3 ready',
     ]);
-    const denied = { db: ['scale', 'logs'], default: ['updateStatefulSet'] } as const;
+    const denied = {
+      db: ['patch statefulsets.apps/scale', 'get pods/log'],
+      default: ['patch statefulsets.apps'],
+    } as const;
     assert.deepEqual(titles(0, { row, live: { ...live, denied } }), [
       'Port Forward',
       'Restart',
+      'More…',
       '$(warning)\u00a02/3 ready',
     ]);
   });
 
   it('adds a short state after the commands, with the details in its tooltip', () => {
     assert.deepEqual(lenses(0, { row }).at(-1), ['$(warning)\u00a02/3 ready', 'kubesets.revealSet', row.set]);
-    const state = lensesOf(set(0), { row }).at(-1);
+    const state = lensesOf(commands, set(0), { row }).at(-1);
     assert.match(state?.tooltip ?? '', /^mongodb-2: 0\/6 nodes are available: 6 Insufficient cpu\.$/m);
     const { unready, ...healthy } = row;
     assert.ok(unready);
@@ -171,11 +197,11 @@ describe('lensesOf', () => {
     assert.equal(replicas, 3);
     const { unready, ...healthy } = daemonSet;
     assert.ok(unready);
-    const commands = ['Port Forward', 'Show Pod Logs', 'Restart'];
+    const usual = ['Port Forward', 'Show Pod Logs', 'Restart', 'More…'];
     const shown = (reaches: number, notReady = 0): unknown[] =>
       titles(1, { row: healthy, placementPreview: { ...placementPreview, reaches, notReady } });
-    assert.deepEqual(shown(5), [...commands, '5/5 ready']);
-    assert.deepEqual(shown(3), [...commands, '5/5 ready', 'Will run on 3 of 7 nodes']);
+    assert.deepEqual(shown(5), [...usual, '5/5 ready']);
+    assert.deepEqual(shown(3), [...usual, '5/5 ready', 'Will run on 3 of 7 nodes']);
     assert.equal(shown(6).at(-1), 'Will run on 6 of 7 nodes');
     // Failed nodes, with and without pods.
     assert.deepEqual(shown(3, 2), shown(5));

@@ -33,11 +33,13 @@ async function open(...running: readonly object[]): Promise<Terminal> {
   ]);
   const worker = {
     request: (type: unknown) => Promise.resolve(answers.get(type)),
+  };
+  const forwards = {
     connectByName: ({ context }: { context: string }) => Promise.resolve(proxy(context, 2000)),
   };
   const shown: Terminal[] = [];
   Object.assign(window, { createTerminal: (options: Terminal) => ({ show: () => shown.push(options) }) });
-  await openNamesTerminal({ worker, choices: {}, views: { reveal: () => undefined } } as never).run();
+  await openNamesTerminal({ worker, forwards, choices: {}, views: { reveal: () => undefined } } as never);
   assert.ok(shown[0]);
   return shown[0];
 }

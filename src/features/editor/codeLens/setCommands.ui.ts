@@ -1,5 +1,13 @@
 import type { TextRange } from '../../../base/text.ts';
-import type { ManifestSelection } from '../../../host/contributions.ts';
+import {
+  entriesOf,
+  isAllowed,
+  type Command,
+  type Commands,
+  type ManifestSet,
+} from '../../../host/command.ts';
+import type { CommandId, CommandName, ManifestSelection } from '../../../host/contributions.ts';
+import type { LiveContext } from '../../../host/liveCluster.ts';
 import { documentAt, nodeAt, stepsWithin } from '../../../manifests/yaml/locate.ts';
 import {
   at,
@@ -13,90 +21,85 @@ import {
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 import { isSetKind } from '../../../state/objects/setKinds.ts';
 
-/** A command in the lightbulb, and its target in the manifest. */
+type SetSelection = ManifestSelection['manifest'];
+
+/** A command for a set in a manifest, in the form that VS Code runs. */
 export interface SetCommand {
-  readonly id:
-    | 'forwardPort'
-    | 'portForward'
-    | 'showLogs'
-    | 'unblockRollout'
-    | 'holdRollout'
-    | 'continueRollout'
-    | 'scaleSet'
-    | 'restartSet'
-    | 'showRevisions'
-    | 'rollBack'
-    | 'growVolumes'
-    | 'failoverDrill'
-    | 'deletePod'
-    | 'forceDeletePod'
-    | 'delete';
-  readonly target: ManifestSelection['manifest'];
+  readonly command: CommandId;
+  readonly title: string;
+  readonly arguments: [ManifestSelection];
 }
+
+export interface SetInText {
+  readonly object: KubeObject;
+  readonly target: SetSelection;
+}
+
+export interface SetState {
+  readonly row?: ManifestSet['row'];
+  /** Without a connected cluster, all commands are offered. */
+  readonly live?: LiveContext | undefined;
+}
+
+export type RowOf = (set: SetSelection) => ManifestSet['row'];
 
 /**
  * Returns the commands for a set if `offset` is on the line of its `apiVersion`, `kind` or name. Returns the commands for a port
  * if `offset` is on a container port.
  */
-export function setCommandsAt(manifest: Manifest, offset: number): readonly SetCommand[] {
+export function setCommandsAt(
+  commands: Commands,
+  manifest: Manifest,
+  offset: number,
+  { live, rowOf }: Pick<SetState, 'live'> & { readonly rowOf?: RowOf } = {},
+): readonly SetCommand[] {
   if (manifest.templated) return [];
   const line = lineAt(manifest.text, offset);
   for (const object of documentAt(manifest, offset)?.objects ?? []) {
-    const set = setIn(object);
-    if (!set) continue;
-    const first = firstMember(object, set);
+    const target = setIn(object);
+    if (!target) continue;
+    const actions = (more?: { port: number }) =>
+      offered(
+        'action',
+        entriesOf(commands),
+        { object, target: { ...target, ...more } },
+        { live, row: rowOf?.(target) },
+      );
     const port = portAt(manifest, object, offset) ?? portAt(manifest, object, line.start);
-    const forward: SetCommand = { id: 'portForward', target: first };
-    if (port !== undefined) return [{ id: 'forwardPort', target: { ...first, port } }, forward];
-    if (head.some((path) => isWritten(object.node, path, line))) return commandsOf(object, set);
+    if (port !== undefined)
+      return [...actions({ port }), ...actions()].filter(({ command }) => command === 'kubesets.portForward');
+    if (head.some((path) => isWritten(object.node, path, line))) return actions();
   }
   return [];
 }
 
-export function commandsOf(object: KubeObject, set: SetSelection): readonly SetCommand[] {
-  const commands = set.kind === 'StatefulSet' ? statefulSetCommands : daemonSetCommands;
-  const grows = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
-  return [
-    { id: 'portForward', target: firstMember(object, set) },
-    ...commands.filter((id) => id !== 'growVolumes' || grows).map((id): SetCommand => ({ id, target: set })),
-  ];
+/** Returns the commands that the table offers for a set as actions or CodeLenses, if the user may run them. */
+export function offered(
+  as: 'action' | 'lens',
+  commands: readonly [CommandName, Command][],
+  { object, target }: SetInText,
+  { row, live }: SetState,
+): readonly SetCommand[] {
+  const hasClaims = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
+  const subject = {
+    kind: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
+    namespace: target.namespace ?? live?.namespace,
+  } as const;
+  return commands.flatMap(([name, command]) => {
+    const manifest = name === 'portForward' ? firstMember(object, target) : target;
+    const set = { ...manifest, hasClaims, row };
+    const offer = command[as];
+    if (!offer || offer.when?.(set) === false || !isAllowed(command, live, subject)) return [];
+    return { command: `kubesets.${name}`, title: offer.title(set), arguments: [{ manifest }] };
+  });
 }
-
-const statefulSetCommands: readonly SetCommand['id'][] = [
-  'showLogs',
-  'unblockRollout',
-  'continueRollout',
-  'scaleSet',
-  'restartSet',
-  'holdRollout',
-  'showRevisions',
-  'rollBack',
-  'growVolumes',
-  'failoverDrill',
-  'deletePod',
-  'forceDeletePod',
-  'delete',
-];
-
-const daemonSetCommands: readonly SetCommand['id'][] = [
-  'showLogs',
-  'restartSet',
-  'showRevisions',
-  'rollBack',
-  'failoverDrill',
-  'deletePod',
-  'forceDeletePod',
-  'delete',
-];
-
-type SetSelection = ManifestSelection['manifest'];
 
 export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetSelection | undefined {
   if (!apiVersion.startsWith('apps/') || name === undefined) return undefined;
   return isSetKind(kind) ? { kind, namespace, name } : undefined;
 }
 
-export function firstMember(object: KubeObject, set: SetSelection): SetSelection {
+function firstMember(object: KubeObject, set: SetSelection): SetSelection {
   return set.kind === 'StatefulSet' ? { ...set, ordinal: firstOrdinal(object) } : set;
 }
 

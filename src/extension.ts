@@ -4,7 +4,7 @@ import { systemClock } from './base/timers.ts';
 import { commands } from './commands.ts';
 import type { ServerDiagnostics } from './features/editor/diagnostics/serverDiagnostics.ui.ts';
 import { registerEditor } from './features/editor/register.ui.ts';
-import { ForwardClient } from './features/forward/forwardClient.ts';
+import { ForwardClient, restoredText } from './features/forward/forwardClient.ts';
 import { offerSavedForwards } from './features/forward/savedForwards.ui.ts';
 import { registerInstallGuides } from './features/scaffold/installGuide.ui.ts';
 import { Views } from './features/tree/views.ui.ts';
@@ -63,7 +63,8 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   );
   const { extensionUri, workspaceState } = context;
   const editor = register(registerEditor({ commands, extensionUri, worker, log, cluster, settings }));
-  const views = register(new Views({ commands, worker, forwards, log }));
+  const views = register(new Views({ commands, worker, log }));
+  register(forwards.onDidRestore((all) => views.notify(restoredText(all), all.lost.length === 0)));
   // Register this early, because VS Code can restore editors before a command runs.
   register(registerInstallGuides());
   offerSavedForwards(workspaceState);

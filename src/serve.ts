@@ -2,7 +2,7 @@ import { DisposableStore, type Disposable } from './base/disposable.ts';
 import type { Clock } from './base/timers.ts';
 import { serveDetails } from './features/details/details.worker.ts';
 import { serveFollowedSets } from './features/editor/codeLens/followedSets.worker.ts';
-import { serveLookups } from './features/editor/lookups.worker.ts';
+import { serveLookups } from './state/session/lookups.ts';
 import { serveForwards } from './features/forward/serve.worker.ts';
 import { serveLogs } from './features/logs/serve.worker.ts';
 import { serveMaps } from './features/map/maps.worker.ts';

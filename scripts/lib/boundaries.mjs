@@ -17,10 +17,10 @@ export const modules = {
   'manifests/scaffold': manifests('yaml'),
   cli: lint,
   kube: [],
-  state: ['kube', 'rpc', 'manifests/schema', 'features'],
-  rpc: ['kube', 'state', 'host', 'operations', 'features'],
-  host: ['kube', 'state', 'rpc', 'manifests/yaml'],
-  operations: ['kube', 'state', 'rpc', 'host', ...manifests('yaml', 'schema'), 'features'],
+  state: ['kube', 'rpc', 'manifests/schema'],
+  rpc: [],
+  host: ['kube', 'state', 'rpc'],
+  operations: ['kube', 'state', 'rpc', 'host', ...manifests('yaml', 'schema')],
   features: ['kube', 'state', 'rpc', 'host', 'operations', ...lint, ...manifests('language', 'scaffold')],
 };
 
@@ -29,6 +29,9 @@ const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
 
 /** Returns the module of a path in src, or undefined for the entry points. */
 const moduleOf = (path) => Object.keys(modules).find((name) => path.startsWith(`${name}/`));
+
+const featureOf = (path) => /^features\/(\w+)\//.exec(path)?.[1];
+const isForeign = (from, to) => featureOf(to) !== undefined && featureOf(to) !== featureOf(from);
 
 /** Returns where a file runs: `ui` may import VS Code, `worker` may import Node's modules, and `shared` neither. */
 function sideOf(path) {
@@ -52,6 +55,8 @@ function problemOf(file, source, isType) {
   const other = moduleOf(path);
   if (other !== module && other !== 'base' && !modules[module].includes(other))
     return `${module} may not import ${other ?? path}. See the table in docs/architecture.md.`;
+  if (isForeign(inSrc(file), path) && !(isType && featureOf(path) === 'tree'))
+    return 'A feature may not import another feature, except types from the tree.';
   if (isType || sideOf(path) === 'shared' || sideOf(path) === side) return undefined;
   return `${side} code may import only types from ${sideOf(path)} code.`;
 }

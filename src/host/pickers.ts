@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import type { Permission } from '../kube/api/types.ts';
 import { clusterRef, type SetRef } from '../state/objects/refs.ts';
-import { setKinds, type SetKind } from '../state/objects/setKinds.ts';
+import type { SetKind } from '../state/objects/setKinds.ts';
 import { stateRequests } from '../state/protocol.ts';
 import { present } from '../state/rows/present.ts';
 import {
@@ -103,12 +102,6 @@ export function setOf(row: Row): readonly SetRef[] {
 /** Returns a set's name for kubectl: `statefulset/web`. */
 export function setPath({ kind, name }: SetRef): string {
   return `${kind.toLowerCase()}/${name}`;
-}
-
-export function setPermission(set: SetRef, verb: string, subresource?: string): Permission {
-  const { resource } = setKinds[set.kind];
-  const permission = { verb, group: 'apps', resource, namespace: set.namespace, name: set.name };
-  return subresource === undefined ? permission : { ...permission, subresource };
 }
 
 /**

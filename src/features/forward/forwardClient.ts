@@ -155,6 +155,15 @@ export class ForwardClient {
   }
 }
 
+/** Returns the notice that the views show after a crash of the worker. */
+export function restoredText({ forwards, lost }: Restored): string {
+  const restarted =
+    forwards > 0
+      ? l10n.t('The cluster worker crashed. It was restarted, and port forwards were restored.')
+      : l10n.t('The cluster worker crashed and was restarted.');
+  return [restarted, lostForwardsText(lost)].join(' ').trim();
+}
+
 export function lostForwardsText(lost: Restored['lost']): string {
   const texts = lost.map(({ forward, error }) =>
     l10n.t(

@@ -10,6 +10,7 @@ import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
+import { podGone } from '../../state/session/stream.ts';
 import { containerRun, type ContainerRun } from './containerRun.worker.ts';
 import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
 import type { LogRange } from './logs.ts';
@@ -293,12 +294,4 @@ function isTemporary(error: UserError): boolean {
 
 function neverRestarted(): UserError {
   return new UserError({ code: 'invalid', message: l10n.t("The container hasn't been restarted.") });
-}
-
-export function podGone(pod: PodRef): UserError {
-  return new UserError({
-    code: 'not-found',
-    message: l10n.t('Pod {0} no longer exists.', pod.name),
-    remedy: l10n.t('If it was re-created, try again with the new pod.'),
-  });
 }

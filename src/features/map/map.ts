@@ -1,3 +1,4 @@
+import type { Phase } from '../../state/members/podHistory.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { MemberState, Reason } from '../../state/rows/rows.ts';
 
@@ -27,17 +28,6 @@ export interface Tile {
   readonly pod?: string;
   /** The number of pods on the node. Absent until pods have been listed, and always absent in a DaemonSet's map. */
   readonly pods?: number;
-}
-
-/** A period during which an ordinal stays in one state. It ends when the next phase begins. */
-export interface Phase {
-  readonly state: MemberState;
-  /** When the phase began (ms since 1970). */
-  readonly since: number;
-  /** True if the phase may have begun before `since`. */
-  readonly isStartUnknown?: true;
-  readonly revision?: string;
-  readonly node?: string;
 }
 
 /** The recent history of a StatefulSet pod, across re-creations. */

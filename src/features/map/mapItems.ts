@@ -1,15 +1,15 @@
-import { memberAt, podsAt } from '../../state/members/member.ts';
-import type { Phase, Tile, Timeline } from './map.ts';
-import { ZONE } from '../../state/objects/names.ts';
-import { podStateOnNode, compareOnNode } from '../../state/rows/nodeRows.ts';
-import type { DaemonSet, Node, Pod, StatefulSet } from '../../state/objects/objects.ts';
-import { podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import { explainPod, isProblem } from '../../state/causes/podReasons.ts';
+import { memberAt, podsAt } from '../../state/members/member.ts';
+import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
+import { type Phase, podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import { isNodeReady, strandedSince, type StateFacts } from '../../state/members/podState.ts';
+import { ZONE } from '../../state/objects/names.ts';
+import type { DaemonSet, Node, Pod, StatefulSet } from '../../state/objects/objects.ts';
+import { podStateOnNode, compareOnNode } from '../../state/rows/nodeRows.ts';
 import { WORST_FIRST, type Reason } from '../../state/rows/rows.ts';
 import { nodeMembersOf, expectStateChange, podSources, ordinalMembersOf } from '../../state/rows/setRows.ts';
-import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
 import type { RowSources } from '../../state/rows/storeView.ts';
+import type { Tile, Timeline } from './map.ts';
 
 /** Labels that are useful for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
 const COMMON_LABELS = [

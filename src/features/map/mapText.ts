@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { visible } from '../../base/visible.ts';
 import { formatDuration } from '../../base/duration.ts';
-import type { Phase, Tile, TileState, Timeline } from './map.ts';
+import { visible } from '../../base/visible.ts';
 import { causeText } from '../../state/causes/causeText.ts';
-import { memberText } from '../../state/rows/podText.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
+import type { Phase } from '../../state/members/podHistory.ts';
+import { memberText } from '../../state/rows/podText.ts';
 import { join, podsText } from '../../state/rows/rowText.ts';
+import type { Tile, TileState, Timeline } from './map.ts';
 
 export function tileStateText(state: TileState): string {
   switch (state) {

@@ -6,7 +6,7 @@ import { readPod } from '../../kube/api/objects.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { podGone } from '../logs/followLog.worker.ts';
+import { podGone } from '../../state/session/stream.ts';
 
 // Channels of the remote command protocol: k8s.io/kubernetes/…/remotecommand, versions 4 and 5.
 const STDIN = 0;

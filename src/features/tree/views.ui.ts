@@ -7,7 +7,6 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { type ConnectionState, type ViewName, connectionChanged, rowsChanged } from '../../state/protocol.ts';
 import { formatKey } from '../../state/rows/keys.ts';
-import { type ForwardClient, type Restored, lostForwardsText } from '../forward/forwardClient.ts';
 import { actionsFor } from './actions.ts';
 import { connectionText, type ConnectionText } from './connectionText.ts';
 import { RowTree, type RowNode, type TreeNode } from './rowTree.ui.ts';
@@ -22,7 +21,6 @@ const CONNECTING_DELAY_MS = 500;
 interface Deps {
   readonly commands: Commands;
   readonly worker: WorkerClient;
-  readonly forwards: Pick<ForwardClient, 'onDidRestore'>;
   readonly log: vscode.LogOutputChannel;
 }
 
@@ -46,7 +44,7 @@ export class Views implements Disposable {
     this.#store.add(
       deps.worker.onDidDie(({ gaveUp }) => {
         this.#connection = undefined;
-        this.#notify(
+        this.notify(
           gaveUp
             ? vscode.l10n.t('The cluster worker keeps crashing. Select Refresh to restart it.')
             : vscode.l10n.t('The cluster worker crashed and is restarting.'),
@@ -54,7 +52,6 @@ export class Views implements Disposable {
         );
       }),
     );
-    this.#store.add(deps.forwards.onDidRestore((restored) => this.#restoredTo(restored)));
     this.#store.add(vscode.workspace.onDidGrantWorkspaceTrust(() => this.#onTrusted()));
     this.#store.add(new StatusItem(deps.worker));
     this.#store.add({ dispose: () => clearInterval(this.#ticker) });
@@ -62,19 +59,11 @@ export class Views implements Disposable {
     this.#store.add({ dispose: () => clearTimeout(this.#connecting) });
   }
 
-  #restoredTo({ forwards, lost }: Restored): void {
-    const restarted =
-      forwards > 0
-        ? vscode.l10n.t('The cluster worker crashed. It was restarted, and port forwards were restored.')
-        : vscode.l10n.t('The cluster worker crashed and was restarted.');
-    this.#notify([restarted, lostForwardsText(lost)].join(' ').trim(), lost.length === 0);
-  }
-
   /** Shows a message above the views until the next refresh. A temporary message disappears after a minute at the latest. */
-  #notify(text: string | undefined, isTemporary: boolean): void {
+  notify(text: string | undefined, isTemporary: boolean): void {
     clearTimeout(this.#noticeTimer);
     this.#notice = text;
-    if (isTemporary) this.#noticeTimer = setTimeout(() => this.#notify(undefined, false), RESTART_NOTICE_MS);
+    if (isTemporary) this.#noticeTimer = setTimeout(() => this.notify(undefined, false), RESTART_NOTICE_MS);
     this.#update();
   }
 
@@ -85,7 +74,7 @@ export class Views implements Disposable {
 
   /** Starts the worker if a view is visible. */
   refreshVisibility(): void {
-    this.#notify(undefined, false);
+    this.notify(undefined, false);
     for (const [name, { view }] of this.#trees) if (view.visible) this.#visible(name, true);
   }
 

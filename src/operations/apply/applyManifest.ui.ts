@@ -26,7 +26,7 @@ import {
   isScaleConflict,
   showFindings,
   throwIfFailed,
-} from './applyOutcomes.ui.ts';
+} from './applyOutcomes.ts';
 import { showDiff, type DiffDeps } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { applyRequests, type ApplyOutcome } from './protocol.ts';

@@ -3,7 +3,7 @@ import { notify, withStatus } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
-import { conflictLines, showFindings, throwIfFailed, type FindingsDeps } from './applyOutcomes.ui.ts';
+import { conflictLines, showFindings, throwIfFailed, type FindingsDeps } from './applyOutcomes.ts';
 import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests } from './manifestDocument.ui.ts';
 import { type ApplyOutcome, applyRequests } from './protocol.ts';

@@ -8,7 +8,7 @@ import { getObject, METADATA } from '../../kube/api/objects.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimsIn } from '../plan/claims.worker.ts';
-import { claimUsers } from './claimUsers.worker.ts';
+import { claimUsers } from '../../state/session/claimUsers.ts';
 import { isWorkload } from './deleteOrder.ts';
 import { Owners, type Doomed } from './findClaims.worker.ts';
 import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';

@@ -7,7 +7,7 @@ import type { ClusterRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ChangeAction, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { deleteDialog } from './deleteDialog.ts';
-import { deletionCommands, deletionNeeds } from './deletionSteps.ui.ts';
+import { deletionCommands, deletionNeeds } from './deletionSteps.ts';
 import { type DeletePlan, deleteRequests, deleteProgress } from './protocol.ts';
 
 let count = 0;

@@ -3,7 +3,7 @@ import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { deletions, podDeletions } from '../rollout/rollout.ui.ts';
+import { deletions, podDeletions } from '../rollout/rolloutText.ts';
 import { podRequests } from './protocol.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */

@@ -13,7 +13,7 @@ import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
-import { deletions } from '../rollout/rollout.ui.ts';
+import { deletions } from '../rollout/rolloutText.ts';
 import { podRequests, type Recovery } from './protocol.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */

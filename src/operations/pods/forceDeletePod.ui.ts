@@ -7,7 +7,7 @@ import type { PodRef } from '../../state/objects/refs.ts';
 import { type PodNode, nodeRequests } from '../nodes/protocol.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { podDeletions } from '../rollout/rollout.ui.ts';
+import { podDeletions } from '../rollout/rolloutText.ts';
 import { podRequests } from './protocol.ts';
 
 /** *Force Delete Pod*: removes pods from the API server without waiting for their nodes. Suggests a normal deletion if a node is ready. */

@@ -1,8 +1,8 @@
 import type { V1EndpointSlice } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
+import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
-import type { Forwards } from '../../features/forward/registry.worker.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { watchResource } from '../../kube/api/watch.ts';
@@ -16,6 +16,12 @@ import { deletePod } from './deletePod.worker.ts';
 import type { Recovery } from './protocol.ts';
 
 type Slice = Json<V1EndpointSlice>;
+
+/** The window's port forwards. */
+export interface Forwards {
+  list(): readonly ForwardRow[];
+  readonly onDidChange: Event<unknown>;
+}
 
 /** Deletes a pod, waits until its successor is ready, and reports how clients were affected. */
 export async function replacePod(

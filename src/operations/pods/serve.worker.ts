@@ -1,4 +1,3 @@
-import type { Forwards } from '../../features/forward/registry.worker.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { everyMemberRow } from '../../state/rows/memberRows.ts';
 import { findSet } from '../../state/session/findSet.ts';
@@ -7,7 +6,7 @@ import type { Session } from '../../state/session/session.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';
 import { deleteIfUnready, deletePod } from './deletePod.worker.ts';
 import { podRequests } from './protocol.ts';
-import { replacePod } from './replacePod.worker.ts';
+import { replacePod, type Forwards } from './replacePod.worker.ts';
 
 /** How long (ms) a namespace stays watched after each step of a restart or drill. */
 const STEP_LINGER_MS = 3_000;

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { setPermission, selectedSet } from '../../host/pickers.ts';
+import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
@@ -8,6 +8,7 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { type SetSpec, planRequests } from '../plan/protocol.ts';
+import { setPermission } from '../plan/setPermission.ts';
 import { rolloutRequests } from './protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */

@@ -11,7 +11,7 @@ import { planRequests } from '../plan/protocol.ts';
 import { replaceInTurn, replacementCommands, tryDeletion, waitCommand } from '../pods/failoverDrill.ui.ts';
 import { podRequests } from '../pods/protocol.ts';
 import { rolloutRequests } from './protocol.ts';
-import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
+import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rolloutText.ts';
 
 export async function restartSet(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   const { worker } = deps;

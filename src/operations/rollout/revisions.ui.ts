@@ -12,7 +12,7 @@ import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { type Revision, rolloutRequests } from './protocol.ts';
-import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rollout.ui.ts';
+import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rolloutText.ts';
 
 export interface RevisionDeps extends ConfirmDeps {
   readonly differences: DiffDocuments;

@@ -9,7 +9,7 @@ import { confirmChange } from '../plan/confirm.ui.ts';
 import { podRequests } from '../pods/protocol.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack, type RevisionDeps } from './revisions.ui.ts';
-import { deletions } from './rollout.ui.ts';
+import { deletions } from './rolloutText.ts';
 
 /**
  * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them and never replace

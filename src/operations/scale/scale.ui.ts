@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { setPermission, selectedSet } from '../../host/pickers.ts';
+import { selectedSet } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
 import { claimBase } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
@@ -7,6 +7,7 @@ import { rangeText } from '../plan/changeText.ts';
 import { checkClaims } from '../plan/claimCheck.ui.ts';
 import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { type SetSpec, planRequests } from '../plan/protocol.ts';
+import { setPermission } from '../plan/setPermission.ts';
 import { scaleRequests } from './protocol.ts';
 
 export async function scaleSet({ worker, settings }: ConfirmDeps, arg?: unknown): Promise<void> {

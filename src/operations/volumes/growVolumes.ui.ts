@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
 import { showError } from '../../host/errors.ts';
 import { notify, withProgress, withStatus } from '../../host/notify.ts';
-import { setPermission, selectedSet } from '../../host/pickers.ts';
+import { selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -11,6 +11,7 @@ import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { confirmChange, confirmName, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
+import { setPermission } from '../plan/setPermission.ts';
 import { type GrowPlan, type VolumeTemplate, volumeRequests } from './protocol.ts';
 import type { Replacement, Replacements } from './replacements.ui.ts';
 

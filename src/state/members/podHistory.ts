@@ -1,7 +1,6 @@
-import type { Phase } from '../../features/map/map.ts';
 import type { Node, Pod } from '../objects/objects.ts';
-import { nodeChangedAt, readySince, strandedSince } from './podState.ts';
 import type { MemberState } from '../rows/rows.ts';
+import { nodeChangedAt, readySince, strandedSince } from './podState.ts';
 
 interface PodVersion {
   readonly uid: string;
@@ -195,4 +194,15 @@ function append(track: Track, phase: Phase): void {
   if (last?.state === phase.state && last.node === phase.node && last.revision === phase.revision) return;
   const since = Math.max(phase.since, last?.since ?? -Infinity);
   track.phases = [...track.phases.slice(1 - MAX_PHASES), { ...phase, since }];
+}
+
+/** A period during which an ordinal stays in one state. It ends when the next phase begins. */
+export interface Phase {
+  readonly state: MemberState;
+  /** When the phase began (ms since 1970). */
+  readonly since: number;
+  /** True if the phase may have begun before `since`. */
+  readonly isStartUnknown?: true;
+  readonly revision?: string;
+  readonly node?: string;
 }

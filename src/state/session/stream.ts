@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
-import { cancelled, toErrorData, type ErrorData } from '../../base/errors.ts';
+import { UserError, cancelled, toErrorData, type ErrorData } from '../../base/errors.ts';
 import type { Request } from '../../rpc/messages.ts';
-import type { ClusterRef } from '../objects/refs.ts';
+import type { PodRef, ClusterRef } from '../objects/refs.ts';
 import { streamEnded } from '../protocol.ts';
 import type { Services } from './services.ts';
 import type { Session } from './session.ts';
@@ -77,4 +77,12 @@ function renewed(): ErrorData {
     message: l10n.t("Disconnected because the context's credentials were renewed."),
     remedy: l10n.t('Run the command again to reconnect.'),
   };
+}
+
+export function podGone(pod: PodRef): UserError {
+  return new UserError({
+    code: 'not-found',
+    message: l10n.t('Pod {0} no longer exists.', pod.name),
+    remedy: l10n.t('If it was re-created, try again with the new pod.'),
+  });
 }

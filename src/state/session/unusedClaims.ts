@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import { cancelled, toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { claimUsers } from '../../operations/delete/claimUsers.worker.ts';
+import { claimUsers } from './claimUsers.ts';
 import type { Claim } from '../objects/objects.ts';
 import { SET_POD_LABEL } from '../store/resources.ts';
 import type { Session } from './session.ts';

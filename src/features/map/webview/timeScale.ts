@@ -1,4 +1,5 @@
-import type { Phase, Timeline } from '../map.ts';
+import type { Phase } from '../../../state/members/podHistory.ts';
+import type { Timeline } from '../map.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { visible } from '../../../base/visible.ts';
-import type { Phase, TileState, Timeline } from '../map.ts';
-import { compareNames } from '../../../state/objects/names.ts';
-import { phaseText, problemText, revisionText, timelineText } from '../mapText.ts';
 import { timeText } from '../../../base/timeText.ts';
+import { visible } from '../../../base/visible.ts';
+import type { Phase } from '../../../state/members/podHistory.ts';
+import { compareNames } from '../../../state/objects/names.ts';
+import type { TileState, Timeline } from '../map.ts';
+import { phaseText, problemText, revisionText, timelineText } from '../mapText.ts';
 import type { Scene } from './scene.ts';
-import { drawBar, drawSymbol, type Colors } from './symbols.ts';
 import type { Selectable } from './selection.ts';
+import { drawBar, drawSymbol, type Colors } from './symbols.ts';
 import { drawText, fit } from './tileScene.ts';
 import { segments, suggestRange, ticks, type Segment } from './timeScale.ts';
 

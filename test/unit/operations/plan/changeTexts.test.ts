@@ -10,7 +10,7 @@ import { stateRequests } from '../../../../src/state/protocol.ts';
 
 const { previewDrain, uncordonNode } = await import('../../../../src/operations/nodes/cordon.ui.ts');
 const { showRevisions } = await import('../../../../src/operations/rollout/revisions.ui.ts');
-const { rolloutText } = await import('../../../../src/operations/rollout/rollout.ui.ts');
+const { rolloutText } = await import('../../../../src/operations/rollout/rolloutText.ts');
 const { scaleSet } = await import('../../../../src/operations/scale/scale.ui.ts');
 
 const set = { kind: 'StatefulSet', context: 'ctx', namespace: 'shop', name: 'db', uid: '1' };

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { Phase } from '../../../../src/features/map/map.ts';
 import type { Pod } from '../../../../src/state/objects/objects.ts';
-import { PodHistory, type PodPhase } from '../../../../src/state/members/podHistory.ts';
+import { type Phase, PodHistory, type PodPhase } from '../../../../src/state/members/podHistory.ts';
 import { podState } from '../../../../src/state/members/podState.ts';
 import { NOW, pod, statefulSet } from '../support.ts';
 

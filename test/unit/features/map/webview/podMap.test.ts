@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PodMap } from '../../../../../src/features/map/webview/podMap.ts';
-import type { Phase } from '../../../../../src/features/map/map.ts';
-import { PodHistory } from '../../../../../src/state/members/podHistory.ts';
+import { type Phase, PodHistory } from '../../../../../src/state/members/podHistory.ts';
 
 const DAY = 86_400_000;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { segments, suggestRange, ticks } from '../../../../../src/features/map/webview/timeScale.ts';
-import type { Phase } from '../../../../../src/features/map/map.ts';
+import type { Phase } from '../../../../../src/state/members/podHistory.ts';
 
 const MINUTE = 60_000;
 const NOW = Date.parse('2026-03-01T12:00:30Z');

@@ -9,7 +9,7 @@ import type { Node } from '../../state/objects/objects.ts';
 import { lookups, type Lookup } from '../../state/protocol.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
-import { keyNames, objectNames, serverVersion } from './lookupRequests.worker.ts';
+import { keyNames, objectNames, serverVersion } from './lookupRequests.ts';
 
 /** How long (ms) a response is cached. */
 const CACHE_TIME = 10_000;

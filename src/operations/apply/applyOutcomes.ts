@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../plan/objectLabel.ts';
@@ -39,7 +39,7 @@ export function throwIfFailed(
   });
   const [first, ...rest] = failed;
   if (!first) return;
-  const more = rest.length > 0 ? vscode.l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
+  const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
   throw new UserError({
     ...first.error,
     message: `${objectLabel(first.object)}: ${first.error.message}${more}`,
@@ -63,7 +63,7 @@ export function conflictLines(
           objectLabel(object),
           ...outcome.causes.map(
             (cause) =>
-              `  ${cause.field}: ${isScaleConflict(cause) ? vscode.l10n.t('changed with Scale') : cause.message}`,
+              `  ${cause.field}: ${isScaleConflict(cause) ? l10n.t('changed with Scale') : cause.message}`,
           ),
         ]
       : [];

@@ -1,9 +1,9 @@
-import * as vscode from 'vscode';
-import { setPermission } from '../../host/pickers.ts';
+import * as l10n from '@vscode/l10n';
 import type { Permission } from '../../kube/api/types.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import type { AffectedPods, SetSpec } from '../plan/protocol.ts';
+import { setPermission } from '../plan/setPermission.ts';
 
 /** Returns the permissions that are required to change a pod template and to delete the pods that would block its rollout. */
 export function rolloutPermissions(set: SetRef, unready: readonly PodRef[]): readonly Permission[] {
@@ -34,34 +34,28 @@ export function rolloutText(
   unready: SetSpec['unready'] = spec.unready,
 ): readonly string[] {
   const { pods, firstOrdinal, partition, maxUnavailable } = spec;
-  if (pods === 0) return [vscode.l10n.t('It has no pods at the moment.')];
+  if (pods === 0) return [l10n.t('It has no pods at the moment.')];
   if (spec.updatesOnDelete) {
-    return [vscode.l10n.t('Its update strategy is OnDelete: each pod is updated only after you delete it.')];
+    return [l10n.t('Its update strategy is OnDelete: each pod is updated only after you delete it.')];
   }
   const pace = /^0%?$/.test(maxUnavailable)
-    ? vscode.l10n.t('Each new pod starts before the old one is deleted.')
-    : vscode.l10n.t('At most {0} will be unavailable at a time.', maxUnavailable);
+    ? l10n.t('Each new pod starts before the old one is deleted.')
+    : l10n.t('At most {0} will be unavailable at a time.', maxUnavailable);
   if (kind === 'DaemonSet') {
-    return [`${vscode.l10n.t('{0} pods will be re-created on the same nodes.', pods)} ${pace}`];
+    return [`${l10n.t('{0} pods will be re-created on the same nodes.', pods)} ${pace}`];
   }
   const last = firstOrdinal + pods - 1;
   const first = firstOrdinal + partition;
-  if (first > last) return [vscode.l10n.t('No pods will be updated: the partition is {0}.', partition)];
+  if (first > last) return [l10n.t('No pods will be updated: the partition is {0}.', partition)];
   const range = recreationText(`${name}-${last}`, `${name}-${first}`, keepsVolumes);
   return [
     first === last ? range : `${range} ${pace}`,
     ...(partition > 0
-      ? [
-          vscode.l10n.t(
-            "Pods with ordinals below {0} won't be updated: the partition is {1}.",
-            first,
-            partition,
-          ),
-        ]
+      ? [l10n.t("Pods with ordinals below {0} won't be updated: the partition is {1}.", first, partition)]
       : []),
     ...(unready.length > 0
       ? [
-          vscode.l10n.t(
+          l10n.t(
             "These pods aren't ready and will be deleted first, so that they don't block the update: {0}.",
             unready.map((pod) => pod.name).join(', '),
           ),
@@ -73,10 +67,10 @@ export function rolloutText(
 function recreationText(from: string, to: string, keepsVolumes: boolean): string {
   if (from === to) {
     return keepsVolumes
-      ? vscode.l10n.t('{0} will be re-created with the same name and volumes.', from)
-      : vscode.l10n.t('{0} will be re-created.', from);
+      ? l10n.t('{0} will be re-created with the same name and volumes.', from)
+      : l10n.t('{0} will be re-created.', from);
   }
   return keepsVolumes
-    ? vscode.l10n.t('The pods from {0} to {1} will be re-created with the same names and volumes.', from, to)
-    : vscode.l10n.t('The pods from {0} to {1} will be re-created.', from, to);
+    ? l10n.t('The pods from {0} to {1} will be re-created with the same names and volumes.', from, to)
+    : l10n.t('The pods from {0} to {1} will be re-created.', from, to);
 }

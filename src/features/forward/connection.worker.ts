@@ -5,7 +5,7 @@ import { Backoff, delay, type Clock } from '../../base/timers.ts';
 import type { Carrier } from './tunnel/carrier.worker.ts';
 import type { Carriers } from './tunnel/carriers.worker.ts';
 import { dialOnce, worthRetrying } from './tunnel/dialing.worker.ts';
-import type { Occupancy } from './member.worker.ts';
+import type { Occupancy } from './occupancy.worker.ts';
 import { endWith, type ProxyRequest } from './byName/proxyRequest.worker.ts';
 import { Pump, type PumpEnd } from './tunnel/pump.worker.ts';
 import { resolvePort } from './remotePort.worker.ts';

@@ -10,7 +10,7 @@ import type { ForwardState } from '../../state/rows/rows.ts';
 import { Connections, type ForwardLimits } from './connections.worker.ts';
 import { countingClock, type CountingClock } from './counting.worker.ts';
 import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
-import { Occupancy } from './member.worker.ts';
+import { Occupancy } from './occupancy.worker.ts';
 import { Carriers } from './tunnel/carriers.worker.ts';
 import type { ForwardCounts, ForwardIdentity, Occupant, MemberWatch, PodConnector } from './types.ts';
 

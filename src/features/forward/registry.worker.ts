@@ -3,12 +3,11 @@ import { Emitter, type Event } from '../../base/emitter.ts';
 import { cancelled } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Member } from '../../state/members/member.ts';
+import { positionOf, type Member } from '../../state/members/member.ts';
 import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { ForwardLimits } from './connections.worker.ts';
 import { Forward } from './forward.worker.ts';
 import { LOOPBACK, type WantedPort } from './listener.worker.ts';
-import { identityKey } from './member.worker.ts';
 import type { AllMembers, ForwardCounts, ForwardIdentity, MemberWatch, PodConnector } from './types.ts';
 
 export interface ForwardsHost {
@@ -183,4 +182,26 @@ export function toRow(id: string, forward: Forward): ForwardRow {
     connections: forward.connections,
     ...(forward.lastError === undefined ? {} : { lastError: forward.lastError }),
   };
+}
+
+/**
+ * Returns a key that identifies a forward.
+ * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
+ */
+function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
+  const { context, clusterId, namespace, member, remotePort, memberOf } = identity;
+  return JSON.stringify([
+    context,
+    clusterId,
+    namespace,
+    member.kind,
+    ...partsOf(member),
+    remotePort,
+    memberOf,
+  ]);
+}
+
+function partsOf(member: Member | AllMembers): readonly (string | number)[] {
+  if (member.kind === 'set') return [member.setKind, member.set];
+  return member.kind === 'pod' ? [member.name] : [member.set, positionOf(member)];
 }

@@ -1,10 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { next, type Event } from '../../base/emitter.ts';
+import type { PodSources } from '../causes/podReasons.ts';
 import { compareNames, parseOrdinal, parsePodName, podName } from '../objects/names.ts';
 import type { Pod, StatefulSet } from '../objects/objects.ts';
 import type { PodRef } from '../objects/refs.ts';
 import type { SetKind } from '../objects/setKinds.ts';
 import type { StoreView } from '../rows/storeView.ts';
+import type { StateFacts } from './podState.ts';
 
 /**
  * The identity that a pod passes on when it is re-created: an ordinal of a StatefulSet, or a node of a DaemonSet. A pod of neither has only
@@ -14,6 +16,19 @@ export type Member =
   | { readonly kind: 'ordinal'; readonly set: string; readonly ordinal: number }
   | { readonly kind: 'node'; readonly set: string; readonly node: string }
   | { readonly kind: 'pod'; readonly name: string };
+
+/** The state of a member, with its current pod if it has one. */
+export interface MemberStatus extends StateFacts {
+  readonly pod?: Pod;
+}
+
+/** The objects that determine the state of a set's members. */
+export interface MemberSources extends PodSources {
+  /** The pods that the set owns. Like its controller, rows count a pod only after the set has adopted it. */
+  readonly pods: readonly Pod[];
+  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
+  readonly unlisted?: 'loading' | 'unknown' | undefined;
+}
 
 export function memberOf({ meta: { name, owner }, revision, targetNode }: Pod): Member {
   if (owner?.kind === 'DaemonSet' && targetNode !== undefined)

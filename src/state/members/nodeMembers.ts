@@ -1,16 +1,15 @@
 import { compareNames } from '../objects/names.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
-import { podsByNode } from './member.ts';
+import { podsByNode, type MemberSources, type MemberStatus } from './member.ts';
 import { isOutage, placementOn } from './placement.ts';
-import { explainPod, type PodSources } from '../causes/podReasons.ts';
+import { explainPod } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';
 import type { MemberState, Reason } from '../rows/rows.ts';
 import { creationFailure } from '../causes/warnings.ts';
 
 /** A node of a DaemonSet, with or without a pod. */
-export interface NodeMember extends StateFacts {
+export interface NodeMember extends MemberStatus {
   readonly node: string;
-  readonly pod?: Pod;
 }
 
 export interface NodeMembers {
@@ -36,12 +35,9 @@ export const MEMBER_ORDER: readonly MemberState[] = [
   'unknown',
 ];
 
-export interface NodeMemberSources extends PodSources {
+interface NodeMemberSources extends MemberSources {
   /** All nodes, sorted. If undefined, the result contains only nodes with pods. */
   readonly nodes: readonly Node[] | undefined;
-  readonly pods: readonly Pod[];
-  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
-  readonly unlisted?: 'loading' | 'unknown' | undefined;
 }
 
 export function nodeMembers(set: DaemonSet, sources: NodeMemberSources, now: number): NodeMembers {

@@ -1,7 +1,7 @@
 import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
 import type { Claim, Pod, StatefulSet } from '../objects/objects.ts';
-import { explainPod, type PodSources } from '../causes/podReasons.ts';
-import { podsByOrdinal } from './member.ts';
+import { explainPod } from '../causes/podReasons.ts';
+import { podsByOrdinal, type MemberSources, type MemberStatus } from './member.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
 import type { Reason } from '../rows/rows.ts';
 import { creationFailure } from '../causes/warnings.ts';
@@ -10,10 +10,9 @@ import { creationFailure } from '../causes/warnings.ts';
 const MAX_ORDINALS = 10_000;
 
 /** An ordinal of a StatefulSet, with or without a pod. */
-export interface OrdinalMember extends StateFacts {
+export interface OrdinalMember extends MemberStatus {
   readonly ordinal: number;
   readonly name: string;
-  readonly pod?: Pod;
 }
 
 export interface OrdinalMembers {
@@ -25,12 +24,9 @@ export interface OrdinalMembers {
   readonly retained: readonly Claim[];
 }
 
-export interface OrdinalSources extends PodSources {
-  readonly pods: readonly Pod[];
+interface OrdinalSources extends MemberSources {
   /** Claims created from the set's templates, including those whose ordinals are out of range. */
   readonly claims: readonly Claim[];
-  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
-  readonly unlisted?: 'loading' | 'unknown' | undefined;
 }
 
 /**

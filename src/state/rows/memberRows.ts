@@ -1,5 +1,6 @@
 import { terminatingClaim } from '../causes/podReasons.ts';
 import { isResolved } from '../causes/warnings.ts';
+import type { MemberStatus } from '../members/member.ts';
 import type { NodeMembers, NodeMember } from '../members/nodeMembers.ts';
 import type { OrdinalMember, OrdinalMembers } from '../members/ordinalMembers.ts';
 import { podFacts } from '../members/podState.ts';
@@ -7,15 +8,7 @@ import type { DaemonSet, Pod, SetObject, StatefulSet } from '../objects/objects.
 import { setRef, type SetRef } from '../objects/refs.ts';
 import { problemRow } from './childRows.ts';
 import { formatKey, memberRowKey, type GroupName } from './keys.ts';
-import {
-  WORST_FIRST,
-  type FoldRow,
-  type GroupRow,
-  type NodeMemberRow,
-  type MemberState,
-  type Row,
-  type OrdinalRow,
-} from './rows.ts';
+import { WORST_FIRST, type FoldRow, type GroupRow, type NodeMemberRow, type MemberState, type Row, type OrdinalRow, type MemberRow } from './rows.ts';
 import { nodeMembersOf, setKey, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
 
@@ -78,7 +71,7 @@ export function everyMemberRow(set: SetObject, sources: RowSources): readonly (O
 function allMemberRows(
   set: SetObject,
   sources: RowSources,
-  wanted: (facts: OrdinalMember | NodeMember) => boolean,
+  wanted: (facts: MemberStatus) => boolean,
 ): readonly (OrdinalRow | NodeMemberRow)[] {
   const ref = setRef(set, sources.view);
   return set.kind === 'StatefulSet'
@@ -120,56 +113,41 @@ export function memberParent(
   return folded ? fold(found.state) : setKey(ref);
 }
 
-function ordinalRow(
-  set: StatefulSet,
-  ref: SetRef,
-  atOrdinal: OrdinalMember,
-  sources: RowSources,
-): OrdinalRow {
-  const key = memberRowKey(ref, atOrdinal.ordinal);
-  return {
-    kind: 'ordinal',
-    key,
-    expandable: set.claimTemplates.length > 0 || hasDetails(atOrdinal, sources),
-    set: ref,
-    ordinal: atOrdinal.ordinal,
-    name: atOrdinal.name,
-    state: atOrdinal.state,
-    reasons: atOrdinal.reasons,
-    ...podAndPorts(set, atOrdinal.pod, ref),
-    ...terminatingClaim([atOrdinal], sources.view),
-    ...recreation(key, sources),
-  };
+function ordinalRow(set: StatefulSet, ref: SetRef, member: OrdinalMember, sources: RowSources): OrdinalRow {
+  const { ordinal, name } = member;
+  const row = commonFields(set, ref, ordinal, member, sources);
+  return { kind: 'ordinal', ...row, expandable: row.expandable || set.claimTemplates.length > 0, ordinal, name };
 }
 
 function nodeMemberRow(set: DaemonSet, ref: SetRef, member: NodeMember, sources: RowSources): NodeMemberRow {
-  const key = memberRowKey(ref, member.node);
+  return { kind: 'nodeMember', ...commonFields(set, ref, member.node, member, sources), node: member.node };
+}
+
+function commonFields(
+  set: SetObject,
+  ref: SetRef,
+  position: number | string,
+  member: MemberStatus,
+  sources: RowSources,
+): MemberRow {
+  const { state, reasons, pod } = member;
+  const key = memberRowKey(ref, position);
+  const recreatedIn = sources.recreatedIn?.(key);
   return {
-    kind: 'nodeMember',
     key,
     expandable: hasDetails(member, sources),
     set: ref,
-    node: member.node,
-    state: member.state,
-    reasons: member.reasons,
-    ...podAndPorts(set, member.pod, ref),
+    state,
+    reasons,
+    ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod)) } : {}),
+    ports: (pod ?? set).ports,
     ...terminatingClaim([member], sources.view),
-    ...recreation(key, sources),
+    ...(recreatedIn === undefined ? {} : { recreatedIn }),
   };
 }
 
-function podAndPorts(set: SetObject, pod: Pod | undefined, ref: SetRef): Pick<OrdinalRow, 'pod' | 'ports'> {
-  if (!pod) return { ports: set.ports };
-  return { pod: podFacts(pod, ref, isUpdated(set, pod)), ports: pod.ports };
-}
-
-function recreation(key: string, sources: RowSources): Pick<OrdinalRow, 'recreatedIn'> {
-  const ms = sources.recreatedIn?.(key);
-  return ms === undefined ? {} : { recreatedIn: ms };
-}
-
 /** Returns whether a pod's row can be expanded. Always true for an unready pod, because events are loaded only on expansion. */
-function hasDetails({ pod, state }: OrdinalMember | NodeMember, { view }: RowSources): boolean {
+function hasDetails({ pod, state }: MemberStatus, { view }: RowSources): boolean {
   if (!pod) return false;
   if (state !== 'ready' || pod.claims.length > 0) return true;
   return view.warningsOf(pod.meta.uid).some((warning) => !isResolved(warning, pod));

@@ -182,12 +182,9 @@ export function isSetRow(row: Row | undefined): row is SetRow {
   return row?.kind === 'statefulset' || row?.kind === 'daemonset';
 }
 
-/** An ordinal of a StatefulSet, with or without a pod. */
-export interface OrdinalRow extends WorkloadRow {
-  readonly kind: 'ordinal';
+/** A member of a set, with or without a pod. */
+export interface MemberRow extends WorkloadRow {
   readonly set: SetRef;
-  readonly ordinal: number;
-  readonly name: string;
   readonly state: MemberState;
   readonly reasons: readonly Reason[];
   readonly pod?: PodFacts;
@@ -196,16 +193,15 @@ export interface OrdinalRow extends WorkloadRow {
   readonly recreatedIn?: number;
 }
 
-/** A node of a DaemonSet, with or without a pod. */
-export interface NodeMemberRow extends WorkloadRow {
+export interface OrdinalRow extends MemberRow {
+  readonly kind: 'ordinal';
+  readonly ordinal: number;
+  readonly name: string;
+}
+
+export interface NodeMemberRow extends MemberRow {
   readonly kind: 'nodeMember';
-  readonly set: SetRef;
   readonly node: string;
-  readonly state: MemberState;
-  readonly reasons: readonly Reason[];
-  readonly pod?: PodFacts;
-  readonly ports: readonly PortFacts[];
-  readonly recreatedIn?: number;
 }
 
 /** A row that groups the excluded nodes of a DaemonSet. Large sets also use these rows to group their pods by state. */

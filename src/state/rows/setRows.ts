@@ -1,17 +1,7 @@
 import { isProblem, terminatingClaim, type PodSources } from '../causes/podReasons.ts';
-import {
-  nodeMembers,
-  type NodeMembers,
-  type NodeMemberSources,
-  type NodeMember,
-} from '../members/nodeMembers.ts';
-import {
-  isInRange,
-  ordinalMembers,
-  type OrdinalMember,
-  type OrdinalMembers,
-  type OrdinalSources,
-} from '../members/ordinalMembers.ts';
+import type { MemberSources, MemberStatus } from '../members/member.ts';
+import { nodeMembers, type NodeMembers } from '../members/nodeMembers.ts';
+import { isInRange, ordinalMembers, type OrdinalMembers } from '../members/ordinalMembers.ts';
 import { isNodeReady, type StateFacts } from '../members/podState.ts';
 import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
 import { compareNames, parseOrdinal } from '../objects/names.ts';
@@ -66,9 +56,7 @@ export function nodeMembersOf(set: DaemonSet, sources: RowSources): NodeMembers 
   return found;
 }
 
-type SetSources = Omit<OrdinalSources & NodeMemberSources, 'claims' | 'nodes'>;
-
-function setSources({ meta }: SetObject, { view, unlisted }: RowSources): SetSources {
+function setSources({ meta }: SetObject, { view, unlisted }: RowSources): MemberSources {
   return {
     ...podSources(view),
     pods: view.podsOf(meta.uid),
@@ -241,7 +229,7 @@ const SETTLED: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded
  * Finds the unready pod to mention in a set's row. Pods with problems take precedence over those that are starting or terminating. In a
  * tie, the first pod wins if `isOrdered` is true. Otherwise, the pod in the worst state wins.
  */
-function unready<P extends OrdinalMember | NodeMember>(
+function unready<P extends MemberStatus>(
   all: readonly P[],
   nameOf: (member: P) => string,
   isOrdered: boolean,

@@ -9,7 +9,7 @@ import type { ForwardState } from '../../../state/rows/rows.ts';
 import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
 import { countingClock, type CountingClock } from '../counting.worker.ts';
 import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
-import { Occupancy } from '../member.worker.ts';
+import { Occupancy } from '../occupancy.worker.ts';
 import { Carriers } from '../tunnel/carriers.worker.ts';
 import type { ForwardCounts, PodConnector } from '../types.ts';
 import type { NamedMember } from './clusterNames.worker.ts';

@@ -1,30 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import { positionOf, type Member } from '../../state/members/member.ts';
-import type { AllMembers, ForwardIdentity, Occupant, MemberWatch, PresentPod } from './types.ts';
-
-/**
- * Returns a key that identifies a forward.
- * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
- */
-export function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
-  const { context, clusterId, namespace, member, remotePort, memberOf } = identity;
-  return JSON.stringify([
-    context,
-    clusterId,
-    namespace,
-    member.kind,
-    ...partsOf(member),
-    remotePort,
-    memberOf,
-  ]);
-}
-
-function partsOf(member: Member | AllMembers): readonly (string | number)[] {
-  if (member.kind === 'set') return [member.setKind, member.set];
-  return member.kind === 'pod' ? [member.name] : [member.set, positionOf(member)];
-}
+import type { Occupant, MemberWatch, PresentPod } from './types.ts';
 
 /** Selects the pod for new connections, or waits until there is one. */
 export class Occupancy {

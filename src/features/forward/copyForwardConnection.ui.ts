@@ -32,18 +32,18 @@ export async function copyForwardConnection(
         const address = await reachableAddress(row.address, row.localPort);
         if (address.includes('/')) throw notDirect(address);
         const { id } = row;
-        let member: { readonly name: string; readonly namespace: string };
+        let named: { readonly name: string; readonly namespace: string };
         let answer: ConnectionString;
         if (row.kind === 'names') {
           const set = await chooseSet(worker, row);
           answer = await worker.request(nameRequests.connectionString, { id, set, address });
-          member = set;
+          named = set;
         } else {
           answer = await worker.request(forwardRequests.connectionString, { id, address });
-          member = { name: row.member, namespace: row.namespace };
+          named = { name: row.member, namespace: row.namespace };
         }
-        copied.push({ name: member.name, text: answer.text });
-        for (const name of answer.unread) unread.add(`${member.namespace}/${name}`);
+        copied.push({ name: named.name, text: answer.text });
+        for (const name of answer.unread) unread.add(`${named.namespace}/${name}`);
       },
     );
   } finally {

@@ -5,13 +5,13 @@ import type { Occupant, MemberWatch, PresentPod } from './types.ts';
 
 /** Selects the pod for new connections, or waits until there is one. */
 export class Occupancy {
-  readonly #place: MemberWatch;
+  readonly #watch: MemberWatch;
   readonly #clock: Clock;
   /** UID of the last pod that accepted connections. */
   #accepted: string | undefined;
 
-  constructor(member: MemberWatch, clock: Clock) {
-    this.#place = member;
+  constructor(watch: MemberWatch, clock: Clock) {
+    this.#watch = watch;
     this.#clock = clock;
     this.note();
   }
@@ -23,7 +23,7 @@ export class Occupancy {
 
   /** The pod to connect to, if there is one. */
   get servable(): PresentPod | undefined {
-    const occupant = this.#place.occupant;
+    const occupant = this.#watch.occupant;
     switch (occupant.is) {
       case 'absent':
         return undefined;
@@ -37,19 +37,19 @@ export class Occupancy {
 
   /** Why no pod accepts connections. */
   get why(): string {
-    const occupant: Occupant = this.#place.occupant;
+    const occupant: Occupant = this.#watch.occupant;
     return occupant.is === 'ready' ? '' : occupant.why;
   }
 
   /** UID of the current pod, even if it doesn't accept connections. */
   get present(): string | undefined {
-    const occupant = this.#place.occupant;
+    const occupant = this.#watch.occupant;
     return occupant.is === 'absent' ? undefined : occupant.uid;
   }
 
   /** Returns whether existing connections to this pod should stay open. */
   keeps(uid: string): boolean {
-    return uid === this.present || this.#place.occupant.leaving?.includes(uid) === true;
+    return uid === this.present || this.#watch.occupant.leaving?.includes(uid) === true;
   }
 
   /**
@@ -77,7 +77,7 @@ export class Occupancy {
           }),
         );
       });
-      const change = this.#place.onDidChange(() => {
+      const change = this.#watch.onDidChange(() => {
         this.note();
         const pod = this.servable;
         if (!pod) return;

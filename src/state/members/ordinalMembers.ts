@@ -1,5 +1,5 @@
 import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
-import type { Claim, Pod, StatefulSet } from '../objects/objects.ts';
+import type { Claim, StatefulSet } from '../objects/objects.ts';
 import { explainPod } from '../causes/podReasons.ts';
 import { podsByOrdinal, type MemberSources, type MemberStatus } from './member.ts';
 import { isAvailable, type StateFacts } from './podState.ts';

@@ -23,8 +23,8 @@ export function parsePodName(name: string): PodNameParts | undefined {
 
 /** Returns the ordinal of pod `name`, or undefined if its name doesn't belong to the StatefulSet. */
 export function parseOrdinal(set: string, name: string): number | undefined {
-  const member = parsePodName(name);
-  return member?.parent === set ? member.ordinal : undefined;
+  const parts = parsePodName(name);
+  return parts?.parent === set ? parts.ordinal : undefined;
 }
 
 export function podName(set: string, ordinal: number): string {

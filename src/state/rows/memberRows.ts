@@ -1,14 +1,23 @@
 import { terminatingClaim } from '../causes/podReasons.ts';
 import { isResolved } from '../causes/warnings.ts';
 import type { MemberStatus } from '../members/member.ts';
-import type { NodeMembers, NodeMember } from '../members/nodeMembers.ts';
-import type { OrdinalMember, OrdinalMembers } from '../members/ordinalMembers.ts';
+import type { NodeMember } from '../members/nodeMembers.ts';
+import type { OrdinalMember } from '../members/ordinalMembers.ts';
 import { podFacts } from '../members/podState.ts';
 import type { DaemonSet, Pod, SetObject, StatefulSet } from '../objects/objects.ts';
 import { setRef, type SetRef } from '../objects/refs.ts';
 import { problemRow } from './childRows.ts';
 import { formatKey, memberRowKey, type GroupName } from './keys.ts';
-import { WORST_FIRST, type FoldRow, type GroupRow, type NodeMemberRow, type MemberState, type Row, type OrdinalRow, type MemberRow } from './rows.ts';
+import {
+  WORST_FIRST,
+  type FoldRow,
+  type GroupRow,
+  type NodeMemberRow,
+  type MemberState,
+  type Row,
+  type OrdinalRow,
+  type MemberRow,
+} from './rows.ts';
 import { nodeMembersOf, setKey, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './storeView.ts';
 
@@ -30,7 +39,7 @@ function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] 
   const found = ordinalMembersOf(set, sources);
   const members = isFolded(found.ordinals.length)
     ? foldRows(ref, countStates(found.ordinals))
-    : found.ordinals.map((atOrdinal) => ordinalRow(set, ref, atOrdinal, sources));
+    : found.ordinals.map((member) => ordinalRow(set, ref, member, sources));
   return [
     ...members,
     ...groupRow(ref, 'retainedVolumes', unused(found.retained, sources).length),
@@ -60,24 +69,24 @@ export function foldedRows(
   of: MemberState,
   sources: RowSources,
 ): readonly (OrdinalRow | NodeMemberRow)[] {
-  return allMemberRows(set, sources, (facts) => facts.state === of);
+  return allMemberRows(set, sources, ({ state }) => state === of);
 }
 
 /** Returns a row for each of a set's ordinals or nodes, for use in quick picks. Omits excluded nodes. */
 export function everyMemberRow(set: SetObject, sources: RowSources): readonly (OrdinalRow | NodeMemberRow)[] {
-  return allMemberRows(set, sources, (facts) => facts.state !== 'excluded');
+  return allMemberRows(set, sources, ({ state }) => state !== 'excluded');
 }
 
 function allMemberRows(
   set: SetObject,
   sources: RowSources,
-  wanted: (facts: MemberStatus) => boolean,
+  wanted: (member: MemberStatus) => boolean,
 ): readonly (OrdinalRow | NodeMemberRow)[] {
   const ref = setRef(set, sources.view);
   return set.kind === 'StatefulSet'
     ? ordinalMembersOf(set, sources)
         .ordinals.filter(wanted)
-        .map((atOrdinal) => ordinalRow(set, ref, atOrdinal, sources))
+        .map((member) => ordinalRow(set, ref, member, sources))
     : nodeMembersOf(set, sources)
         .members.filter(wanted)
         .map((member) => nodeMemberRow(set, ref, member, sources));
@@ -85,29 +94,27 @@ function allMemberRows(
 
 export function leftoverRows(set: StatefulSet, sources: RowSources): readonly OrdinalRow[] {
   const ref = setRef(set, sources.view);
-  return ordinalMembersOf(set, sources).leftovers.map((atOrdinal) =>
-    ordinalRow(set, ref, atOrdinal, sources),
-  );
+  return ordinalMembersOf(set, sources).leftovers.map((member) => ordinalRow(set, ref, member, sources));
 }
 
 /** Returns the key of the row that contains an ordinal or a node. */
 export function memberParent(
   set: SetObject,
-  member: number | string,
+  position: number | string,
   sources: RowSources,
 ): string | undefined {
   const ref = setRef(set, sources.view);
   const { context, uid } = ref;
   const fold = (of: MemberState): string => formatKey({ kind: 'fold', context, uid, of });
   if (set.kind === 'StatefulSet') {
-    const found: OrdinalMembers = ordinalMembersOf(set, sources);
-    const atOrdinal = found.ordinals.find((s) => s.ordinal === member);
-    if (atOrdinal) return isFolded(found.ordinals.length) ? fold(atOrdinal.state) : setKey(ref);
-    const left = found.leftovers.some((s) => s.ordinal === member);
+    const found = ordinalMembersOf(set, sources);
+    const member = found.ordinals.find(({ ordinal }) => ordinal === position);
+    if (member) return isFolded(found.ordinals.length) ? fold(member.state) : setKey(ref);
+    const left = found.leftovers.some(({ ordinal }) => ordinal === position);
     return left ? formatKey({ kind: 'group', context, uid, group: 'leftoverPods' }) : undefined;
   }
-  const { members, counts }: NodeMembers = nodeMembersOf(set, sources);
-  const found = members.find((p) => p.node === member);
+  const { members, counts } = nodeMembersOf(set, sources);
+  const found = members.find(({ node }) => node === position);
   if (!found) return undefined;
   const folded = found.state === 'excluded' || isFolded(members.length - counts.excluded);
   return folded ? fold(found.state) : setKey(ref);
@@ -116,7 +123,13 @@ export function memberParent(
 function ordinalRow(set: StatefulSet, ref: SetRef, member: OrdinalMember, sources: RowSources): OrdinalRow {
   const { ordinal, name } = member;
   const row = commonFields(set, ref, ordinal, member, sources);
-  return { kind: 'ordinal', ...row, expandable: row.expandable || set.claimTemplates.length > 0, ordinal, name };
+  return {
+    kind: 'ordinal',
+    ...row,
+    expandable: row.expandable || set.claimTemplates.length > 0,
+    ordinal,
+    name,
+  };
 }
 
 function nodeMemberRow(set: DaemonSet, ref: SetRef, member: NodeMember, sources: RowSources): NodeMemberRow {

@@ -66,12 +66,12 @@ function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly R
     case 'ordinal': {
       if (set.kind !== 'StatefulSet') return [];
       const { ordinals, leftovers } = ordinalMembersOf(set, sources);
-      const member = [...ordinals, ...leftovers].find((s) => s.ordinal === parsed.ordinal);
+      const member = [...ordinals, ...leftovers].find(({ ordinal }) => ordinal === parsed.ordinal);
       return member ? childRowsOfPod(key, { set, ordinal: member.ordinal }, member.pod, sources) : [];
     }
     case 'nodeMember': {
       if (set.kind !== 'DaemonSet') return [];
-      const member = nodeMembersOf(set, sources).members.find((p) => p.node === parsed.node);
+      const member = nodeMembersOf(set, sources).members.find(({ node }) => node === parsed.node);
       return member ? childRowsOfPod(key, undefined, member.pod, sources) : [];
     }
   }

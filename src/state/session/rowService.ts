@@ -71,7 +71,7 @@ export class RowService implements Disposable {
   readonly #hidden = new Set<TreeName>();
   /** Views whose rows must all be computed again. */
   readonly #stale = new Set<TreeName>();
-  /** A cache of each set's places. It exists only while rows are being computed. */
+  /** A cache of each set's members. It exists only while rows are being computed. */
   #members: RowSources['members'] | undefined;
   #sets = new Set<string>();
   #namespaces = new Set<string>();

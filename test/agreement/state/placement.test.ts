@@ -306,7 +306,7 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         return placementOn(set.placement, { ...node, taints }).shouldRun;
       }).length;
       if (eligible !== wanted + failed || counts.misscheduled !== strays - failed || counts.missing !== 0) {
-        wrong.push(`${set.meta.name}: coverage says ${JSON.stringify({ eligible, ...counts })}`);
+        wrong.push(`${set.meta.name}: nodeMembers returns ${JSON.stringify({ eligible, ...counts })}`);
       }
     }
     assert.deepEqual(wrong, [], `seed ${SEED}`);

@@ -48,7 +48,7 @@ export class SetLenses implements Disposable {
     this.follow();
     const manifest = this.#deps.documents.get(document);
     const sets = manifest ? setsIn(manifest) : [];
-    const previews = await Promise.all(sets.map(({ object }) => this.#landing(object)));
+    const previews = await Promise.all(sets.map(({ object }) => this.#placement(object)));
     if (token.isCancellationRequested) return [];
     if (sets.length === 0) return [];
     const { commands, cluster } = this.#deps;
@@ -68,7 +68,7 @@ export class SetLenses implements Disposable {
   }
 
   /** Returns the nodes on which a DaemonSet would run; undefined if that takes too long. */
-  async #landing(object: KubeObject): Promise<PlacementPreview | undefined> {
+  async #placement(object: KubeObject): Promise<PlacementPreview | undefined> {
     const spec = this.#deps.cluster.live ? podSpecOf(object) : undefined;
     return spec === undefined ? undefined : this.#deps.cluster.placementPreview(spec, TIMEOUT);
   }

@@ -7,7 +7,7 @@ import type { ForwardLimits } from '../../../../src/features/forward/connections
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakePlace, leaving, pod, ready, until } from './support.ts';
+import { absent, Client, FakeMemberWatch, leaving, pod, ready, until } from './support.ts';
 
 const identity: ForwardIdentity = {
   context: 'kind',
@@ -17,7 +17,7 @@ const identity: ForwardIdentity = {
 };
 
 let kubelet: FakeKubelet;
-let member: FakePlace;
+let member: FakeMemberWatch;
 let forward: Forward | undefined;
 
 beforeEach(async () => {
@@ -26,7 +26,7 @@ beforeEach(async () => {
     stream.data(`<${stream.pod}>`);
     stream.onData((bytes) => stream.data(bytes));
   });
-  member = new FakePlace();
+  member = new FakeMemberWatch();
 });
 
 afterEach(async () => {
@@ -292,7 +292,7 @@ test('uses the next free port if the requested port is in use, or fails if `isEx
   await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
   assert.equal(forward?.state.is, 'closed');
   forward = undefined;
-  member = new FakePlace();
+  member = new FakeMemberWatch();
   const { localPort, wantedPort } = await start({ localPort: taken });
   assert.ok(localPort > taken);
   assert.equal(wantedPort, taken);

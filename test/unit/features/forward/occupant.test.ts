@@ -9,7 +9,7 @@ import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { daemonSet, NOW, orphaned, pod, statefulSet } from '../../state/support.ts';
 
-/** Returns the occupant of a place. The store contains only `pods` and `set`. */
+/** Returns the occupant of a member. The store contains only `pods` and `set`. */
 function at(
   member: Partial<Member>,
   pods: readonly Pod[],
@@ -25,15 +25,15 @@ function at(
   return occupantAt(session, identity, NOW);
 }
 
-const atOrdinal = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
+const ordinal = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
 const node = { kind: 'node', set: 'web', node: 'n1' } as const;
 
 test('keeps the connections of a terminating pod, even if its set was deleted', () => {
   const set = statefulSet();
   const pods = [pod('web-0', set, { uid: 'old', deleting: true })];
   const expected = { is: 'absent', why: 'pod web-0 is terminating', leaving: ['old'] };
-  assert.deepEqual(at(atOrdinal, pods, set), expected);
-  assert.deepEqual(at(atOrdinal, pods), expected);
+  assert.deepEqual(at(ordinal, pods, set), expected);
+  assert.deepEqual(at(ordinal, pods), expected);
 });
 
 test("uses a DaemonSet's next pod while the previous one is terminating", () => {
@@ -59,12 +59,12 @@ test("doesn't read all pods of the set", () => {
   const store = new Store('c');
   store.podsOf = () => assert.fail('reads all pods');
   const [sts, ds] = [statefulSet(), daemonSet()];
-  assert.equal(at(atOrdinal, [pod('web-0', sts)], sts, store)?.is, 'ready');
+  assert.equal(at(ordinal, [pod('web-0', sts)], sts, store)?.is, 'ready');
   assert.equal(at(node, [pod('web-x', ds)], ds, store)?.is, 'ready');
 });
 
 test('ignores a pod with the same name but another owner', () => {
-  const found = at(atOrdinal, [pod('web-0', statefulSet({ name: 'other' }))], statefulSet());
+  const found = at(ordinal, [pod('web-0', statefulSet({ name: 'other' }))], statefulSet());
   assert.deepEqual(found, { is: 'absent', why: "pod web-0 doesn't exist" });
 });
 
@@ -73,9 +73,9 @@ test('keeps the pod while its StatefulSet is re-created', () => {
   const orphan = (revision: string): Pod =>
     orphaned(pod('web-0', set, { uid: 'kept', labels: { 'controller-revision-hash': revision } }));
   for (const now of [set, undefined]) {
-    const found = at(atOrdinal, [orphan('web-5d8f')], now);
+    const found = at(ordinal, [orphan('web-5d8f')], now);
     assert.equal(found?.is === 'ready' && found.uid, 'kept');
   }
-  assert.equal(at(atOrdinal, [orphan('other-5d8f')])?.is, 'absent');
+  assert.equal(at(ordinal, [orphan('other-5d8f')])?.is, 'absent');
   assert.equal(at(node, [orphan('5d8f')])?.is, 'absent');
 });

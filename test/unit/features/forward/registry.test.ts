@@ -6,16 +6,16 @@ import { systemClock } from '../../../../src/base/timers.ts';
 import { Forwards, type ForwardChange } from '../../../../src/features/forward/registry.worker.ts';
 import type { ForwardIdentity } from '../../../../src/features/forward/types.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakePlace, until } from './support.ts';
+import { absent, Client, FakeMemberWatch, until } from './support.ts';
 
-function atOrdinal(ordinal: number): ForwardIdentity {
+function forwardTo(ordinal: number): ForwardIdentity {
   const member = { kind: 'ordinal', set: 'mongodb', ordinal } as const;
   return { context: 'kind', namespace: 'ns', member, remotePort: 27017 };
 }
 
 let kubelet: FakeKubelet;
 let forwards: Forwards;
-let members: FakePlace[];
+let members: FakeMemberWatch[];
 let address = '127.0.0.1';
 
 beforeEach(async () => {
@@ -26,7 +26,7 @@ beforeEach(async () => {
     clock: systemClock,
     address: () => address,
     watchMember() {
-      const member = new FakePlace();
+      const member = new FakeMemberWatch();
       members.push(member);
       return member;
     },
@@ -44,11 +44,11 @@ afterEach(async () => {
 const started = (identity: ForwardIdentity, port = 0): Promise<string> => forwards.start(identity, port);
 
 test('returns the existing forward for the same identity', async () => {
-  const [a, b] = await Promise.all([started(atOrdinal(0)), started(atOrdinal(0))]);
+  const [a, b] = await Promise.all([started(forwardTo(0)), started(forwardTo(0))]);
   assert.equal(a, b);
   const port = forwards.get(a)?.localPort ?? 0;
-  assert.equal(await started(atOrdinal(0), port), a);
-  assert.notEqual(await started(atOrdinal(1)), a);
+  assert.equal(await started(forwardTo(0), port), a);
+  assert.notEqual(await started(forwardTo(1)), a);
   assert.equal(forwards.list().length, 2);
   assert.equal(members.length, 2);
 });
@@ -56,7 +56,7 @@ test('returns the existing forward for the same identity', async () => {
 test('reports each change of a row, and its removal', async () => {
   const changes: ForwardChange[] = [];
   forwards.onDidChange((change) => changes.push(change));
-  const id = await started(atOrdinal(0));
+  const id = await started(forwardTo(0));
   const row = forwards.list()[0];
   assert.deepEqual(row, {
     kind: 'forward',
@@ -88,12 +88,12 @@ test('reports each change of a row, and its removal', async () => {
 });
 
 test('keeps the row of an ended forward until its port is used again', async () => {
-  const id = await started({ ...atOrdinal(0), clusterId: 'old' });
+  const id = await started({ ...forwardTo(0), clusterId: 'old' });
   const port = forwards.get(id)?.localPort ?? 0;
   members[0]?.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
   const [ended] = forwards.list();
   assert.deepEqual([ended?.state.is, ended?.localPort], ['closed', port]);
-  const next = await started({ ...atOrdinal(0), clusterId: 'new' }, port);
+  const next = await started({ ...forwardTo(0), clusterId: 'new' }, port);
   assert.deepEqual(
     forwards.list().map((row) => [row.id, row.state.is]),
     [[next, 'listening']],
@@ -104,32 +104,32 @@ test('uses the next free port if one is in use, and finds the forward by either 
   const other = createServer().listen(0, '127.0.0.1');
   await until(() => other.listening, 'taken');
   const { port } = other.address() as AddressInfo;
-  await assert.rejects(forwards.start(atOrdinal(0), port, true), { code: 'port-taken' });
+  await assert.rejects(forwards.start(forwardTo(0), port, true), { code: 'port-taken' });
   assert.equal(forwards.list().length, 0);
   assert.equal(members[0]?.disposed, true);
-  const id = await started(atOrdinal(0), port);
+  const id = await started(forwardTo(0), port);
   const [row] = forwards.list();
   assert.equal(row?.wantedPort, port);
   assert.notEqual(row.localPort, port);
-  assert.equal(await started(atOrdinal(0), port), id);
-  assert.equal(await started(atOrdinal(0), row.localPort), id);
-  assert.notEqual(await started({ ...atOrdinal(0), memberOf: 'set' }), id, 'of a set');
+  assert.equal(await started(forwardTo(0), port), id);
+  assert.equal(await started(forwardTo(0), row.localPort), id);
+  assert.notEqual(await started({ ...forwardTo(0), memberOf: 'set' }), id, 'of a set');
   other.close();
 });
 
 test('marks a port forward on an address other than loopback', async () => {
   address = '0.0.0.0';
-  const id = await started(atOrdinal(0));
+  const id = await started(forwardTo(0));
   assert.equal(forwards.list()[0]?.exposed, true);
   assert.equal(forwards.list()[0]?.address, '0.0.0.0');
   forwards.stop(id);
   address = '203.0.113.1';
-  await assert.rejects(forwards.start(atOrdinal(0), 0), (error: UserError) => error.code === 'invalid');
+  await assert.rejects(forwards.start(forwardTo(0), 0), (error: UserError) => error.code === 'invalid');
 });
 
 test('stops all forwards', async () => {
-  await started(atOrdinal(0));
-  await started(atOrdinal(1));
+  await started(forwardTo(0));
+  await started(forwardTo(1));
   forwards.stopAll();
   assert.deepEqual(forwards.list(), []);
 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakePlace, leaving, pod, ready, until } from './support.ts';
+import { absent, Client, FakeMemberWatch, leaving, pod, ready, until } from './support.ts';
 import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
 
@@ -20,7 +20,7 @@ interface Model {
 
 interface Real {
   readonly forward: Forward;
-  readonly member: FakePlace;
+  readonly member: FakeMemberWatch;
   readonly clock: FakeClock;
   readonly kubelet: FakeKubelet;
   readonly port: number;
@@ -119,7 +119,7 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
         stream.data(`<${stream.pod}>`);
         stream.onData((bytes) => stream.data(bytes));
       });
-      const member = new FakePlace(ready('uid0'));
+      const member = new FakeMemberWatch(ready('uid0'));
       const identity = {
         context: 'c',
         namespace: 'n',

@@ -2,8 +2,8 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { Occupant, MemberWatch, PresentPod } from '../../../../src/features/forward/types.ts';
 
-/** A fake place (the position of a pod in its set). The test sets the pod that occupies it. */
-export class FakePlace implements MemberWatch {
+/** A fake watch of a member. The test sets the pod that occupies the member. */
+export class FakeMemberWatch implements MemberWatch {
   readonly #changed = new Emitter<Occupant>();
   readonly onDidChange = this.#changed.event;
   occupant: Occupant;
@@ -41,7 +41,7 @@ export function absent(why = 'Terminating'): Occupant {
   return { is: 'absent', why };
 }
 
-/** Returns `next` as the occupant of a place. The previous pod, `uid`, is still terminating and keeps its connections. */
+/** Returns `next` as the occupant of a member. The previous pod, `uid`, is still terminating and keeps its connections. */
 export function leaving(uid: string, next: Occupant = absent()): Occupant {
   return { ...next, leaving: [uid] };
 }

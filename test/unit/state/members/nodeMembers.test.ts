@@ -29,7 +29,7 @@ const unplaced = (target: string, set: DaemonSet, message: string): Pod => ({
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
 });
 
-describe('coverage', () => {
+describe('the members of a DaemonSet', () => {
   test('sorts nodes by state', () => {
     const set = daemonSet();
     const nodes = [

@@ -42,7 +42,7 @@ test('parses the ordinal after the name of the set', () => {
   assert.equal(claimName('data', 'web', 2), 'data-web-2');
 });
 
-describe('slots', () => {
+describe('the members of a StatefulSet', () => {
   test('returns every ordinal, and explains that new pods wait for the lowest unready one', () => {
     const set = statefulSet({ spec: { replicas: 4, ordinals: { start: 5 } } });
     const found = read(set, [pod('web-6', set, { ready: false }), pod('web-5', set)]);

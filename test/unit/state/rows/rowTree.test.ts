@@ -278,6 +278,6 @@ test("a ready pod that has only resolved warnings isn't expandable", () => {
   const over = warning('w0', 'FailedScheduling', '0/1 nodes are available', 600);
   const objects = { statefulsets: [web], pods: [pod('web-0', web, { uid: 'w0' })] };
   const from = rowSources({ ...objects, statefulsetWarnings: [over] });
-  const [atOrdinal] = walk('sets', from).filter((row) => row.kind === 'ordinal');
-  assert.equal(atOrdinal?.expandable, false);
+  const [ordinalRow] = walk('sets', from).filter((row) => row.kind === 'ordinal');
+  assert.equal(ordinalRow?.expandable, false);
 });

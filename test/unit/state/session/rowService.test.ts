@@ -288,7 +288,7 @@ describe('with 5,000 nodes and 50 DaemonSets', () => {
     screen.computed();
   });
 
-  test('the places of a set are computed once for all of its rows', () => {
+  test('the members of a set are computed once for all of its rows', () => {
     const keys = [`set/ctx/${uid(3)}`, `nodeMember/ctx/${uid(3)}/n1`];
     for (const key of keys) screen.rows('sets', key);
     screen.put('pods', pod('agent-3-x', sets[3] as SetObject, { uid: onN1.meta.uid, node: 'n1' }));

@@ -16,7 +16,7 @@ import { WebSocketServer } from 'ws';
 import { systemClock } from '../../../../../src/base/timers.ts';
 import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
 import { FakeKubelet } from '../fakeKubelet.ts';
-import { Client, FakePlace, ready, until } from '../support.ts';
+import { Client, FakeMemberWatch, ready, until } from '../support.ts';
 
 let kubelet: FakeKubelet;
 let proxy: NameProxy;
@@ -28,7 +28,7 @@ beforeEach(async () => {
     localPort: 0,
     password: 'secret',
     resolve: (host, port) =>
-      Promise.resolve({ namespace: 'shop', member: new FakePlace(ready(host)), remotePort: port }),
+      Promise.resolve({ namespace: 'shop', member: new FakeMemberWatch(ready(host)), remotePort: port }),
     connector: kubelet,
     clock: systemClock,
   });

@@ -9,11 +9,11 @@ import { systemClock } from '../../../../../src/base/timers.ts';
 import type { ForwardLimits } from '../../../../../src/features/forward/connections.worker.ts';
 import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
 import { FakeKubelet } from '../fakeKubelet.ts';
-import { absent, Client, FakePlace, ready, until } from '../support.ts';
+import { absent, Client, FakeMemberWatch, ready, until } from '../support.ts';
 
 let kubelet: FakeKubelet;
 let proxy: NameProxy | undefined;
-let members: FakePlace[];
+let members: FakeMemberWatch[];
 let lookups: string[];
 
 beforeEach(async () => {
@@ -44,7 +44,7 @@ afterEach(async () => {
 async function start(
   password?: string,
   limits?: Partial<ForwardLimits> & { readonly handshake?: number },
-  member: () => FakePlace = () => new FakePlace(),
+  member: () => FakeMemberWatch = () => new FakeMemberWatch(),
 ): Promise<NameProxy> {
   proxy = new NameProxy({
     localPort: 0,
@@ -93,7 +93,7 @@ test('connects SOCKS5 clients to a pod by name, with and without a password', as
     await until(() => Buffer.concat(received).toString() === '<27017>ping', 'an echo');
     assert.equal(proxy?.connections, 1);
     socket.resetAndDestroy();
-    await until(() => members.at(-1)?.disposed === true, 'the place is released');
+    await until(() => members.at(-1)?.disposed === true, 'the member is released');
     proxy?.dispose();
   }
 });
@@ -211,7 +211,7 @@ test("idle clients don't lock others out", async () => {
 });
 
 test("waits for the pod, and returns an error if it doesn't become ready", async () => {
-  await start(undefined, { wait: 300 }, () => new FakePlace(absent("pod mongodb-0 isn't ready")));
+  await start(undefined, { wait: 300 }, () => new FakeMemberWatch(absent("pod mongodb-0 isn't ready")));
   const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
   const waiting = exchange(request, 16);
   await until(() => members.length === 1, 'a waiting client');

@@ -52,6 +52,15 @@ test('counts a DaemonSet with pods on failed nodes as not ready, without reading
   );
 });
 
+test('names the first of several removed nodes, whichever pod arrived first', () => {
+  const pods = [pod('a', set, { node: 'node-10' }), pod('b', set, { node: 'node-3' })];
+  for (const order of [pods, pods.toReversed()])
+    assert.equal(
+      setRow(set, rowSources({ daemonsets: [set], nodes: [], pods: order })).unready?.member,
+      'node-3',
+    );
+});
+
 const nodes = [node('n1'), node('n2', { ready: false })];
 
 test('reports a Ready pod on a failed node as a problem, regardless of kind and taints', () => {

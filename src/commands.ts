@@ -196,7 +196,7 @@ export const commands = {
     load: async () => (await import('./operations/rollout/restart.ui.ts')).restartSet,
     rows: isSetRow,
     changes: true,
-    needs: patchSet,
+    needs: { ...patchSet, onDelete: ['delete pods'] },
     action: { title: ({ name }) => l10n.t('Restart {0}…', name) },
     lens: { title: () => l10n.t('Restart'), when: ({ row }) => canRollOut(row) },
   },

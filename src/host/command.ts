@@ -30,8 +30,8 @@ export interface Command<Deps = never> {
   readonly changes?: true;
   /** Hides the command in protected contexts. */
   readonly unprotectedOnly?: true;
-  /** Hides the command from users who lack one of these permissions. They can differ by the kind of row. */
-  readonly needs?: Needs | Partial<Record<Row['kind'], Needs>>;
+  /** Hides the command from users who lack one of these permissions. They can depend on the kind of row and on the update strategy. */
+  readonly needs?: Needs | Partial<Record<Row['kind'] | 'onDelete', Needs>>;
   /** Offers the command for sets in manifests: in the lightbulb, and behind the CodeLens *More…*. */
   readonly action?: { title(set: ManifestSet): string; when?(set: ManifestSet): boolean };
   /** Offers the command as a CodeLens above a set. `first` puts it before the others. */
@@ -49,6 +49,7 @@ export type Access = Pick<ConnectionState, 'readOnly' | 'isProtected' | 'denied'
 interface Subject {
   readonly kind: Row['kind'];
   readonly namespace: string | undefined;
+  readonly updatesOnDelete?: boolean | undefined;
 }
 
 /** Returns the commands in the order of the table. */
@@ -69,7 +70,8 @@ export function isAllowed(command: Command, access: Access = {}, subject?: Subje
   const { needs } = command;
   if (!needs || subject?.namespace === undefined) return true;
   const denied = access.denied?.[subject.namespace] ?? [];
-  const needed = 'length' in needs ? needs : needs[subject.kind];
+  const needed =
+    'length' in needs ? needs : needs[subject.updatesOnDelete && needs.onDelete ? 'onDelete' : subject.kind];
   return !needed?.some((need) => denied.includes(need));
 }
 

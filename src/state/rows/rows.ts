@@ -150,6 +150,7 @@ export interface StatefulSetRow extends WorkloadRow {
   readonly replicas: number;
   readonly updated: number;
   readonly rolling: boolean;
+  readonly updatesOnDelete?: true;
   /** The first pod that stops a rolling update, and the reason. `starting` is true if the pod may still become ready. */
   readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
   /** Whether the partition excludes some pods from the update. */
@@ -171,6 +172,7 @@ export interface DaemonSetRow extends WorkloadRow {
   readonly excluded: number;
   readonly updated: number;
   readonly rolling: boolean;
+  readonly updatesOnDelete?: true;
   readonly deleting: boolean;
   readonly unready?: UnreadyMember;
   readonly ports: readonly PortFacts[];

@@ -183,6 +183,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
     replicas: set.replicas,
     updated: set.status.updated,
     rolling: isRolling(set),
+    ...(set.updateStrategy === 'OnDelete' ? { updatesOnDelete: true } : {}),
     held: set.partition > 0 && set.updateStrategy === 'RollingUpdate',
     ...(set.claimTemplates.length > 0 ? { hasClaims: true } : {}),
     ...(blocked
@@ -216,6 +217,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
     excluded: found?.counts.excluded ?? 0,
     updated,
     rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
+    ...(set.updateStrategy === 'OnDelete' ? { updatesOnDelete: true } : {}),
     deleting: set.meta.deleting !== undefined,
     ...unready(found?.members ?? [], ({ node }) => node, false),
     ...terminatingClaim(found?.members ?? [], sources.view),

@@ -81,9 +81,11 @@ export function offered(
   { row, live }: SetState,
 ): readonly SetCommand[] {
   const hasClaims = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
+  const strategy = stringAt(object.node, 'spec', 'updateStrategy', 'type');
   const subject = {
     kind: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
     namespace: target.namespace ?? live?.namespace,
+    updatesOnDelete: row ? row.updatesOnDelete : strategy === 'OnDelete',
   } as const;
   return commands.flatMap(([name, command]) => {
     const manifest = name === 'portForward' ? firstMember(object, target) : target;

@@ -65,3 +65,14 @@ test('Delete, Grow Volumes, Cordon and Uncordon are hidden without permission', 
   }
   assert.equal(offers('delete', withClaims, { denied: { shop: ['delete daemonsets.apps'] } }), true);
 });
+
+test('Restart needs permission to delete pods if the update strategy is OnDelete, and otherwise to patch the set', () => {
+  for (const kind of ['statefulset', 'daemonset'] as const) {
+    const offered = (type: string): readonly boolean[] =>
+      [`patch ${kind}s.apps`, 'delete pods'].map((permission) =>
+        offers('restartSet', setRow(kind, { updateStrategy: { type } }), { denied: { shop: [permission] } }),
+      );
+    assert.deepEqual(offered('RollingUpdate'), [false, true], kind);
+    assert.deepEqual(offered('OnDelete'), [true, false], kind);
+  }
+});

@@ -119,6 +119,18 @@ describe('setCommandsAt', () => {
     );
   });
 
+  it('offers to restart an OnDelete set only to users who may delete pods', () => {
+    const text = manifest.replace('ordinals:', 'updateStrategy: { type: OnDelete }\n  ordinals:');
+    const offers = (permission: string, row?: object): boolean =>
+      setCommandsAt(commands, parse(text), text.indexOf('kind: StatefulSet'), {
+        live: { context: 'test', server: 's', namespace: 'default', denied: { db: [permission] } },
+        rowOf: () => row as never,
+      }).some(({ command }) => command === 'kubesets.restartSet');
+    assert.equal(offers('patch statefulsets.apps'), true);
+    assert.equal(offers('delete pods'), false);
+    assert.equal(offers('delete pods', { kind: 'statefulset' }), true, 'the strategy in the cluster counts');
+  });
+
   it('offers to forward the port at the cursor', () => {
     const port = ['portForward StatefulSet db mongodb 2 27017', 'portForward StatefulSet db mongodb 2 -'];
     assert.deepEqual(commandsAt(manifest, 'containerPort: 27017', 2), port);

@@ -1,5 +1,6 @@
 import tseslint from 'typescript-eslint';
 import { boundaries } from './scripts/lib/boundaries.mjs';
+import { network } from './scripts/lib/network.mjs';
 
 // VS Code turns parts of the text that these functions show into icons, or into links that run commands. Only these files may call
 // them, because they remove icons and links from foreign text first.
@@ -65,7 +66,7 @@ export default tseslint.config(
   },
   {
     files: ['src/**/*.ts'],
-    plugins: { local: { rules: { boundaries } } },
-    rules: { 'local/boundaries': 'error' },
+    plugins: { local: { rules: { boundaries, network } } },
+    rules: { 'local/boundaries': 'error', 'local/network': 'error' },
   },
 );

@@ -39,23 +39,6 @@ const imports: readonly Import[] = globSync('src/**/*.ts', { cwd: root })
       .filter(({ names }) => !/^\{(?:\s*type \w+,?)+\s*\}$/.test(names)),
   );
 
-test('only the dialer opens connections, and only port forwards listen on ports', () => {
-  const network = /^(?:node:(?:net|tls|https?|http2|dgram|dns)|undici|ws|socks)$/;
-  const opening =
-    /\b(?:\w*[cC]onnect|\w*[rR]equest|createServer|createConnection|SocksClient|fetch|Dispatcher)\b/;
-  const files = imports.filter(({ names, from }) => network.test(from) && opening.test(names));
-  assert.deepEqual([...new Set(files.map(({ file }) => file))].sort(), [
-    'src/kube/http/dialer.ts',
-    'src/features/forward/listener.worker.ts',
-  ]);
-  for (const file of globSync('src/**/*.ts', { cwd: root }))
-    assert.doesNotMatch(
-      readFileSync(join(root, file), 'utf8'),
-      /(?<![.\w])fetch\(|createTelemetryLogger|XMLHttpRequest|sendBeacon/,
-      file,
-    );
-});
-
 test('the worker writes only logs', () => {
   const used = imports.filter(
     ({ file, from }) =>

@@ -255,10 +255,3 @@ writeFileSync(
 write('src/manifests/schema/tables.json', tablesOf(types));
 write('src/manifests/schema/gates.json', gatesOf(types, own));
 write('src/manifests/language/fieldDocs.json', docsOf(types, own));
-
-const workflow = new URL('../.github/workflows/ci.yml', import.meta.url);
-const newest = releases.at(-1)?.split('.', 2).join('.');
-writeFileSync(
-  workflow,
-  readFileSync(workflow, 'utf8').replace(/(KUBERNETES_VERSION: )'[^']+'/, `$1'${newest}'`),
-);

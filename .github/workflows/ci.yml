@@ -15,10 +15,21 @@ concurrency:
 
 env:
   CI: 'true'
-  # The newest release in src/manifests/schema/releases.json.
-  KUBERNETES_VERSION: '1.37'
 
 jobs:
+  audit:
+    name: Audit shipped libraries
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+      - run: npm audit --omit=dev
+
   test:
     name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
@@ -52,7 +63,7 @@ jobs:
         with:
           go-version-file: dev/cluster/metrics-server/go.mod
           cache-dependency-path: dev/cluster/**/go.sum
-      # Installs the databases for tests.
+      # Installs Kubernetes and the databases for tests.
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
         if: runner.os != 'Windows'
         with:
@@ -66,7 +77,7 @@ jobs:
       # Runs as root to create the real node's namespaces and mounts, and to install packages.
       - name: npm test
         if: runner.os == 'Linux'
-        run: sudo --preserve-env=CI,KUBERNETES_VERSION,GOCACHE,GOMODCACHE env "PATH=$PATH" npm test
+        run: sudo --preserve-env=CI,GOCACHE,GOMODCACHE env "PATH=$PATH" npm test
       - name: npm test
         if: runner.os != 'Linux'
         run: npm test -- ${{ matrix.layers }}

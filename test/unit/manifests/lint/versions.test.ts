@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
 import { LintCache } from '../../../../src/manifests/lint/cache.ts';
 import { fieldsOf } from '../../../../src/manifests/schema/fields.ts';
-import { newestVersion, parseVersion, versionText } from '../../../../src/manifests/schema/versions.ts';
+import { newestVersion, parseVersion } from '../../../../src/manifests/schema/versions.ts';
 import { setExample } from '../../../support/examples.ts';
 import { find, fixed } from './support.ts';
 
@@ -32,14 +31,6 @@ test('reads types and versions from the field tables', () => {
   assert.equal(field('EnvVarSource', 'fileKeyRef'), 'one FileKeySelector 34-');
   assert.equal(field('PodSpec', 'workloadRef'), 'one WorkloadReference 35-35');
   assert.equal(fieldsOf('string'), undefined);
-});
-
-test('CI runs against the newest version of Kubernetes', () => {
-  const workflow = readFileSync(new URL('../../../../.github/workflows/ci.yml', import.meta.url), 'utf8');
-  assert.match(
-    workflow,
-    new RegExp(`KUBERNETES_VERSION: '${versionText(newestVersion).replace('.', '\\.')}'`),
-  );
 });
 
 test('parses versions, and returns the nearest known one', () => {

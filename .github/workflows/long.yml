@@ -1,0 +1,56 @@
+# Runs the tests that need time or luck. See docs/contributing.md.
+name: Long tests
+
+on:
+  schedule:
+    - cron: '17 3 * * *'
+  workflow_dispatch:
+    inputs:
+      seed:
+        description: The seed of a run to repeat. Leave it empty for a random one.
+        required: false
+
+permissions:
+  contents: read
+
+env:
+  CI: 'true'
+  KUBESETS_SEED: ${{ inputs.seed }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+          cache: npm
+          cache-dependency-path: |
+            package-lock.json
+            dev/vscode/package-lock.json
+      - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
+        with:
+          go-version-file: dev/cluster/metrics-server/go.mod
+          cache-dependency-path: dev/cluster/**/go.sum
+      # Installs the databases for tests.
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
+        with:
+          init-shell: none
+      # Caches the binaries, because linking them takes long even if Go has cached all packages.
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        with:
+          path: .cache/cluster
+          key: cluster-long-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('dev/cluster/**/go.sum', 'dev/cluster/**/go.mod', 'dev/cluster/**/*.go', 'src/manifests/schema/releases.json') }}
+      # Runs as root to create the real node's namespaces and mounts, and to install packages.
+      - name: npm run test:long
+        run: sudo --preserve-env=CI,KUBESETS_SEED,GOCACHE,GOMODCACHE env "PATH=$PATH" npm run test:long
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure()
+        with:
+          name: artifacts
+          path: test/artifacts
+          if-no-files-found: ignore

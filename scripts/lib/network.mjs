@@ -11,7 +11,13 @@ const harmless = ['isIP', 'isIPv4', 'isIPv6', 'BlockList'];
 
 /** What else each file in src may import from these modules. `*` stands for the whole module. */
 const exceptions = {
-  'kube/http/dialer.ts': { 'node:net': '*', 'node:tls': '*', 'node:http': '*', 'node:https': '*', socks: '*' },
+  'kube/http/dialer.ts': {
+    'node:net': '*',
+    'node:tls': '*',
+    'node:http': '*',
+    'node:https': '*',
+    socks: '*',
+  },
   // These two get their sockets from the dialer.
   'kube/http/agents.ts': { undici: 'Agent' },
   'kube/http/webSocket.ts': { ws: 'WebSocket' },

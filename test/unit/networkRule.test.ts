@@ -55,7 +55,10 @@ describe('only the dialer opens connections, and only port forwards listen on po
 
   test('limits an exception to its file and name', async () => {
     const listener = 'features/forward/listener.worker.ts';
-    const [listen, connect] = ["import { createServer } from 'node:net';", "import { connect } from 'node:net';"];
+    const [listen, connect] = [
+      "import { createServer } from 'node:net';",
+      "import { connect } from 'node:net';",
+    ];
     assert.deepEqual(await findings(listener, listen), []);
     assert.deepEqual(await findings(listener, connect), ['local/network']);
     assert.deepEqual(await findings('worker.ts', listen), ['local/network']);

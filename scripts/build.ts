@@ -23,7 +23,7 @@ for (const report of reports) print(report);
 const main = reports.find((report) => report.name === 'extension');
 if (values.production && main && main.atStart > mainBudget) {
   console.error(
-    `dist/extension.cjs loads ${kilobytes(main.atStart)} at startup. The limit is ${kilobytes(mainBudget)}.`,
+    `dist/extension.js loads ${kilobytes(main.atStart)} at startup. The limit is ${kilobytes(mainBudget)}.`,
   );
   process.exitCode = 1;
 }

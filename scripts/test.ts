@@ -137,7 +137,7 @@ const tsc = (project: string): readonly string[] => [
 /** Returns whether a build exists. A build that exceeds the size budget still counts. */
 async function built(stage: Stage): Promise<boolean> {
   const { output } = await build();
-  if (existsSync(join(root, 'dist/extension.cjs'))) return true;
+  if (existsSync(join(root, 'dist/extension.js'))) return true;
   output.moveTo(stage.output);
   stage.output.write('The build failed.\n');
   return false;

@@ -17,7 +17,7 @@ import { Settings } from './host/settings.ts';
 import { requireTrust } from './host/trust.ts';
 import { WorkerClient } from './host/workerClient.ts';
 import { Replacements } from './operations/volumes/replacements.ui.ts';
-import { type WorkerThread, startThread } from './rpc/thread.ts';
+import type { WorkerThread } from './rpc/thread.ts';
 
 /** For tests and benchmarks. */
 export interface Internals {
@@ -84,9 +84,9 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
       podLogs: new PodLogs(worker, context.globalStorageUri),
       openMap: mapOpener({ worker, views, log, extensionUri }),
       differences: register(new DiffDocuments()),
-      manifests: () => editor.features().manifests(),
+      manifests: () => editor.manifests(),
       showServerFindings: (...findings: Parameters<ServerDiagnostics['show']>) =>
-        editor.features().server.show(...findings),
+        editor.server.show(...findings),
     };
   };
   let loading = replacements.unfinished.length > 0 ? load() : undefined;
@@ -95,15 +95,16 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   const activation = performance.now() - started;
   log.debug(`Activated in ${activation.toFixed(1)} ms`);
   if (context.extensionMode !== vscode.ExtensionMode.Test) return undefined;
-  return { worker, activation, lintLoaded: () => editor.features().lintLoaded };
+  return { worker, activation, lintLoaded: () => editor.lintLoaded };
 }
 
 /**
  * Starts a worker thread. Only the worker reads kubeconfigs and accesses clusters, so the workspace trust is checked here.
  * @throws UserError in Restricted Mode
  */
-function spawn(log: vscode.LogOutputChannel): WorkerThread {
+async function spawn(log: vscode.LogOutputChannel): Promise<WorkerThread> {
   requireTrust();
+  const { startThread } = await import('./rpc/thread.ts');
   const options = { workerData: { texts: vscode.l10n.bundle } };
-  return startThread(new URL('./worker.cjs', import.meta.url), (message) => log.error(message), options);
+  return startThread(new URL('./worker.js', import.meta.url), (message) => log.error(message), options);
 }

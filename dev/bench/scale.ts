@@ -16,7 +16,7 @@ import { median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
 const ROUNDS = 5;
-const WORKER = pathToFileURL(join(root, 'dist/worker.cjs'));
+const WORKER = pathToFileURL(join(root, 'dist/worker.js'));
 
 /** The times until the first sets, the first pods, all sets and all pods have loaded, in seconds. */
 type Times = Readonly<Record<'sets' | 'pods' | 'allSets' | 'all', number>>;

@@ -1,7 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { build, context, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
-import { mergeStart, startFiles } from './mergeStart.ts';
+import { build, context, type BuildOptions, type Metafile } from 'esbuild';
 import { writeNotices } from './notices.ts';
 import { root } from './paths.ts';
 
@@ -15,67 +14,11 @@ export interface BundleReport {
   readonly largest: readonly (readonly [string, number])[];
 }
 
-/**
- * Drops unused models of the Kubernetes client. Otherwise, esbuild would keep all 758 of them, because they assign static fields when they
- * load.
- */
-const shakeClient: Plugin = {
-  name: 'shake-client',
-  setup(builder) {
-    builder.onResolve({ filter: /^@kubernetes\/client-node|^\.{1,2}\// }, async (args) => {
-      const inside = /[\\/]@kubernetes[\\/]client-node[\\/]/.test(args.importer);
-      if (args.pluginData === shakeClient || (args.path.startsWith('.') && !inside)) return undefined;
-      const { path, kind, importer, resolveDir } = args;
-      const found = await builder.resolve(path, { kind, importer, resolveDir, pluginData: shakeClient });
-      return found.errors.length > 0 ? found : { path: found.path, sideEffects: false };
-    });
-  },
-};
-
-/** Loads only the part of undici that the worker uses. The whole package takes longer to load than all other code together. */
-const shakeUndici: Plugin = {
-  name: 'shake-undici',
-  setup(builder) {
-    builder.onLoad({ filter: /[\\/]node_modules[\\/]undici[\\/]index\.js$/ }, () => ({
-      contents: `require('./lib/dispatcher/dispatcher').prototype.request = require('./lib/api/api-request');
-exports.Agent = require('./lib/dispatcher/agent');`,
-    }));
-  },
-};
-
-/**
- * Large parts of the extension that are bundled separately and loaded on first use. Unlike with `import()`, their callers don't have to wait.
- * They get their own copy of everything that they import.
- */
-const deferred = {
-  parser: { entry: 'src/manifests/yaml/parse.ts', functions: ['parse', 'manifestOf'] },
-  connection: { entry: 'src/rpc/connection.ts', functions: ['connectTo'] },
-};
-
-const defer: Plugin = {
-  name: 'defer',
-  setup(builder) {
-    builder.onResolve({ filter: /^\.\/\w+\.cjs$/ }, () => ({ external: true }));
-    builder.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const [name, part] = Object.entries(deferred).find(([, { entry }]) => join(root, entry) === path) ?? [];
-      const stubs = part?.functions.map(
-        (one) => `export const ${one} = (...args) => (part ??= require('./${name}.cjs')).${one}(...args);`,
-      );
-      return stubs && { contents: ['let part;', ...stubs].join('\n') };
-    });
-  },
-};
-
 // Bundled CommonJS code loads Node's modules with `require`, which doesn't exist in ES modules.
 const banner = `import { createRequire as __createRequire } from 'node:module';
 const require = __createRequire(import.meta.url);`;
 
-function options(
-  name: string,
-  entry: string,
-  production: boolean,
-  plugins: readonly Plugin[] = [],
-): BuildOptions {
+function options(name: string, entry: string, production: boolean): BuildOptions {
   return {
     absWorkingDir: root,
     entryPoints: { [name]: entry },
@@ -90,18 +33,12 @@ function options(
     banner: { js: banner },
     // Omits undici's second, experimental HTTP parser, like Node's own build.
     define: { esbuildDetection: '"bundled"' },
-    plugins: [shakeClient, shakeUndici, ...plugins],
     minify: production,
     sourcemap: production ? false : 'linked',
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
   };
-}
-
-function deferredOptions(name: keyof typeof deferred, production: boolean): BuildOptions {
-  const common = options(name, deferred[name].entry, production);
-  return { ...common, format: 'cjs', splitting: false, banner: {}, outExtension: { '.js': '.cjs' } };
 }
 
 /** Options for the map's page, which runs in a webview. */
@@ -130,8 +67,18 @@ function origin(input: string): string {
   return inPackage?.[1] ?? input.split('/').slice(0, 2).join('/');
 }
 
+/** Returns the output files that are read when `dist/<name>.js` is loaded: the file itself and its static imports. */
+function startFiles(name: string, meta: Metafile): ReadonlySet<string> {
+  const start = new Set([`dist/${name}.js`]);
+  for (const file of start) {
+    for (const { path, kind, external } of meta.outputs[file]?.imports ?? [])
+      if (kind === 'import-statement' && !external) start.add(path);
+  }
+  return start;
+}
+
 function report(name: string, meta: Metafile): BundleReport {
-  const files = Object.entries(meta.outputs).filter(([file]) => /\.c?js$/.test(file));
+  const files = Object.entries(meta.outputs).filter(([file]) => file.endsWith('.js'));
   const start = startFiles(name, meta);
   const weights = new Map<string, number>();
   for (const [, output] of files) {
@@ -150,7 +97,7 @@ function report(name: string, meta: Metafile): BundleReport {
 }
 
 /**
- * Bundles the extension, its deferred parts, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
+ * Bundles the extension, the worker, the map's page and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
  * command-line linter isn't packaged. `production` minifies the code, omits source maps, and adds third-party licenses. `watch` rebuilds
  * after each change.
  */
@@ -162,10 +109,8 @@ export async function bundles(mode: {
   await rm(dist, { recursive: true, force: true });
   await mkdir(dist, { recursive: true });
   const all = {
-    extension: options('extension', 'src/extension.ts', mode.production, [defer, mergeStart('extension')]),
-    parser: deferredOptions('parser', mode.production),
-    connection: deferredOptions('connection', mode.production),
-    worker: options('worker', 'src/worker.ts', mode.production, [mergeStart('worker')]),
+    extension: options('extension', 'src/extension.ts', mode.production),
+    worker: options('worker', 'src/worker.ts', mode.production),
     cli: options('cli', 'src/cli.ts', mode.production),
     map: pageOptions(mode.production),
   };

@@ -34,33 +34,15 @@ export interface EditorDeps {
   readonly settings: Settings;
 }
 
-interface Features extends Disposable {
+export interface Editor extends Disposable {
   readonly server: Pick<ServerDiagnostics, 'show'>;
   /** Returns the workspace manifests that have been read so far. The first call starts reading them. */
   manifests(): Iterable<ManifestFile>;
   readonly lintLoaded: boolean;
 }
 
-export interface Editor extends Disposable {
-  /** Returns the features for manifests, and registers them if necessary. */
-  features(): Features;
-}
-
-/** Registers the features for manifests when the first YAML file is opened, so that they don't delay the views. */
-export function registerEditor(deps: EditorDeps): Editor {
-  const store = new DisposableStore();
-  let registered: Features | undefined;
-  const features = (): Features => (registered ??= store.add(registerFeatures(deps)));
-  const onOpen = ({ languageId }: vscode.TextDocument): void => {
-    if (languageId === 'yaml') features();
-  };
-  store.add(vscode.workspace.onDidOpenTextDocument(onOpen));
-  vscode.workspace.textDocuments.forEach(onOpen);
-  return { features, dispose: () => store.dispose() };
-}
-
-/** Nothing is read or parsed until a manifest is opened. */
-function registerFeatures({ commands, extensionUri, worker, log, cluster, settings }: EditorDeps): Features {
+/** Registers the features for manifests. Nothing is read or parsed until a manifest is opened. */
+export function registerEditor({ commands, extensionUri, worker, log, cluster, settings }: EditorDeps): Editor {
   const store = new DisposableStore();
   const documents = new Documents();
   const info = (message: string): void => log.info(message);

@@ -9,7 +9,7 @@ const manifests: readonly string[] = [
   'apiVersion: v1\nkind: Service\nmetadata:\n  name: db\nspec:\n  clusterIP: None\n  selector: &s\n    app: db\n  ports:\n  - port: 1\n',
   'apiVersion: v1\r\nkind: Secret\r\nmetadata: {name: "p"}\r\nstringData:\r\n  a: |\r\n    b\r\n',
   "apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: c}\n  data: {x: '1'}\n- &a {apiVersion: v1, kind: Pod}\n- *a\n",
-  '# kubesets-ignore: service-missing\napiVersion: apps/v1\nkind: DaemonSet\nspec:\n  template:\n    spec:\n      volumes:\n        - {name: v, hostPath: {path: /}}\n      tolerations:\n        - operator: Exists\n',
+  '# kubesets-ignore: reference-missing\napiVersion: apps/v1\nkind: DaemonSet\nspec:\n  template:\n    spec:\n      volumes:\n        - {name: v, hostPath: {path: /}}\n      tolerations:\n        - operator: Exists\n',
 ];
 
 const pieces: readonly string[] = [

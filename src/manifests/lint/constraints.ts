@@ -35,10 +35,9 @@ export function checkOf<C extends Constraint>(key: string, check: Checker<C>) {
   const own = constraints.filter((constraint): constraint is C => key in constraint);
   return function* (context: RuleContext): Generator<Problem> {
     for (const constraint of own) {
-      const { type, when, whole, formerly, since, until, path } = constraint;
+      const { type, when, whole, since, until, path } = constraint;
       if (whole && context.partial) continue;
       const more = {
-        ...(formerly === undefined ? {} : { formerly }),
         ...(since === undefined ? {} : { since }),
         ...(until === undefined ? {} : { until }),
       };

@@ -38,9 +38,7 @@ export function lint(
     document: ManifestDocument,
     problem: Problem,
   ): void => {
-    const { severities = {} } = options;
-    const setting =
-      severities[problem.formerly ?? ''] ?? severities[rule.code] ?? problem.severity ?? rule.severity;
+    const setting = options.severities?.[rule.code] ?? problem.severity ?? rule.severity;
     if (setting === 'off') return;
     const { code, basis } = rule;
     found.push({ ...problem, code, basis, severity: setting, document: document.index });
@@ -64,10 +62,10 @@ export function lint(
   }
   const ignored = ignores(manifest);
   return found
-    .filter(({ document, code, formerly, range }) => {
-      const own = manifest.documents[document] as ManifestDocument;
-      return ![code, formerly].some((one) => one !== undefined && ignored(own, one, range.start));
-    })
+    .filter(
+      ({ document, code, range }) =>
+        !ignored(manifest.documents[document] as ManifestDocument, code, range.start),
+    )
     .sort((a, b) => a.range.start - b.range.start || rank(a) - rank(b) || (a.code < b.code ? -1 : 1));
 }
 

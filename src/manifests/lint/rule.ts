@@ -43,8 +43,6 @@ export interface Problem extends Versioned {
   readonly severity?: Severity;
   readonly related?: readonly Related[];
   readonly tags?: readonly ('unnecessary' | 'deprecated')[];
-  /** The rule's previous code, which settings and ignore comments may still use. */
-  readonly formerly?: string;
   readonly fixes?: () => readonly Fix[];
 }
 

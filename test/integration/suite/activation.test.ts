@@ -55,7 +55,9 @@ describe('activation', () => {
     const inputs = Object.keys(meta.extension.inputs);
     assert.ok(inputs.includes('src/extension.ts'));
     const client = inputs.filter((input) =>
-      /src\/(kube|state\/(session|store))\/|\.worker\.ts$|node_modules\/(undici|ws|socks|@kubernetes)\//.test(input),
+      /src\/(kube|state\/(session|store))\/|\.worker\.ts$|node_modules\/(undici|ws|socks|@kubernetes)\//.test(
+        input,
+      ),
     );
     assert.deepEqual(client, []);
   });

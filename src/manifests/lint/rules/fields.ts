@@ -40,7 +40,6 @@ export const fieldIgnored: Rule = {
         tags: ['unnecessary'],
         // This field is the volume's source. Without it, the volume would be empty.
         ...(owner.type === 'Volume' ? { severity: 'error' } : {}),
-        ...(gap.gate === 'MaxUnavailableStatefulSet' ? { formerly: 'max-unavailable-ignored' } : {}),
       });
     }
   },

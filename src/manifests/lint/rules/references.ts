@@ -85,13 +85,6 @@ function* keyFixes(
   };
 }
 
-/** The former rule codes that this rule replaces, by kind. */
-const formerly: Readonly<Record<string, string>> = {
-  Service: 'service-missing',
-  ServiceAccount: 'service-account-missing',
-  StorageClass: 'storage-class-unknown',
-};
-
 export const referenceMissing: Rule = {
   code: 'reference-missing',
   severity: 'info',
@@ -108,8 +101,7 @@ export const referenceMissing: Rule = {
       const live = namesInCluster(context, named);
       if (live?.items.includes(name)) continue;
       reported.add(id);
-      const problem = missing(context, named, live);
-      yield formerly[kind] === undefined ? problem : { ...problem, formerly: formerly[kind] };
+      yield missing(context, named, live);
     }
   },
 };

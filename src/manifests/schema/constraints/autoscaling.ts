@@ -5,7 +5,7 @@ import { labelFault, pathSegmentFault } from '../formats/names.ts';
 import { negativeFault, notPositiveFault } from '../formats/quantity.ts';
 import { given, integerIn, lengthIn, textIn } from '../given.ts';
 import type { Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of autoscalers: pkg/apis/autoscaling/validation/validation.go in k8s.io/kubernetes.
 
@@ -30,19 +30,17 @@ const needsGroup = ({ node, field }: Typed): boolean =>
   field === 'scaleTargetRef' && textIn(node, 'kind') !== 'ReplicationController';
 
 export const autoscalingConstraints: readonly Constraint[] = [
-  ...replacing('autoscaler-bounds', [
-    {
-      type: 'HorizontalPodAutoscalerSpec',
-      fields: ['maxReplicas'],
-      format: (text, { node }) => {
-        const least = integerIn(node, 'minReplicas', 1) ?? 1;
-        return Number(text) < 1 || Number(text) >= least
-          ? undefined
-          : l10n.t('it must be at least {0} ({1})', 'minReplicas', least);
-      },
-      nearest: (_, { node }) => integerIn(node, 'minReplicas', 1),
+  {
+    type: 'HorizontalPodAutoscalerSpec',
+    fields: ['maxReplicas'],
+    format: (text, { node }) => {
+      const least = integerIn(node, 'minReplicas', 1) ?? 1;
+      return Number(text) < 1 || Number(text) >= least
+        ? undefined
+        : l10n.t('it must be at least {0} ({1})', 'minReplicas', least);
     },
-  ]),
+    nearest: (_, { node }) => integerIn(node, 'minReplicas', 1),
+  },
   {
     type: 'HorizontalPodAutoscalerSpec',
     fields: ['minReplicas'],
@@ -54,24 +52,22 @@ export const autoscalingConstraints: readonly Constraint[] = [
     path: '.metrics',
     since: 37,
   },
-  ...replacing('autoscaler-target-invalid', [
-    { type: 'HorizontalPodAutoscalerSpec', requires: { scaleTargetRef: true } },
-    {
-      type: 'CrossVersionObjectReference',
-      requires: { apiVersion: true },
-      fix: usualVersion,
-      when: needsGroup,
-    },
-    {
-      type: 'CrossVersionObjectReference',
-      fields: ['apiVersion'],
-      format: (text) =>
-        /^[^/]+\/[^/]*$/.test(text) ? undefined : l10n.t('include the API group, such as apps/v1'),
-      nearest: (_, part) => usualVersion(part),
-      empty: true,
-      when: needsGroup,
-    },
-  ]),
+  { type: 'HorizontalPodAutoscalerSpec', requires: { scaleTargetRef: true } },
+  {
+    type: 'CrossVersionObjectReference',
+    requires: { apiVersion: true },
+    fix: usualVersion,
+    when: needsGroup,
+  },
+  {
+    type: 'CrossVersionObjectReference',
+    fields: ['apiVersion'],
+    format: (text) =>
+      /^[^/]+\/[^/]*$/.test(text) ? undefined : l10n.t('include the API group, such as apps/v1'),
+    nearest: (_, part) => usualVersion(part),
+    empty: true,
+    when: needsGroup,
+  },
   {
     type: 'CrossVersionObjectReference',
     fields: ['apiVersion'],
@@ -87,47 +83,43 @@ export const autoscalingConstraints: readonly Constraint[] = [
         : l10n.t('unknown container resource'),
     nearest: ['cpu', 'memory', 'ephemeral-storage'],
   },
-  ...replacing('autoscaler-metric-invalid', [
-    { type: 'CrossVersionObjectReference', fields: ['kind', 'name'], format: pathSegmentFault },
-    { type: 'MetricIdentifier', fields: ['name'], format: pathSegmentFault },
-    { type: 'ContainerResourceMetricSource', fields: ['container'], format: labelFault },
-    ...metrics.flatMap(([type, field]): readonly Constraint[] => [
-      { type: 'MetricSpec', field: 'type', is: [type], requires: { [field]: true } },
-      {
-        type: 'MetricSpec',
-        field,
-        forbids: { type: metrics.flatMap(([other]) => (other === type ? [] : [other])) },
-      },
-    ]),
+  { type: 'CrossVersionObjectReference', fields: ['kind', 'name'], format: pathSegmentFault },
+  { type: 'MetricIdentifier', fields: ['name'], format: pathSegmentFault },
+  { type: 'ContainerResourceMetricSource', fields: ['container'], format: labelFault },
+  ...metrics.flatMap(([type, field]): readonly Constraint[] => [
+    { type: 'MetricSpec', field: 'type', is: [type], requires: { [field]: true } },
     {
-      type: 'MetricTarget',
-      oneOf: ['averageUtilization', 'averageValue'],
-      reports: 'fields',
-      when: of('resource', 'containerResource'),
-    },
-    { type: 'MetricTarget', oneOf: ['averageValue', 'value'], reports: 'fields', when: of('external') },
-    {
-      type: 'MetricTarget',
-      oneOf: ['averageValue', 'value'],
-      several: true,
-      reports: 'fields',
-      when: of('object'),
-    },
-    { type: 'MetricTarget', requires: { averageValue: true }, when: of('pods') },
-    {
-      type: 'MetricTarget',
-      fields: ['value', 'averageValue', 'averageUtilization'],
-      format: notPositiveFault,
+      type: 'MetricSpec',
+      field,
+      forbids: { type: metrics.flatMap(([other]) => (other === type ? [] : [other])) },
     },
   ]),
-  ...replacing('autoscaler-behavior-invalid', [
-    { type: 'HPAScalingRules', fields: ['tolerance'], format: negativeFault },
-    {
-      type: 'HPAScalingRules',
-      requires: { policies: true },
-      // An empty list is invalid, but a missing one gets default policies.
-      when: ({ node }) => given(node, 'policies') !== undefined && lengthIn(node, 'policies') === 0,
-      fix: () => [{ type: 'Percent', value: 100, periodSeconds: 15 }],
-    },
-  ]),
+  {
+    type: 'MetricTarget',
+    oneOf: ['averageUtilization', 'averageValue'],
+    reports: 'fields',
+    when: of('resource', 'containerResource'),
+  },
+  { type: 'MetricTarget', oneOf: ['averageValue', 'value'], reports: 'fields', when: of('external') },
+  {
+    type: 'MetricTarget',
+    oneOf: ['averageValue', 'value'],
+    several: true,
+    reports: 'fields',
+    when: of('object'),
+  },
+  { type: 'MetricTarget', requires: { averageValue: true }, when: of('pods') },
+  {
+    type: 'MetricTarget',
+    fields: ['value', 'averageValue', 'averageUtilization'],
+    format: notPositiveFault,
+  },
+  { type: 'HPAScalingRules', fields: ['tolerance'], format: negativeFault },
+  {
+    type: 'HPAScalingRules',
+    requires: { policies: true },
+    // An empty list is invalid, but a missing one gets default policies.
+    when: ({ node }) => given(node, 'policies') !== undefined && lengthIn(node, 'policies') === 0,
+    fix: () => [{ type: 'Percent', value: 100, periodSeconds: 15 }],
+  },
 ];

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { at } from '../../yaml/nodes.ts';
 import { configKeyFault, meantConfigKey } from '../formats/names.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of ConfigMaps and Secrets: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
@@ -12,23 +12,19 @@ export const dataFields: Readonly<Record<string, readonly string[]>> = {
 };
 
 export const configConstraints: readonly Constraint[] = [
-  ...replacing(
-    'data-key-invalid',
-    Object.entries(dataFields).map(([type, fields]) => ({
-      type,
-      fields,
-      keys: true,
-      format: configKeyFault,
-      nearest: meantConfigKey,
-      empty: true,
-    })),
-  ),
+  ...Object.entries(dataFields).map(([type, fields]): Constraint => ({
+    type,
+    fields,
+    keys: true,
+    format: configKeyFault,
+    nearest: meantConfigKey,
+    empty: true,
+  })),
   {
     type: 'ConfigMap',
     fields: ['data'],
     keys: true,
     format: (key, { node }) =>
       at(node, 'binaryData', key) ? l10n.t("it's also in {0}", 'binaryData') : undefined,
-    formerly: 'config-key-twice',
   },
 ];

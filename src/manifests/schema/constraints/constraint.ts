@@ -15,13 +15,6 @@ interface Base extends Versioned {
   readonly whole?: true;
   /** The last part of the path that the API server reports in its error. Needed only if it differs from the field's own path. */
   readonly path?: string;
-  /** The rule's former code, which settings and comments may still use. */
-  readonly formerly?: string;
-}
-
-/** Marks the constraints as replacing an older rule. `formerly` is that rule's code. */
-export function replacing(formerly: string, constraints: readonly Constraint[]): readonly Constraint[] {
-  return constraints.map((constraint) => ({ ...constraint, formerly }));
 }
 
 /** Exactly one of the fields must be set. With `optional`, all of them can be omitted. */

@@ -23,7 +23,7 @@ import {
 import { pathFault } from '../formats/paths.ts';
 import { given, integerIn, isTrue, textIn } from '../given.ts';
 import { isInPod, within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of containers, including variables, ports and probes: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
@@ -56,33 +56,26 @@ const asPort = (text: string): string | number | undefined =>
     : asName(text, portNameFault);
 
 export const containerConstraints: readonly Constraint[] = [
-  ...replacing('container-name-invalid', [
-    { type: 'Container', fields: ['name'], format: labelFault },
-    { type: 'EphemeralContainer', fields: ['name'], format: labelFault },
-  ]),
+  { type: 'Container', fields: ['name'], format: labelFault },
+  { type: 'EphemeralContainer', fields: ['name'], format: labelFault },
   {
     type: 'Container',
     fields: ['image'],
     format: (image) => (image === image.trim() ? undefined : l10n.t('remove the spaces around it')),
     nearest: (image) => image.trim(),
     when: isInPod,
-    formerly: 'image-unreadable',
   },
-  ...replacing('container-restart-rules', [
-    { type: 'Container', field: 'restartPolicyRules', requires: { restartPolicy: true } },
-    { type: 'Container', list: 'restartPolicyRules', maxItems: 20 },
-    { type: 'ContainerRestartRule', requires: { exitCodes: true } },
-    { type: 'ContainerRestartRuleOnExitCodes', list: 'values', maxItems: 255 },
-  ]),
-  ...replacing('resize-policy', [
-    { type: 'Container', list: 'resizePolicy', uniqueBy: ['resourceName'] },
-    {
-      type: 'ContainerResizePolicy',
-      field: 'restartPolicy',
-      is: ['RestartContainer'],
-      forbids: { 'PodSpec.restartPolicy': ['Never'] },
-    },
-  ]),
+  { type: 'Container', field: 'restartPolicyRules', requires: { restartPolicy: true } },
+  { type: 'Container', list: 'restartPolicyRules', maxItems: 20 },
+  { type: 'ContainerRestartRule', requires: { exitCodes: true } },
+  { type: 'ContainerRestartRuleOnExitCodes', list: 'values', maxItems: 255 },
+  { type: 'Container', list: 'resizePolicy', uniqueBy: ['resourceName'] },
+  {
+    type: 'ContainerResizePolicy',
+    field: 'restartPolicy',
+    is: ['RestartContainer'],
+    forbids: { 'PodSpec.restartPolicy': ['Never'] },
+  },
   {
     type: 'ContainerResizePolicy',
     field: 'restartPolicy',
@@ -90,7 +83,6 @@ export const containerConstraints: readonly Constraint[] = [
     requires: { 'Container.restartPolicy': ['Always'] },
     when: isInitContainer,
     reports: 'field',
-    formerly: 'init-container-probe',
     since: 36,
   },
   {
@@ -101,85 +93,71 @@ export const containerConstraints: readonly Constraint[] = [
   },
 
   // Environment variables
-  { type: 'EnvVar', fields: ['name'], format: envNameFault, formerly: 'env-name-invalid' },
+  { type: 'EnvVar', fields: ['name'], format: envNameFault },
+  { type: 'EnvVar', oneOf: ['value', 'valueFrom'], optional: true, reports: 'second' },
   {
-    type: 'EnvVar',
-    oneOf: ['value', 'valueFrom'],
-    optional: true,
-    reports: 'second',
-    formerly: 'env-value-and-source',
+    type: 'EnvVarSource',
+    oneOf: ['fieldRef', 'resourceFieldRef', 'configMapKeyRef', 'secretKeyRef', 'fileKeyRef'],
   },
-  ...replacing('env-source', [
-    {
-      type: 'EnvVarSource',
-      oneOf: ['fieldRef', 'resourceFieldRef', 'configMapKeyRef', 'secretKeyRef', 'fileKeyRef'],
-    },
-    { type: 'EnvFromSource', oneOf: ['configMapRef', 'secretRef'] },
-  ]),
-  { type: 'EnvFromSource', fields: ['prefix'], format: envNameFault, formerly: 'env-name-invalid' },
+  { type: 'EnvFromSource', oneOf: ['configMapRef', 'secretRef'] },
+  { type: 'EnvFromSource', fields: ['prefix'], format: envNameFault },
   ...['SecretEnvSource', 'ConfigMapEnvSource'].map((type): Constraint => ({
     type,
     fields: ['name'],
     format: prefixFault,
-    formerly: 'reference-name-invalid',
   })),
   ...['SecretKeySelector', 'ConfigMapKeySelector'].flatMap((type): readonly Constraint[] => [
-    { type, fields: ['name'], format: subdomainFault, formerly: 'reference-name-invalid' },
-    { type, fields: ['key'], format: configKeyFault, formerly: 'config-key-invalid' },
+    { type, fields: ['name'], format: subdomainFault },
+    { type, fields: ['key'], format: configKeyFault },
   ]),
-  { type: 'FileKeySelector', fields: ['volumeName'], format: labelFault, formerly: 'reference-name-invalid' },
-  { type: 'FileKeySelector', fields: ['path'], format: pathFault, formerly: 'path-outside' },
-  { type: 'FileKeySelector', fields: ['key'], format: envNameFault, formerly: 'env-name-invalid' },
+  { type: 'FileKeySelector', fields: ['volumeName'], format: labelFault },
+  { type: 'FileKeySelector', fields: ['path'], format: pathFault },
+  { type: 'FileKeySelector', fields: ['key'], format: envNameFault },
 
   // Downward API references to pod fields and container resources
-  ...replacing('field-ref-unsupported', [
-    {
-      type: 'ObjectFieldSelector',
-      fields: ['fieldPath'],
-      format: variableFieldFault,
-      nearest: variableFields,
-      when: (selector) => !isInFile(selector),
-    },
-    {
-      type: 'ObjectFieldSelector',
-      fields: ['fieldPath'],
-      format: fileFieldFault,
-      nearest: fileFields,
-      when: isInFile,
-    },
-    {
-      type: 'ObjectFieldSelector',
-      field: 'fieldPath',
-      requires: { apiVersion: ['v1', ''] },
-      reports: 'field',
-    },
-  ]),
-  ...replacing('resource-field-unsupported', [
-    {
-      type: 'ResourceFieldSelector',
-      fields: ['resource'],
-      format: resourceFieldFault,
-      nearest: resourceFields,
-    },
-    { type: 'ResourceFieldSelector', requires: { containerName: true }, when: isInFile },
-    { type: 'ResourceFieldSelector', fields: ['divisor'], format: cpuDivisorFault, when: isCpu },
-    {
-      type: 'ResourceFieldSelector',
-      fields: ['divisor'],
-      format: sizeDivisorFault,
-      when: (selector) => isKnownResource(selector) && !isCpu(selector),
-    },
-  ]),
+  {
+    type: 'ObjectFieldSelector',
+    fields: ['fieldPath'],
+    format: variableFieldFault,
+    nearest: variableFields,
+    when: (selector) => !isInFile(selector),
+  },
+  {
+    type: 'ObjectFieldSelector',
+    fields: ['fieldPath'],
+    format: fileFieldFault,
+    nearest: fileFields,
+    when: isInFile,
+  },
+  {
+    type: 'ObjectFieldSelector',
+    field: 'fieldPath',
+    requires: { apiVersion: ['v1', ''] },
+    reports: 'field',
+  },
+  {
+    type: 'ResourceFieldSelector',
+    fields: ['resource'],
+    format: resourceFieldFault,
+    nearest: resourceFields,
+  },
+  { type: 'ResourceFieldSelector', requires: { containerName: true }, when: isInFile },
+  { type: 'ResourceFieldSelector', fields: ['divisor'], format: cpuDivisorFault, when: isCpu },
+  {
+    type: 'ResourceFieldSelector',
+    fields: ['divisor'],
+    format: sizeDivisorFault,
+    when: (selector) => isKnownResource(selector) && !isCpu(selector),
+  },
 
   // Ports
-  { type: 'ContainerPort', fields: ['name'], format: portNameFault, formerly: 'port-name-invalid' },
+  { type: 'ContainerPort', fields: ['name'], format: portNameFault },
   {
     type: 'Container',
     list: 'ports',
     uniqueBy: ['name'],
     rename: 15,
     items: (port) => portNameFault(textIn(port, 'name') ?? '') === undefined,
-    formerly: 'port-name-duplicate',
   },
   {
     type: 'ContainerPort',
@@ -190,7 +168,6 @@ export const containerConstraints: readonly Constraint[] = [
         : l10n.t('with {0}, it must be equal to containerPort', 'hostNetwork: true'),
     nearest: (_, { node }) => integerIn(node, 'containerPort', 0) || undefined,
     when: ({ owner }) => owner?.field === 'containers' && isTrue(owner.owner?.node, 'hostNetwork'),
-    formerly: 'host-port-differs',
   },
 
   // Probes and hooks
@@ -200,44 +177,32 @@ export const containerConstraints: readonly Constraint[] = [
     requires: { restartPolicy: ['Always'] },
     reports: 'field',
     when: (container) => isInitContainer(container) && !(field === 'lifecycle' && isStopSignal(container)),
-    formerly: 'init-container-probe',
   })),
-  ...replacing('probe-handler', [
-    { type: 'Probe', oneOf: ['exec', 'httpGet', 'tcpSocket', 'grpc'], reports: 'second', when: runs },
-    {
-      type: 'LifecycleHandler',
-      oneOf: ['exec', 'httpGet', 'tcpSocket', 'sleep'],
-      reports: 'second',
-      when: runs,
-    },
-  ]),
+  { type: 'Probe', oneOf: ['exec', 'httpGet', 'tcpSocket', 'grpc'], reports: 'second', when: runs },
+  {
+    type: 'LifecycleHandler',
+    oneOf: ['exec', 'httpGet', 'tcpSocket', 'sleep'],
+    reports: 'second',
+    when: runs,
+  },
   ...['HTTPGetAction', 'TCPSocketAction'].map((type): Constraint => ({
     type,
     fields: ['port'],
     format: portNameFault,
     nearest: asPort,
     empty: true,
-    formerly: 'probe-port-invalid',
   })),
-  { type: 'HTTPHeader', fields: ['name'], format: headerNameFault, formerly: 'header-name-invalid' },
+  { type: 'HTTPHeader', fields: ['name'], format: headerNameFault },
   {
     type: 'Probe',
     notAllowed: ['terminationGracePeriodSeconds'],
     when: ({ field }) => field === 'readinessProbe',
-    formerly: 'readiness-grace',
   },
   {
     type: 'Probe',
     field: 'successThreshold',
     atMost: 1,
     when: (probe) => probe.field !== 'readinessProbe' && runs(probe),
-    formerly: 'probe-success-threshold',
   },
-  {
-    type: 'SleepAction',
-    field: 'seconds',
-    atMost: 'PodSpec.terminationGracePeriodSeconds',
-    when: runs,
-    formerly: 'sleep-too-long',
-  },
+  { type: 'SleepAction', field: 'seconds', atMost: 'PodSpec.terminationGracePeriodSeconds', when: runs },
 ];

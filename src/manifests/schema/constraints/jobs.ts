@@ -5,7 +5,7 @@ import { cronFault, meantSchedule } from '../formats/cron.ts';
 import { labelFault, subdomainFault, tooLong } from '../formats/names.ts';
 import { given, integerIn, textIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of jobs: pkg/apis/batch/validation/validation.go in k8s.io/kubernetes.
 
@@ -28,113 +28,100 @@ const restartPolicy = (values: readonly string[], strict: boolean): Constraint =
       ['', 'Always', 'OnFailure'].includes(policy)
     );
   },
-  formerly: 'job-restart-policy',
 });
 
 export const jobConstraints: readonly Constraint[] = [
   restartPolicy(['OnFailure', 'Never'], false),
   restartPolicy(['Never'], true),
-  ...replacing('job-indexes-invalid', [
-    ...['backoffLimitPerIndex', 'maxFailedIndexes', 'successPolicy'].map((field): Constraint => ({
-      type: 'JobSpec',
-      field,
-      requires: { completionMode: ['Indexed'] },
-      reports: 'field',
-      when: ({ node }) => /^(?:NonIndexed)?$/.test(textIn(node, 'completionMode') ?? '?'),
-    })),
-    {
-      type: 'JobSpec',
-      field: 'completionMode',
-      is: ['Indexed'],
-      requires: { completions: true },
-      // `completions` has no default if `parallelism` is set, or if the spec is part of a CronJob.
-      when: ({ node, owner }) =>
-        owner?.type === 'JobTemplateSpec' || given(node, 'parallelism') !== undefined,
-      fix: ({ node }) => integerIn(node, 'parallelism', 1),
-    },
-    { type: 'JobSpec', field: 'maxFailedIndexes', requires: { backoffLimitPerIndex: true }, when: isIndexed },
-    { type: 'JobSpec', field: 'maxFailedIndexes', atMost: 'completions', when: isIndexed },
-    ...['parallelism', 'maxFailedIndexes'].flatMap((field): readonly Constraint[] => [
-      { type: 'JobSpec', field, atMost: 100_000, when: (part) => isIndexed(part) && !isLarge(part) },
-      { type: 'JobSpec', field, atMost: 10_000, when: isLarge },
-    ]),
-    { type: 'JobSpec', requires: { maxFailedIndexes: true }, when: isLarge },
-    {
-      type: 'ObjectMeta',
-      fields: ['name'],
-      format: lastPodFault,
-      when: ({ owner }) => owner?.type === 'Job',
-    },
+  ...['backoffLimitPerIndex', 'maxFailedIndexes', 'successPolicy'].map((field): Constraint => ({
+    type: 'JobSpec',
+    field,
+    requires: { completionMode: ['Indexed'] },
+    reports: 'field',
+    when: ({ node }) => /^(?:NonIndexed)?$/.test(textIn(node, 'completionMode') ?? '?'),
+  })),
+  {
+    type: 'JobSpec',
+    field: 'completionMode',
+    is: ['Indexed'],
+    requires: { completions: true },
+    // `completions` has no default if `parallelism` is set, or if the spec is part of a CronJob.
+    when: ({ node, owner }) => owner?.type === 'JobTemplateSpec' || given(node, 'parallelism') !== undefined,
+    fix: ({ node }) => integerIn(node, 'parallelism', 1),
+  },
+  { type: 'JobSpec', field: 'maxFailedIndexes', requires: { backoffLimitPerIndex: true }, when: isIndexed },
+  { type: 'JobSpec', field: 'maxFailedIndexes', atMost: 'completions', when: isIndexed },
+  ...['parallelism', 'maxFailedIndexes'].flatMap((field): readonly Constraint[] => [
+    { type: 'JobSpec', field, atMost: 100_000, when: (part) => isIndexed(part) && !isLarge(part) },
+    { type: 'JobSpec', field, atMost: 10_000, when: isLarge },
   ]),
+  { type: 'JobSpec', requires: { maxFailedIndexes: true }, when: isLarge },
+  {
+    type: 'ObjectMeta',
+    fields: ['name'],
+    format: lastPodFault,
+    when: ({ owner }) => owner?.type === 'Job',
+  },
   { type: 'PodFailurePolicy', list: 'rules', maxItems: 20 },
   { type: 'PodFailurePolicyRule', list: 'onPodConditions', maxItems: 20 },
   { type: 'PodFailurePolicyOnExitCodesRequirement', list: 'values', maxItems: 255 },
-  ...replacing('job-policy-invalid', [
-    { type: 'PodFailurePolicyRule', oneOf: ['onExitCodes', 'onPodConditions'] },
-    {
-      type: 'PodFailurePolicyRule',
-      field: 'action',
-      is: ['FailIndex'],
-      requires: { 'JobSpec.backoffLimitPerIndex': true },
-      reports: 'field',
+  { type: 'PodFailurePolicyRule', oneOf: ['onExitCodes', 'onPodConditions'] },
+  {
+    type: 'PodFailurePolicyRule',
+    field: 'action',
+    is: ['FailIndex'],
+    requires: { 'JobSpec.backoffLimitPerIndex': true },
+    reports: 'field',
+  },
+  { type: 'PodFailurePolicyOnExitCodesRequirement', requires: { values: true } },
+  {
+    type: 'PodFailurePolicyOnExitCodesRequirement',
+    fields: ['containerName'],
+    format: (name, part) =>
+      containersOf(part).includes(name) ? undefined : l10n.t('the pod has no such container'),
+    nearest: (_, part) => {
+      const names = containersOf(part);
+      return names.length === 1 ? names[0] : names;
     },
-    { type: 'PodFailurePolicyOnExitCodesRequirement', requires: { values: true } },
-    {
-      type: 'PodFailurePolicyOnExitCodesRequirement',
-      fields: ['containerName'],
-      format: (name, part) =>
-        containersOf(part).includes(name) ? undefined : l10n.t('the pod has no such container'),
-      nearest: (_, part) => {
-        const names = containersOf(part);
-        return names.length === 1 ? names[0] : names;
-      },
-      empty: true,
-    },
-    { type: 'JobSpec', field: 'podFailurePolicy', requires: { podReplacementPolicy: ['Failed', ''] } },
-  ]),
+    empty: true,
+  },
+  { type: 'JobSpec', field: 'podFailurePolicy', requires: { podReplacementPolicy: ['Failed', ''] } },
   { type: 'SuccessPolicy', list: 'rules', maxItems: 20, when: isIndexed },
-  ...replacing('job-policy-invalid', [
-    { type: 'SuccessPolicy', requires: { rules: true }, when: isIndexed },
-    {
-      type: 'SuccessPolicyRule',
-      oneOf: ['succeededIndexes', 'succeededCount'],
-      several: true,
-      when: isIndexed,
+  { type: 'SuccessPolicy', requires: { rules: true }, when: isIndexed },
+  {
+    type: 'SuccessPolicyRule',
+    oneOf: ['succeededIndexes', 'succeededCount'],
+    several: true,
+    when: isIndexed,
+  },
+  {
+    type: 'SuccessPolicyRule',
+    fields: ['succeededIndexes'],
+    format: (indexes, part) =>
+      countIndexes(indexes, completionsOf(part)) === undefined
+        ? l10n.t('use indexes below {0} in ascending order, such as 0,2-4', completionsOf(part))
+        : undefined,
+    when: isIndexed,
+  },
+  {
+    type: 'SuccessPolicyRule',
+    fields: ['succeededCount'],
+    format: (count, part) => {
+      const indexes = textIn(part.node, 'succeededIndexes');
+      const most = (indexes ? countIndexes(indexes, completionsOf(part)) : undefined) ?? completionsOf(part);
+      return Number(count) > most ? l10n.t('there are only {0} indexes', most) : undefined;
     },
-    {
-      type: 'SuccessPolicyRule',
-      fields: ['succeededIndexes'],
-      format: (indexes, part) =>
-        countIndexes(indexes, completionsOf(part)) === undefined
-          ? l10n.t('use indexes below {0} in ascending order, such as 0,2-4', completionsOf(part))
-          : undefined,
-      when: isIndexed,
-    },
-    {
-      type: 'SuccessPolicyRule',
-      fields: ['succeededCount'],
-      format: (count, part) => {
-        const indexes = textIn(part.node, 'succeededIndexes');
-        const most =
-          (indexes ? countIndexes(indexes, completionsOf(part)) : undefined) ?? completionsOf(part);
-        return Number(count) > most ? l10n.t('there are only {0} indexes', most) : undefined;
-      },
-      when: isIndexed,
-    },
-  ]),
-  ...replacing('cron-schedule-invalid', [
-    { type: 'CronJobSpec', fields: ['schedule'], format: cronFault, nearest: meantSchedule },
-  ]),
-  ...replacing('cron-name-too-long', [
-    {
-      type: 'ObjectMeta',
-      fields: ['name'],
-      // Job names are 11 characters longer than the CronJob's name. Another rule reports names longer than 253 characters.
-      format: (name) => (name.length > 253 ? undefined : tooLong(name, 52)),
-      nearest: (name) => trimEnd(name.slice(0, 52), '-.'),
-      when: ({ owner }) => owner?.type === 'CronJob',
-    },
-  ]),
+    when: isIndexed,
+  },
+  { type: 'CronJobSpec', fields: ['schedule'], format: cronFault, nearest: meantSchedule },
+  {
+    type: 'ObjectMeta',
+    fields: ['name'],
+    // Job names are 11 characters longer than the CronJob's name. Another rule reports names longer than 253 characters.
+    format: (name) => (name.length > 253 ? undefined : tooLong(name, 52)),
+    nearest: (name) => trimEnd(name.slice(0, 52), '-.'),
+    when: ({ owner }) => owner?.type === 'CronJob',
+  },
 ];
 
 /** Returns how many indexes a job has, or `Infinity` if the number is unknown. */

@@ -6,7 +6,7 @@ import {
   labelValueFault,
 } from '../formats/labels.ts';
 import type { Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of labels: pkg/api/validation/objectmeta.go and pkg/apis/meta/v1/validation/validation.go in k8s.io/apimachinery.
 
@@ -29,34 +29,30 @@ const labels: readonly (readonly [type: string, field: string, when?: (part: Typ
 ];
 
 export const metadataConstraints: readonly Constraint[] = [
-  ...replacing('label-key-invalid', [
-    ...labels.map(([type, field, when]): Constraint => ({
-      type,
-      fields: [field],
-      keys: true,
-      format: labelKeyFault,
-      empty: true,
-      ...(when && { when }),
-    })),
-    { type: 'LabelSelectorRequirement', fields: ['key'], format: labelKeyFault },
-    {
-      type: 'ObjectMeta',
-      fields: ['annotations'],
-      keys: true,
-      format: annotationKeyFault,
-      nearest: asLabelKey,
-      empty: true,
-      when: isChecked,
-    },
-  ]),
-  ...replacing('label-value-invalid', [
-    ...labels.map(([type, field, when]): Constraint => ({
-      type,
-      fields: [field],
-      format: labelValueFault,
-      nearest: asLabelValue,
-      ...(when && { when }),
-    })),
-    { type: 'LabelSelectorRequirement', fields: ['values'], format: labelValueFault, nearest: asLabelValue },
-  ]),
+  ...labels.map(([type, field, when]): Constraint => ({
+    type,
+    fields: [field],
+    keys: true,
+    format: labelKeyFault,
+    empty: true,
+    ...(when && { when }),
+  })),
+  { type: 'LabelSelectorRequirement', fields: ['key'], format: labelKeyFault },
+  {
+    type: 'ObjectMeta',
+    fields: ['annotations'],
+    keys: true,
+    format: annotationKeyFault,
+    nearest: asLabelKey,
+    empty: true,
+    when: isChecked,
+  },
+  ...labels.map(([type, field, when]): Constraint => ({
+    type,
+    fields: [field],
+    format: labelValueFault,
+    nearest: asLabelValue,
+    ...(when && { when }),
+  })),
+  { type: 'LabelSelectorRequirement', fields: ['values'], format: labelValueFault, nearest: asLabelValue },
 ];

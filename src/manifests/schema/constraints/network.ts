@@ -12,7 +12,7 @@ import {
 import { asName, subdomainFault } from '../formats/names.ts';
 import { given, textIn } from '../given.ts';
 import type { Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of Services and network policies: pkg/apis/{core,networking}/validation/validation.go in k8s.io/kubernetes.
 
@@ -32,68 +32,62 @@ export const networkConstraints: readonly Constraint[] = [
     when: ({ owner }) => owner?.type === 'Service',
     until: 35,
   },
-  ...replacing('node-port-invalid', [
-    {
-      type: 'ServicePort',
-      fields: ['nodePort'],
-      format: nodePortFault,
-      when: ({ owner }) => /^(?:NodePort|LoadBalancer)$/.test(textIn(owner?.node, 'type') ?? ''),
+  {
+    type: 'ServicePort',
+    fields: ['nodePort'],
+    format: nodePortFault,
+    when: ({ owner }) => /^(?:NodePort|LoadBalancer)$/.test(textIn(owner?.node, 'type') ?? ''),
+  },
+  {
+    type: 'ServiceSpec',
+    fields: ['healthCheckNodePort'],
+    format: nodePortFault,
+    when: ({ node }) =>
+      textIn(node, 'type') === 'LoadBalancer' && textIn(node, 'externalTrafficPolicy') === 'Local',
+  },
+  { type: 'ServiceSpec', requires: { externalName: true }, when: isAlias },
+  {
+    type: 'ServiceSpec',
+    fields: ['externalName'],
+    format: (name) => subdomainFault(name.replace(/\.$/, '')),
+    nearest: (name) => {
+      const [host = ''] = name.replace(/^[a-z]+:\/\//i, '').split(/[/:]/);
+      return subdomainFault(host.toLowerCase()) === undefined
+        ? host.toLowerCase()
+        : asName(name, subdomainFault);
     },
-    {
-      type: 'ServiceSpec',
-      fields: ['healthCheckNodePort'],
-      format: nodePortFault,
-      when: ({ node }) =>
-        textIn(node, 'type') === 'LoadBalancer' && textIn(node, 'externalTrafficPolicy') === 'Local',
-    },
-  ]),
-  ...replacing('external-name-invalid', [
-    { type: 'ServiceSpec', requires: { externalName: true }, when: isAlias },
-    {
-      type: 'ServiceSpec',
-      fields: ['externalName'],
-      format: (name) => subdomainFault(name.replace(/\.$/, '')),
-      nearest: (name) => {
-        const [host = ''] = name.replace(/^[a-z]+:\/\//i, '').split(/[/:]/);
-        return subdomainFault(host.toLowerCase()) === undefined
-          ? host.toLowerCase()
-          : asName(name, subdomainFault);
-      },
-      when: isAlias,
-    },
-  ]),
-  ...replacing('address-invalid', [
-    {
-      type: 'ServiceSpec',
-      fields: ['externalIPs'],
-      format: serviceAddressFault,
-      empty: true,
-      rejectedSince: strictSince,
-    },
-    {
-      type: 'ServiceSpec',
-      fields: ['loadBalancerSourceRanges'],
-      format: (range) => rangeFault(range.trim()),
-      nearest: (range) => meantRange(range.trim()),
-      rejectedSince: strictSince,
-    },
-    {
-      type: 'ObjectMeta',
-      fields: [sourceRanges],
-      format: () => l10n.t('it requires {0}', 'type: LoadBalancer'),
-      empty: true,
-      when: ({ owner }) => owner?.type === 'Service' && textIn(owner.node, 'spec', 'type') !== 'LoadBalancer',
-    },
-    {
-      type: 'ObjectMeta',
-      fields: [sourceRanges],
-      format: (ranges) => (ranges.trim() === '' ? undefined : listFault(ranges.split(','))),
-      rejectedSince: strictSince,
-      // `loadBalancerSourceRanges` takes precedence over the annotation.
-      when: ({ owner }) =>
-        owner?.type === 'Service' && given(owner.node, 'spec', 'loadBalancerSourceRanges', 0) === undefined,
-    },
-  ]),
+    when: isAlias,
+  },
+  {
+    type: 'ServiceSpec',
+    fields: ['externalIPs'],
+    format: serviceAddressFault,
+    empty: true,
+    rejectedSince: strictSince,
+  },
+  {
+    type: 'ServiceSpec',
+    fields: ['loadBalancerSourceRanges'],
+    format: (range) => rangeFault(range.trim()),
+    nearest: (range) => meantRange(range.trim()),
+    rejectedSince: strictSince,
+  },
+  {
+    type: 'ObjectMeta',
+    fields: [sourceRanges],
+    format: () => l10n.t('it requires {0}', 'type: LoadBalancer'),
+    empty: true,
+    when: ({ owner }) => owner?.type === 'Service' && textIn(owner.node, 'spec', 'type') !== 'LoadBalancer',
+  },
+  {
+    type: 'ObjectMeta',
+    fields: [sourceRanges],
+    format: (ranges) => (ranges.trim() === '' ? undefined : listFault(ranges.split(','))),
+    rejectedSince: strictSince,
+    // `loadBalancerSourceRanges` takes precedence over the annotation.
+    when: ({ owner }) =>
+      owner?.type === 'Service' && given(owner.node, 'spec', 'loadBalancerSourceRanges', 0) === undefined,
+  },
   {
     type: 'ObjectMeta',
     fields: ['annotations.service.kubernetes.io/topology-mode'],
@@ -103,57 +97,49 @@ export const networkConstraints: readonly Constraint[] = [
         : l10n.t('it must match {0}', oldTopologyMode),
     when: ({ owner }) => owner?.type === 'Service',
   },
-  ...replacing('address-invalid', [
-    {
-      type: 'IPBlock',
-      fields: ['cidr'],
-      format: rangeFault,
-      nearest: meantRange,
-      rejectedSince: strictSince,
+  {
+    type: 'IPBlock',
+    fields: ['cidr'],
+    format: rangeFault,
+    nearest: meantRange,
+    rejectedSince: strictSince,
+  },
+  {
+    type: 'IPBlock',
+    fields: ['except'],
+    format: rangeFault,
+    when: ({ node }) => rangeOf(textIn(node, 'cidr') ?? '') !== undefined,
+    nearest: meantRange,
+    rejectedSince: strictSince,
+    empty: true,
+  },
+  {
+    type: 'IPBlock',
+    fields: ['except'],
+    format: (text, { node }) => {
+      const outer = rangeOf(textIn(node, 'cidr') ?? '');
+      const inner = rangeOf(text);
+      return !outer || !inner || isWithin(inner, outer) ? undefined : l10n.t('it must be within {0}', 'cidr');
     },
-    {
-      type: 'IPBlock',
-      fields: ['except'],
-      format: rangeFault,
-      when: ({ node }) => rangeOf(textIn(node, 'cidr') ?? '') !== undefined,
-      nearest: meantRange,
-      rejectedSince: strictSince,
-      empty: true,
+  },
+  { type: 'NetworkPolicyPeer', oneOf: ['podSelector', 'namespaceSelector', 'ipBlock'], several: true },
+  ...['podSelector', 'namespaceSelector'].map((selector): Constraint => ({
+    type: 'NetworkPolicyPeer',
+    oneOf: ['ipBlock', selector],
+    optional: true,
+  })),
+  { type: 'NetworkPolicySpec', list: 'policyTypes', maxItems: 2 },
+  {
+    type: 'NetworkPolicyPort',
+    fields: ['endPort'],
+    format: (end, { node }) => {
+      const port = scalarAt(node, 'port')?.value;
+      if (typeof port !== 'number') return l10n.t('{0} must be a number', 'port');
+      return Number(end) < port && port <= 65535
+        ? l10n.t('it must be at least {0} ({1})', 'port', port)
+        : undefined;
     },
-    {
-      type: 'IPBlock',
-      fields: ['except'],
-      format: (text, { node }) => {
-        const outer = rangeOf(textIn(node, 'cidr') ?? '');
-        const inner = rangeOf(text);
-        return !outer || !inner || isWithin(inner, outer)
-          ? undefined
-          : l10n.t('it must be within {0}', 'cidr');
-      },
-    },
-  ]),
-  ...replacing('network-policy-peer', [
-    { type: 'NetworkPolicyPeer', oneOf: ['podSelector', 'namespaceSelector', 'ipBlock'], several: true },
-    ...['podSelector', 'namespaceSelector'].map((selector): Constraint => ({
-      type: 'NetworkPolicyPeer',
-      oneOf: ['ipBlock', selector],
-      optional: true,
-    })),
-    { type: 'NetworkPolicySpec', list: 'policyTypes', maxItems: 2 },
-  ]),
-  ...replacing('network-policy-port-range', [
-    {
-      type: 'NetworkPolicyPort',
-      fields: ['endPort'],
-      format: (end, { node }) => {
-        const port = scalarAt(node, 'port')?.value;
-        if (typeof port !== 'number') return l10n.t('{0} must be a number', 'port');
-        return Number(end) < port && port <= 65535
-          ? l10n.t('it must be at least {0} ({1})', 'port', port)
-          : undefined;
-      },
-    },
-  ]),
+  },
 ];
 
 /** Checks a node port against the default range. API servers can be configured with a different range. */

@@ -6,7 +6,7 @@ import { negativeFault } from '../formats/quantity.ts';
 import { ipcSysctlFault, networkSysctlFault, sysctlFault } from '../formats/sysctls.ts';
 import { isTrue, textIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 import { isReplaced } from './podReferences.ts';
 
 // Validation of pods: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
@@ -18,120 +18,87 @@ const podHas =
 
 export const podConstraints: readonly Constraint[] = [
   // Containers
-  {
-    type: 'PodSpec',
-    list: ['containers', 'initContainers'],
-    uniqueBy: ['name'],
-    rename: 63,
-    formerly: 'container-name-duplicate',
-  },
-  { type: 'PodSpec', notAllowed: ['ephemeralContainers'], formerly: 'ephemeral-containers' },
+  { type: 'PodSpec', list: ['containers', 'initContainers'], uniqueBy: ['name'], rename: 63 },
+  { type: 'PodSpec', notAllowed: ['ephemeralContainers'] },
 
   // Host namespaces
-  ...replacing('host-namespaces', [
-    ...['hostNetwork', 'hostPID', 'hostIPC'].map((field): Constraint => ({
-      type: 'PodSpec',
-      field,
-      is: [true],
-      forbids: { hostUsers: [false] },
-    })),
-    { type: 'PodSpec', field: 'shareProcessNamespace', is: [true], forbids: { hostPID: [true] } },
-    {
-      type: 'PodSpec',
-      field: 'hostnameOverride',
-      forbids: { hostNetwork: [true], setHostnameAsFQDN: [true] },
-    },
-  ]),
+  ...['hostNetwork', 'hostPID', 'hostIPC'].map((field): Constraint => ({
+    type: 'PodSpec',
+    field,
+    is: [true],
+    forbids: { hostUsers: [false] },
+  })),
+  { type: 'PodSpec', field: 'shareProcessNamespace', is: [true], forbids: { hostPID: [true] } },
+  {
+    type: 'PodSpec',
+    field: 'hostnameOverride',
+    forbids: { hostNetwork: [true], setHostnameAsFQDN: [true] },
+  },
 
   // Names and DNS
-  ...replacing('hostname-invalid', [
-    {
-      type: 'PodSpec',
-      fields: ['hostname', 'subdomain'],
-      format: labelFault,
-      // The StatefulSet controller overwrites both fields.
-      when: (spec) => !within(spec, 'StatefulSetSpec'),
-    },
-    { type: 'PodSpec', fields: ['hostnameOverride'], format: hostnameOverrideFault, empty: true },
-  ]),
-  ...replacing('ip-invalid', [
-    { type: 'HostAlias', requires: { ip: true } },
-    { type: 'HostAlias', fields: ['ip'], format: addressFault, rejectedSince: strictSince, empty: true },
-  ]),
   {
-    type: 'HostAlias',
-    fields: ['hostnames'],
-    format: subdomainFault,
-    empty: true,
-    formerly: 'hostname-invalid',
+    type: 'PodSpec',
+    fields: ['hostname', 'subdomain'],
+    format: labelFault,
+    // The StatefulSet controller overwrites both fields.
+    when: (spec) => !within(spec, 'StatefulSetSpec'),
   },
-  ...replacing('dns-config', [
-    { type: 'PodSpec', field: 'dnsPolicy', is: ['None'], requires: { dnsConfig: true } },
-    {
-      type: 'PodDNSConfig',
-      requires: { nameservers: true },
-      when: ({ owner }) => stringAt(owner?.node, 'dnsPolicy') === 'None',
-    },
-  ]),
+  { type: 'PodSpec', fields: ['hostnameOverride'], format: hostnameOverrideFault, empty: true },
+  { type: 'HostAlias', requires: { ip: true } },
+  { type: 'HostAlias', fields: ['ip'], format: addressFault, rejectedSince: strictSince, empty: true },
+  { type: 'HostAlias', fields: ['hostnames'], format: subdomainFault, empty: true },
+  { type: 'PodSpec', field: 'dnsPolicy', is: ['None'], requires: { dnsConfig: true } },
+  {
+    type: 'PodDNSConfig',
+    requires: { nameservers: true },
+    when: ({ owner }) => stringAt(owner?.node, 'dnsPolicy') === 'None',
+  },
   { type: 'PodDNSConfig', list: 'nameservers', maxItems: 3 },
-  { type: 'PodDNSConfig', list: 'searches', maxItems: 32, maxCharacters: 2048, formerly: 'dns-config' },
+  { type: 'PodDNSConfig', list: 'searches', maxItems: 32, maxCharacters: 2048 },
   {
     type: 'PodDNSConfig',
     fields: ['nameservers'],
     format: addressFault,
     rejectedSince: strictSince,
     empty: true,
-    formerly: 'ip-invalid',
   },
-  {
-    type: 'PodDNSConfig',
-    fields: ['searches'],
-    format: searchDomainFault,
-    empty: true,
-    formerly: 'hostname-invalid',
-  },
-  { type: 'PodDNSConfigOption', requires: { name: true }, reports: 'field', formerly: 'dns-config' },
+  { type: 'PodDNSConfig', fields: ['searches'], format: searchDomainFault, empty: true },
+  { type: 'PodDNSConfigOption', requires: { name: true }, reports: 'field' },
 
   // References
-  ...replacing('reference-name-invalid', [
-    {
-      type: 'PodSpec',
-      fields: ['serviceAccountName', 'priorityClassName', 'nodeName'],
-      format: subdomainFault,
-    },
-    {
-      type: 'PodSpec',
-      fields: ['serviceAccount'],
-      format: subdomainFault,
-      // `serviceAccount` is the old name of `serviceAccountName`, which takes precedence.
-      when: ({ node }) => textIn(node, 'serviceAccountName') === '',
-    },
-    { type: 'PodSpec', fields: ['runtimeClassName'], format: subdomainFault, empty: true },
-    { type: 'PodResourceClaim', fields: ['name'], format: labelFault },
-    {
-      type: 'PodResourceClaim',
-      fields: ['resourceClaimName', 'resourceClaimTemplateName'],
-      format: subdomainFault,
-      empty: true,
-    },
-    { type: 'ResourceClaim', fields: ['request'], format: labelFault },
-    { type: 'StatefulSetSpec', fields: ['serviceName'], format: labelFault },
-  ]),
+  {
+    type: 'PodSpec',
+    fields: ['serviceAccountName', 'priorityClassName', 'nodeName'],
+    format: subdomainFault,
+  },
+  {
+    type: 'PodSpec',
+    fields: ['serviceAccount'],
+    format: subdomainFault,
+    // `serviceAccount` is the old name of `serviceAccountName`, which takes precedence.
+    when: ({ node }) => textIn(node, 'serviceAccountName') === '',
+  },
+  { type: 'PodSpec', fields: ['runtimeClassName'], format: subdomainFault, empty: true },
+  { type: 'PodResourceClaim', fields: ['name'], format: labelFault },
+  {
+    type: 'PodResourceClaim',
+    fields: ['resourceClaimName', 'resourceClaimTemplateName'],
+    format: subdomainFault,
+    empty: true,
+  },
+  { type: 'ResourceClaim', fields: ['request'], format: labelFault },
+  { type: 'StatefulSetSpec', fields: ['serviceName'], format: labelFault },
 
   // Sysctls
-  { type: 'Sysctl', fields: ['name'], format: sysctlFault, formerly: 'sysctl-name-invalid' },
-  ...replacing('sysctl-refused', [
-    { type: 'PodSecurityContext', list: 'sysctls', uniqueBy: ['name'] },
-    { type: 'Sysctl', fields: ['name'], format: networkSysctlFault, when: podHas('hostNetwork') },
-    { type: 'Sysctl', fields: ['name'], format: ipcSysctlFault, when: podHas('hostIPC') },
-  ]),
+  { type: 'Sysctl', fields: ['name'], format: sysctlFault },
+  { type: 'PodSecurityContext', list: 'sysctls', uniqueBy: ['name'] },
+  { type: 'Sysctl', fields: ['name'], format: networkSysctlFault, when: podHas('hostNetwork') },
+  { type: 'Sysctl', fields: ['name'], format: ipcSysctlFault, when: podHas('hostIPC') },
 
   // Resources
-  ...replacing('quantity-negative', [
-    { type: 'ResourceRequirements', fields: ['limits', 'requests'], format: negativeFault },
-    { type: 'PodSpec', fields: ['overhead'], format: negativeFault },
-    { type: 'EmptyDirVolumeSource', fields: ['sizeLimit'], format: negativeFault },
-  ]),
+  { type: 'ResourceRequirements', fields: ['limits', 'requests'], format: negativeFault },
+  { type: 'PodSpec', fields: ['overhead'], format: negativeFault },
+  { type: 'EmptyDirVolumeSource', fields: ['sizeLimit'], format: negativeFault },
 
   // Volumes
   {
@@ -140,7 +107,6 @@ export const podConstraints: readonly Constraint[] = [
     uniqueBy: ['name'],
     rename: 63,
     items: (volume, spec) => !isReplaced(volume, spec),
-    formerly: 'volume-name-duplicate',
   },
   {
     type: 'ObjectMeta',
@@ -148,6 +114,5 @@ export const podConstraints: readonly Constraint[] = [
       (field) => !['labels', 'annotations'].includes(field),
     ),
     when: ({ owner }) => owner?.type === 'PersistentVolumeClaimTemplate',
-    formerly: 'ephemeral-claim-metadata',
   },
 ];

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { mapsAt, stringAt, type MapNode, type YamlNode } from '../../yaml/nodes.ts';
 import { given, textIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Names that refer to other parts of the same pod.
 
@@ -64,39 +64,34 @@ export const podReferenceConstraints: readonly Constraint[] = [
       emptyDirsOf(part).includes(name) ? undefined : l10n.t('no emptyDir volume has this name'),
     nearest: (_, part) => emptyDirsOf(part),
     whole: true,
-    formerly: 'file-key-volume',
   },
 
   // Block devices
-  ...replacing('mount-and-device', [
-    { type: 'VolumeMount', fields: ['name'], format: notOfDevice('name') },
-    { type: 'VolumeMount', fields: ['mountPath'], format: notOfDevice('devicePath') },
-    {
-      type: 'VolumeDevice',
-      fields: ['name'],
-      format: (name, part) => {
-        const volume = volumesOf(part).find((one) => textIn(one, 'name') === name);
-        return !volume || canBeDevice(volume)
-          ? undefined
-          : l10n.t('only a persistentVolumeClaim or an ephemeral volume can be used as a block device');
-      },
+  { type: 'VolumeMount', fields: ['name'], format: notOfDevice('name') },
+  { type: 'VolumeMount', fields: ['mountPath'], format: notOfDevice('devicePath') },
+  {
+    type: 'VolumeDevice',
+    fields: ['name'],
+    format: (name, part) => {
+      const volume = volumesOf(part).find((one) => textIn(one, 'name') === name);
+      return !volume || canBeDevice(volume)
+        ? undefined
+        : l10n.t('only a persistentVolumeClaim or an ephemeral volume can be used as a block device');
     },
-    { type: 'Container', list: 'volumeDevices', uniqueBy: ['name'] },
-  ]),
+  },
+  { type: 'Container', list: 'volumeDevices', uniqueBy: ['name'] },
 
   // Resource claims
-  ...replacing('resource-claim-unknown', [
-    { type: 'PodResourceClaim', oneOf: ['resourceClaimName', 'resourceClaimTemplateName'] },
-    { type: 'PodSpec', list: 'resourceClaims', uniqueBy: ['name'] },
-    {
-      type: 'ResourceClaim',
-      fields: ['name'],
-      format: (name, part) =>
-        claimsOf(part).includes(name) ? undefined : l10n.t('it must match a name in resourceClaims'),
-      nearest: (_, part) => claimsOf(part),
-      when: (claim) => within(claim, 'Container') !== undefined,
-      whole: true,
-    },
-    { type: 'ResourceClaim', fields: ['name'], format: repeatedClaimFault },
-  ]),
+  { type: 'PodResourceClaim', oneOf: ['resourceClaimName', 'resourceClaimTemplateName'] },
+  { type: 'PodSpec', list: 'resourceClaims', uniqueBy: ['name'] },
+  {
+    type: 'ResourceClaim',
+    fields: ['name'],
+    format: (name, part) =>
+      claimsOf(part).includes(name) ? undefined : l10n.t('it must match a name in resourceClaims'),
+    nearest: (_, part) => claimsOf(part),
+    when: (claim) => within(claim, 'Container') !== undefined,
+    whole: true,
+  },
+  { type: 'ResourceClaim', fields: ['name'], format: repeatedClaimFault },
 ];

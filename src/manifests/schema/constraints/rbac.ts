@@ -1,7 +1,7 @@
 import { oneOfFault, pathSegmentFault, subdomainFault } from '../formats/names.ts';
 import { lengthIn, textIn } from '../given.ts';
 import type { Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // pkg/apis/rbac/validation/validation.go in k8s.io/kubernetes.
 
@@ -16,40 +16,34 @@ const isOfResources = ({ node }: Typed): boolean => lengthIn(node, 'nonResourceU
 const roles = { RoleBinding: ['Role', 'ClusterRole'], ClusterRoleBinding: ['ClusterRole'] };
 
 export const rbacConstraints: readonly Constraint[] = [
-  ...replacing('role-rule-incomplete', [
-    { type: 'PolicyRule', requires: { apiGroups: true, resources: true }, when: isOfResources },
-    {
-      type: 'PolicyRule',
-      field: 'nonResourceURLs',
-      forbids: { apiGroups: true, resources: true, resourceNames: true },
-    },
-    { type: 'PolicyRule', notAllowed: ['nonResourceURLs'], when: isOf('Role') },
-    { type: 'AggregationRule', requires: { clusterRoleSelectors: true } },
+  { type: 'PolicyRule', requires: { apiGroups: true, resources: true }, when: isOfResources },
+  {
+    type: 'PolicyRule',
+    field: 'nonResourceURLs',
+    forbids: { apiGroups: true, resources: true, resourceNames: true },
+  },
+  { type: 'PolicyRule', notAllowed: ['nonResourceURLs'], when: isOf('Role') },
+  { type: 'AggregationRule', requires: { clusterRoleSelectors: true } },
+  ...Object.entries(roles).flatMap(([type, kinds]): readonly Constraint[] => [
+    { type, requires: { roleRef: true } },
+    { type: 'RoleRef', fields: ['kind'], format: oneOfFault(kinds), nearest: kinds, when: isOf(type) },
   ]),
-  ...replacing('role-ref-invalid', [
-    ...Object.entries(roles).flatMap(([type, kinds]): readonly Constraint[] => [
-      { type, requires: { roleRef: true } },
-      { type: 'RoleRef', fields: ['kind'], format: oneOfFault(kinds), nearest: kinds, when: isOf(type) },
-    ]),
-    { type: 'RoleRef', fields: ['apiGroup'], format: oneOfFault([group]), nearest: () => group },
-    { type: 'RoleRef', fields: ['name'], format: pathSegmentFault },
-  ]),
-  ...replacing('subject-invalid', [
-    { type: 'Subject', requires: { kind: true, name: true } },
-    { type: 'Subject', fields: ['kind'], format: oneOfFault(subjects), nearest: subjects },
-    { type: 'Subject', fields: ['name'], format: subdomainFault, when: isAccount },
-    {
-      type: 'Subject',
-      requires: { namespace: true },
-      when: (part) => isAccount(part) && part.owner?.type === 'ClusterRoleBinding',
-    },
-    { type: 'Subject', field: 'apiGroup', forbids: { kind: ['ServiceAccount'] } },
-    {
-      type: 'Subject',
-      fields: ['apiGroup'],
-      format: oneOfFault([group]),
-      nearest: () => group,
-      when: (part) => !isAccount(part),
-    },
-  ]),
+  { type: 'RoleRef', fields: ['apiGroup'], format: oneOfFault([group]), nearest: () => group },
+  { type: 'RoleRef', fields: ['name'], format: pathSegmentFault },
+  { type: 'Subject', requires: { kind: true, name: true } },
+  { type: 'Subject', fields: ['kind'], format: oneOfFault(subjects), nearest: subjects },
+  { type: 'Subject', fields: ['name'], format: subdomainFault, when: isAccount },
+  {
+    type: 'Subject',
+    requires: { namespace: true },
+    when: (part) => isAccount(part) && part.owner?.type === 'ClusterRoleBinding',
+  },
+  { type: 'Subject', field: 'apiGroup', forbids: { kind: ['ServiceAccount'] } },
+  {
+    type: 'Subject',
+    fields: ['apiGroup'],
+    format: oneOfFault([group]),
+    nearest: () => group,
+    when: (part) => !isAccount(part),
+  },
 ];

@@ -4,7 +4,7 @@ import { asLabelValue, labelKeyFault, labelValueFault } from '../formats/labels.
 import { labelFault, subdomainFault } from '../formats/names.ts';
 import { given, textIn, textsIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of scheduling fields: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
@@ -31,113 +31,73 @@ function matchLabelKeyFault(key: string, { node }: Typed): string | undefined {
 }
 
 export const schedulingConstraints: readonly Constraint[] = [
+  { type: 'Toleration', field: 'tolerationSeconds', requires: { effect: ['NoExecute'] } },
+  { type: 'Toleration', field: 'key', is: [''], requires: { operator: ['Exists'] } },
+  { type: 'Toleration', field: 'value', forbids: { operator: ['Exists'] } },
   {
     type: 'Toleration',
-    field: 'tolerationSeconds',
-    requires: { effect: ['NoExecute'] },
-    formerly: 'toleration-seconds',
+    fields: ['value'],
+    format: labelValueFault,
+    nearest: asLabelValue,
+    when: hasOperator('', 'Equal'),
   },
-  {
-    type: 'Toleration',
-    field: 'key',
-    is: [''],
-    requires: { operator: ['Exists'] },
-    formerly: 'toleration-key-missing',
-  },
-  ...replacing('toleration-value', [
-    { type: 'Toleration', field: 'value', forbids: { operator: ['Exists'] } },
-    {
-      type: 'Toleration',
-      fields: ['value'],
-      format: labelValueFault,
-      nearest: asLabelValue,
-      when: hasOperator('', 'Equal'),
-    },
-  ]),
-  { type: 'Toleration', fields: ['key'], format: labelKeyFault, formerly: 'qualified-name-invalid' },
+  { type: 'Toleration', fields: ['key'], format: labelKeyFault },
 
   {
     type: 'TopologySpreadConstraint',
     field: 'minDomains',
     requires: { whenUnsatisfiable: ['DoNotSchedule'] },
     reports: 'field',
-    formerly: 'spread-min-domains',
   },
-  {
-    type: 'PodSpec',
-    list: 'topologySpreadConstraints',
-    uniqueBy: ['topologyKey', 'whenUnsatisfiable'],
-    formerly: 'spread-duplicate',
-  },
-  ...replacing('qualified-name-invalid', [
-    { type: 'TopologySpreadConstraint', fields: ['matchLabelKeys'], format: labelKeyFault, empty: true },
-    { type: 'PodAffinityTerm', fields: ['topologyKey'], format: labelKeyFault },
-    {
-      type: 'PodAffinityTerm',
-      fields: ['matchLabelKeys', 'mismatchLabelKeys'],
-      format: labelKeyFault,
-      empty: true,
-    },
-  ]),
+  { type: 'PodSpec', list: 'topologySpreadConstraints', uniqueBy: ['topologyKey', 'whenUnsatisfiable'] },
+  { type: 'TopologySpreadConstraint', fields: ['matchLabelKeys'], format: labelKeyFault, empty: true },
+  { type: 'PodAffinityTerm', fields: ['topologyKey'], format: labelKeyFault },
   {
     type: 'PodAffinityTerm',
-    fields: ['namespaces'],
-    format: labelFault,
+    fields: ['matchLabelKeys', 'mismatchLabelKeys'],
+    format: labelKeyFault,
     empty: true,
-    formerly: 'reference-name-invalid',
   },
+  { type: 'PodAffinityTerm', fields: ['namespaces'], format: labelFault, empty: true },
   ...['TopologySpreadConstraint', 'PodAffinityTerm'].flatMap((type): readonly Constraint[] => [
-    { type, fields: ['matchLabelKeys'], format: matchLabelKeyFault, formerly: 'match-label-keys' },
+    { type, fields: ['matchLabelKeys'], format: matchLabelKeyFault },
     ...['matchLabelKeys', 'mismatchLabelKeys'].map((field): Constraint => ({
       type,
       field,
       requires: { labelSelector: true },
       reports: 'field',
-      formerly: 'match-label-keys',
     })),
   ]),
 
-  ...replacing('scheduling-gate', [
-    {
-      type: 'PodSpec',
-      field: 'nodeName',
-      forbids: { schedulingGates: true },
-      when: ({ owner }) => owner?.type === 'Pod',
-    },
-    { type: 'PodSpec', list: 'schedulingGates', uniqueBy: ['name'] },
-  ]),
-  ...replacing('qualified-name-invalid', [
-    { type: 'PodSchedulingGate', fields: ['name'], format: labelKeyFault },
-    { type: 'PodReadinessGate', fields: ['conditionType'], format: labelKeyFault },
-  ]),
+  {
+    type: 'PodSpec',
+    field: 'nodeName',
+    forbids: { schedulingGates: true },
+    when: ({ owner }) => owner?.type === 'Pod',
+  },
+  { type: 'PodSpec', list: 'schedulingGates', uniqueBy: ['name'] },
+  { type: 'PodSchedulingGate', fields: ['name'], format: labelKeyFault },
+  { type: 'PodReadinessGate', fields: ['conditionType'], format: labelKeyFault },
 
   // Selecting pods and nodes by label
-  ...replacing('requirement-values', [
-    ...['LabelSelectorRequirement', 'NodeSelectorRequirement'].flatMap((type): readonly Constraint[] => [
-      { type, field: 'operator', is: ['In', 'NotIn'], requires: { values: true } },
-      { type, field: 'values', forbids: { operator: ['Exists', 'DoesNotExist'] }, when: isMatchExpression },
-    ]),
-    {
-      type: 'NodeSelectorRequirement',
-      field: 'operator',
-      is: ['Gt', 'Lt'],
-      requires: { values: true },
-      when: isMatchExpression,
-    },
-    {
-      type: 'NodeSelectorRequirement',
-      list: 'values',
-      maxItems: 1,
-      when: (part) => hasOperator(...(isMatchField(part) ? ['In', 'NotIn'] : ['Gt', 'Lt']))(part),
-    },
+  ...['LabelSelectorRequirement', 'NodeSelectorRequirement'].flatMap((type): readonly Constraint[] => [
+    { type, field: 'operator', is: ['In', 'NotIn'], requires: { values: true } },
+    { type, field: 'values', forbids: { operator: ['Exists', 'DoesNotExist'] }, when: isMatchExpression },
   ]),
   {
     type: 'NodeSelectorRequirement',
-    fields: ['key'],
-    format: labelKeyFault,
+    field: 'operator',
+    is: ['Gt', 'Lt'],
+    requires: { values: true },
     when: isMatchExpression,
-    formerly: 'qualified-name-invalid',
   },
+  {
+    type: 'NodeSelectorRequirement',
+    list: 'values',
+    maxItems: 1,
+    when: (part) => hasOperator(...(isMatchField(part) ? ['In', 'NotIn'] : ['Gt', 'Lt']))(part),
+  },
+  { type: 'NodeSelectorRequirement', fields: ['key'], format: labelKeyFault, when: isMatchExpression },
   {
     type: 'NodeSelectorRequirement',
     fields: ['values'],
@@ -145,31 +105,27 @@ export const schedulingConstraints: readonly Constraint[] = [
     nearest: asLabelValue,
     // Preferred terms accept any value.
     when: (part) => isMatchExpression(part) && within(part, 'NodeSelector') !== undefined,
-    formerly: 'requirement-values',
   },
 
   // Selecting nodes by name
-  ...replacing('requirement-values', [
-    {
-      type: 'NodeSelectorRequirement',
-      fields: ['operator'],
-      format: (text) =>
-        /^(?:Exists|DoesNotExist|Gt|Lt)$/.test(text) ? l10n.t('use In or NotIn') : undefined,
-      when: isMatchField,
-    },
-    {
-      type: 'NodeSelectorRequirement',
-      fields: ['key'],
-      format: (key) => (key === 'metadata.name' ? undefined : l10n.t('only metadata.name is supported')),
-      nearest: () => 'metadata.name',
-      when: isMatchField,
-    },
-    {
-      type: 'NodeSelectorRequirement',
-      fields: ['values'],
-      format: subdomainFault,
-      empty: true,
-      when: (part) => isMatchField(part) && textIn(part.node, 'key') === 'metadata.name',
-    },
-  ]),
+  {
+    type: 'NodeSelectorRequirement',
+    fields: ['operator'],
+    format: (text) => (/^(?:Exists|DoesNotExist|Gt|Lt)$/.test(text) ? l10n.t('use In or NotIn') : undefined),
+    when: isMatchField,
+  },
+  {
+    type: 'NodeSelectorRequirement',
+    fields: ['key'],
+    format: (key) => (key === 'metadata.name' ? undefined : l10n.t('only metadata.name is supported')),
+    nearest: () => 'metadata.name',
+    when: isMatchField,
+  },
+  {
+    type: 'NodeSelectorRequirement',
+    fields: ['values'],
+    format: subdomainFault,
+    empty: true,
+    when: (part) => isMatchField(part) && textIn(part.node, 'key') === 'metadata.name',
+  },
 ];

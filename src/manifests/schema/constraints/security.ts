@@ -4,7 +4,7 @@ import { asRelativePath, relativePathFault } from '../formats/paths.ts';
 import { credentialSpecFault, windowsUserFault } from '../formats/windows.ts';
 import { isFalse, textIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Security contexts and operating systems (pkg/apis/core/validation/validation.go in k8s.io/kubernetes).
 
@@ -47,7 +47,6 @@ export const securityConstraints: readonly Constraint[] = [
     is: [false],
     forbids: { privileged: [true], 'capabilities.add': ['CAP_SYS_ADMIN'] },
     reports: 'part',
-    formerly: 'privilege-contradiction',
   },
   {
     type: 'SecurityContext',
@@ -55,31 +54,17 @@ export const securityConstraints: readonly Constraint[] = [
     is: ['Unmasked'],
     requires: { 'PodSpec.hostUsers': [false] },
     reports: 'field',
-    formerly: 'proc-mount-unmasked',
   },
   {
     type: 'Container',
     notAllowed: ['volumeDevices'],
     when: (container) => isFalse(within(container, 'PodSpec')?.node, 'hostUsers'),
-    formerly: 'host-namespaces',
   },
 
   // Profiles
   ...['SeccompProfile', 'AppArmorProfile'].flatMap((type): readonly Constraint[] => [
-    {
-      type,
-      field: 'type',
-      is: ['Localhost'],
-      requires: { localhostProfile: true },
-      formerly: 'localhost-profile',
-    },
-    {
-      type,
-      field: 'localhostProfile',
-      forbids: { type: ['RuntimeDefault', 'Unconfined'] },
-      empty: true,
-      formerly: 'localhost-profile',
-    },
+    { type, field: 'type', is: ['Localhost'], requires: { localhostProfile: true } },
+    { type, field: 'localhostProfile', forbids: { type: ['RuntimeDefault', 'Unconfined'] }, empty: true },
   ]),
   {
     type: 'SeccompProfile',
@@ -87,7 +72,6 @@ export const securityConstraints: readonly Constraint[] = [
     format: relativePathFault,
     nearest: asRelativePath,
     when: isLocalhost,
-    formerly: 'path-outside',
   },
   {
     type: 'AppArmorProfile',
@@ -98,7 +82,6 @@ export const securityConstraints: readonly Constraint[] = [
         : l10n.t("it must have 1 to 4,095 characters, and can't start or end with a space"),
     empty: true,
     when: isLocalhost,
-    formerly: 'localhost-profile',
   },
 
   // Operating systems
@@ -108,7 +91,6 @@ export const securityConstraints: readonly Constraint[] = [
       field,
       forbids: { 'PodSpec.os.name': ['windows'] },
       ...(field === 'sysctls' ? {} : { empty: true }),
-      formerly: 'os-fields',
     })),
   ),
   ...['hostPID', 'hostIPC'].map((field): Constraint => ({
@@ -116,33 +98,28 @@ export const securityConstraints: readonly Constraint[] = [
     field,
     is: [true],
     forbids: { 'PodSpec.os.name': ['windows'] },
-    formerly: 'os-fields',
   })),
   ...['PodSecurityContext', 'SecurityContext'].map((type): Constraint => ({
     type,
     field: 'windowsOptions',
     forbids: { 'PodSpec.os.name': ['linux'] },
-    formerly: 'os-fields',
   })),
-  ...replacing('windows-user-invalid', [
-    {
-      type: 'WindowsSecurityContextOptions',
-      fields: ['runAsUserName'],
-      format: windowsUserFault,
-      empty: true,
-    },
-    {
-      type: 'WindowsSecurityContextOptions',
-      fields: ['gmsaCredentialSpec'],
-      format: credentialSpecFault,
-      empty: true,
-    },
-  ]),
+  {
+    type: 'WindowsSecurityContextOptions',
+    fields: ['runAsUserName'],
+    format: windowsUserFault,
+    empty: true,
+  },
+  {
+    type: 'WindowsSecurityContextOptions',
+    fields: ['gmsaCredentialSpec'],
+    format: credentialSpecFault,
+    empty: true,
+  },
   {
     type: 'WindowsSecurityContextOptions',
     fields: ['gmsaCredentialSpecName'],
     format: subdomainFault,
     empty: true,
-    formerly: 'reference-name-invalid',
   },
 ];

@@ -3,7 +3,7 @@ import { annotationKeyFault, labelKeyFault } from '../formats/labels.ts';
 import { driverNameFault, labelFault, subdomainFault } from '../formats/names.ts';
 import { given, textsIn } from '../given.ts';
 import type { Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Persistent volumes and claims: pkg/apis/core/validation/validation.go in k8s.io/kubernetes; classes: pkg/apis/storage/validation.
 
@@ -35,93 +35,77 @@ const sources = [
 const ofCsi = ({ owner }: Typed): boolean => owner?.type === 'CSIPersistentVolumeSource';
 
 export const storageConstraints: readonly Constraint[] = [
-  ...replacing('access-modes-invalid', [
-    ...['PersistentVolumeClaim', 'PersistentVolume'].map((type): Constraint => ({
-      type,
-      requires: { 'spec.accessModes': true },
-      when: ({ node, owner }) => !owner && !given(node, 'spec'),
-    })),
-    { type: 'PersistentVolumeClaimSpec', requires: { accessModes: true }, fix: () => ['ReadWriteOnce'] },
-    ...['PersistentVolumeClaimSpec', 'PersistentVolumeSpec'].map((type): Constraint => ({
-      type,
-      fields: ['accessModes'],
-      format: (mode, { node }) =>
-        mode === 'ReadWriteOncePod' && textsIn(node, 'accessModes').some(({ value }) => value !== mode)
-          ? l10n.t("it can't be combined with other access modes")
-          : undefined,
-    })),
-  ]),
-  ...replacing('local-volume-affinity-missing', [
-    {
-      type: 'PersistentVolumeSpec',
-      field: 'local',
-      requires: { nodeAffinity: true },
-      fix: () => ({
-        required: {
-          nodeSelectorTerms: [
-            { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['node-1'] }] },
-          ],
-        },
-      }),
-    },
-  ]),
-  ...replacing('volume-source-count', [
-    { type: 'PersistentVolumeSpec', oneOf: sources, several: true },
-    {
-      type: 'PersistentVolumeSpec',
-      oneOf: sources.filter((source) => source !== 'flexVolume'),
-      optional: true,
-      reports: 'second',
-    },
-    // The API server accepts flexVolume after another source, but no other source after flexVolume.
-    ...sources.slice(sources.indexOf('flexVolume') + 1).map((field): Constraint => ({
-      type: 'PersistentVolumeSpec',
-      field,
-      forbids: { flexVolume: true },
-    })),
-  ]),
-  ...replacing('volume-recycle-root', [
-    {
-      type: 'PersistentVolumeSpec',
-      field: 'persistentVolumeReclaimPolicy',
-      is: ['Recycle'],
-      forbids: { 'hostPath.path': ['/', '//', '/.', '/./'] },
-    },
-  ]),
-  ...replacing('volume-csi-invalid', [
-    { type: 'PersistentVolumeSpec', field: 'volumeAttributesClassName', requires: { csi: true } },
-    { type: 'CSIPersistentVolumeSource', fields: ['driver'], format: driverNameFault },
-    {
-      type: 'SecretReference',
-      requires: { name: true, namespace: true },
-      // The API server doesn't check nodeStageSecretRef.
-      when: (part) => ofCsi(part) && part.field !== 'nodeStageSecretRef',
-    },
-    { type: 'SecretReference', fields: ['name'], format: subdomainFault, when: ofCsi },
-    { type: 'SecretReference', fields: ['namespace'], format: labelFault, when: ofCsi },
-  ]),
-  ...replacing('storage-class-name-invalid', [
-    {
-      type: 'PersistentVolumeClaimSpec',
-      fields: ['storageClassName', 'volumeAttributesClassName'],
-      format: subdomainFault,
-    },
-    { type: 'PersistentVolumeSpec', fields: ['storageClassName'], format: subdomainFault },
-    {
-      type: 'PersistentVolumeSpec',
-      fields: ['volumeAttributesClassName'],
-      format: subdomainFault,
-      empty: true,
-    },
-  ]),
-  ...replacing('prefixed-name-invalid', [
-    { type: 'StorageClass', fields: ['provisioner'], format: annotationKeyFault },
-  ]),
-  ...replacing('topology-duplicate', [
-    { type: 'StorageClass', list: 'allowedTopologies', uniqueBy: [] },
-    { type: 'TopologySelectorTerm', list: 'matchLabelExpressions', uniqueBy: ['key'] },
-    { type: 'TopologySelectorLabelRequirement', list: 'values', uniqueBy: [] },
-  ]),
+  ...['PersistentVolumeClaim', 'PersistentVolume'].map((type): Constraint => ({
+    type,
+    requires: { 'spec.accessModes': true },
+    when: ({ node, owner }) => !owner && !given(node, 'spec'),
+  })),
+  { type: 'PersistentVolumeClaimSpec', requires: { accessModes: true }, fix: () => ['ReadWriteOnce'] },
+  ...['PersistentVolumeClaimSpec', 'PersistentVolumeSpec'].map((type): Constraint => ({
+    type,
+    fields: ['accessModes'],
+    format: (mode, { node }) =>
+      mode === 'ReadWriteOncePod' && textsIn(node, 'accessModes').some(({ value }) => value !== mode)
+        ? l10n.t("it can't be combined with other access modes")
+        : undefined,
+  })),
+  {
+    type: 'PersistentVolumeSpec',
+    field: 'local',
+    requires: { nodeAffinity: true },
+    fix: () => ({
+      required: {
+        nodeSelectorTerms: [
+          { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['node-1'] }] },
+        ],
+      },
+    }),
+  },
+  { type: 'PersistentVolumeSpec', oneOf: sources, several: true },
+  {
+    type: 'PersistentVolumeSpec',
+    oneOf: sources.filter((source) => source !== 'flexVolume'),
+    optional: true,
+    reports: 'second',
+  },
+  // The API server accepts flexVolume after another source, but no other source after flexVolume.
+  ...sources.slice(sources.indexOf('flexVolume') + 1).map((field): Constraint => ({
+    type: 'PersistentVolumeSpec',
+    field,
+    forbids: { flexVolume: true },
+  })),
+  {
+    type: 'PersistentVolumeSpec',
+    field: 'persistentVolumeReclaimPolicy',
+    is: ['Recycle'],
+    forbids: { 'hostPath.path': ['/', '//', '/.', '/./'] },
+  },
+  { type: 'PersistentVolumeSpec', field: 'volumeAttributesClassName', requires: { csi: true } },
+  { type: 'CSIPersistentVolumeSource', fields: ['driver'], format: driverNameFault },
+  {
+    type: 'SecretReference',
+    requires: { name: true, namespace: true },
+    // The API server doesn't check nodeStageSecretRef.
+    when: (part) => ofCsi(part) && part.field !== 'nodeStageSecretRef',
+  },
+  { type: 'SecretReference', fields: ['name'], format: subdomainFault, when: ofCsi },
+  { type: 'SecretReference', fields: ['namespace'], format: labelFault, when: ofCsi },
+  {
+    type: 'PersistentVolumeClaimSpec',
+    fields: ['storageClassName', 'volumeAttributesClassName'],
+    format: subdomainFault,
+  },
+  { type: 'PersistentVolumeSpec', fields: ['storageClassName'], format: subdomainFault },
+  {
+    type: 'PersistentVolumeSpec',
+    fields: ['volumeAttributesClassName'],
+    format: subdomainFault,
+    empty: true,
+  },
+  { type: 'StorageClass', fields: ['provisioner'], format: annotationKeyFault },
+  { type: 'StorageClass', list: 'allowedTopologies', uniqueBy: [] },
+  { type: 'TopologySelectorTerm', list: 'matchLabelExpressions', uniqueBy: ['key'] },
+  { type: 'TopologySelectorLabelRequirement', list: 'values', uniqueBy: [] },
   { type: 'StorageClass', list: 'parameters', maxItems: 512 },
   { type: 'TopologySelectorTerm', requires: { matchLabelExpressions: true } },
   { type: 'TopologySelectorLabelRequirement', fields: ['key'], format: labelKeyFault },

@@ -12,7 +12,7 @@ import {
 import { flexOptionFault, hostPortsFault, iscsiNameFault } from '../formats/storage.ts';
 import { given, textIn, lengthIn } from '../given.ts';
 import { isInPod, within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Volumes of pods and their mounts (pkg/apis/core/validation/validation.go in k8s.io/kubernetes).
 
@@ -51,15 +51,13 @@ const volumeSources = [
 ];
 
 export const volumeConstraints: readonly Constraint[] = [
-  ...replacing('volume-name-invalid', [
-    { type: 'Volume', fields: ['name'], format: labelFault },
-    {
-      type: 'ObjectMeta',
-      fields: ['name'],
-      format: labelFault,
-      when: ({ owner }) => owner?.field === 'volumeClaimTemplates',
-    },
-  ]),
+  { type: 'Volume', fields: ['name'], format: labelFault },
+  {
+    type: 'ObjectMeta',
+    fields: ['name'],
+    format: labelFault,
+    when: ({ owner }) => owner?.field === 'volumeClaimTemplates',
+  },
   {
     type: 'Volume',
     fields: ['name'],
@@ -79,21 +77,19 @@ export const volumeConstraints: readonly Constraint[] = [
   },
   { type: 'ImageVolumeSource', requires: { reference: true }, when: isInPod },
   { type: 'ImageVolumeSource', requires: { reference: true }, when: (part) => !isInPod(part), since: 37 },
-  ...replacing('volume-source', [
-    { type: 'Volume', oneOf: volumeSources, optional: true, reports: 'second' },
-    {
-      type: 'VolumeProjection',
-      oneOf: [
-        'secret',
-        'configMap',
-        'downwardAPI',
-        'serviceAccountToken',
-        'clusterTrustBundle',
-        'podCertificate',
-      ],
-      optional: true,
-    },
-  ]),
+  { type: 'Volume', oneOf: volumeSources, optional: true, reports: 'second' },
+  {
+    type: 'VolumeProjection',
+    oneOf: [
+      'secret',
+      'configMap',
+      'downwardAPI',
+      'serviceAccountToken',
+      'clusterTrustBundle',
+      'podCertificate',
+    ],
+    optional: true,
+  },
   { type: 'ClusterTrustBundleProjection', oneOf: ['name', 'signerName'] },
   { type: 'ClusterTrustBundleProjection', field: 'name', forbids: { labelSelector: true }, reports: 'part' },
   {
@@ -101,67 +97,56 @@ export const volumeConstraints: readonly Constraint[] = [
     oneOf: ['credentialBundlePath', 'keyPath', 'certificateChainPath'],
     several: true,
   },
-  { type: 'DownwardAPIVolumeFile', oneOf: ['fieldRef', 'resourceFieldRef'], formerly: 'env-source' },
+  { type: 'DownwardAPIVolumeFile', oneOf: ['fieldRef', 'resourceFieldRef'] },
 
   // Mounts
   ...['Container', 'EphemeralContainer'].flatMap((type): readonly Constraint[] => [
-    { type, list: 'volumeMounts', uniqueBy: ['mountPath'], formerly: 'mount-path-duplicate' },
-    { type, list: 'volumeDevices', uniqueBy: ['devicePath'], formerly: 'mount-path-duplicate' },
+    { type, list: 'volumeMounts', uniqueBy: ['mountPath'] },
+    { type, list: 'volumeDevices', uniqueBy: ['devicePath'] },
   ]),
-  {
-    type: 'VolumeMount',
-    oneOf: ['subPath', 'subPathExpr'],
-    optional: true,
-    reports: 'second',
-    formerly: 'sub-path-and-expression',
-  },
+  { type: 'VolumeMount', oneOf: ['subPath', 'subPathExpr'], optional: true, reports: 'second' },
   {
     type: 'VolumeMount',
     field: 'mountPropagation',
     is: ['Bidirectional'],
     requires: { 'Container.securityContext.privileged': [true] },
     reports: 'field',
-    formerly: 'mount-propagation',
   },
-  ...replacing('recursive-read-only', [
-    {
-      type: 'VolumeMount',
-      field: 'recursiveReadOnly',
-      is: ['Enabled', 'IfPossible'],
-      requires: { readOnly: [true] },
-      reports: 'field',
-    },
-    {
-      type: 'VolumeMount',
-      field: 'recursiveReadOnly',
-      is: ['Enabled', 'IfPossible'],
-      forbids: { mountPropagation: ['HostToContainer', 'Bidirectional'] },
-    },
-  ]),
+  {
+    type: 'VolumeMount',
+    field: 'recursiveReadOnly',
+    is: ['Enabled', 'IfPossible'],
+    requires: { readOnly: [true] },
+    reports: 'field',
+  },
+  {
+    type: 'VolumeMount',
+    field: 'recursiveReadOnly',
+    is: ['Enabled', 'IfPossible'],
+    forbids: { mountPropagation: ['HostToContainer', 'Bidirectional'] },
+  },
 
   // Paths
-  ...replacing('path-outside', [
-    { type: 'HostPathVolumeSource', fields: ['path'], format: pathFault },
-    { type: 'VolumeDevice', fields: ['devicePath'], format: pathFault },
-    {
-      type: 'VolumeMount',
-      fields: ['subPath', 'subPathExpr'],
-      format: relativePathFault,
-      nearest: asRelativePath,
-    },
-    {
-      type: 'GitRepoVolumeSource',
-      fields: ['directory'],
-      format: relativePathFault,
-      nearest: asRelativePath,
-    },
-    ...['KeyToPath', 'DownwardAPIVolumeFile', 'ServiceAccountTokenProjection'].map((type): Constraint => ({
-      type,
-      fields: ['path'],
-      format: volumePathFault,
-      nearest: asRelativePath,
-    })),
-  ]),
+  { type: 'HostPathVolumeSource', fields: ['path'], format: pathFault },
+  { type: 'VolumeDevice', fields: ['devicePath'], format: pathFault },
+  {
+    type: 'VolumeMount',
+    fields: ['subPath', 'subPathExpr'],
+    format: relativePathFault,
+    nearest: asRelativePath,
+  },
+  {
+    type: 'GitRepoVolumeSource',
+    fields: ['directory'],
+    format: relativePathFault,
+    nearest: asRelativePath,
+  },
+  ...['KeyToPath', 'DownwardAPIVolumeFile', 'ServiceAccountTokenProjection'].map((type): Constraint => ({
+    type,
+    fields: ['path'],
+    format: volumePathFault,
+    nearest: asRelativePath,
+  })),
   {
     type: 'ClusterTrustBundleProjection',
     fields: ['path'],
@@ -174,13 +159,7 @@ export const volumeConstraints: readonly Constraint[] = [
     format: volumePathFault,
     nearest: asRelativePath,
   },
-  {
-    type: 'NFSVolumeSource',
-    fields: ['path'],
-    format: absolutePathFault,
-    nearest: (path) => `/${path}`,
-    formerly: 'path-not-absolute',
-  },
+  { type: 'NFSVolumeSource', fields: ['path'], format: absolutePathFault, nearest: (path) => `/${path}` },
 
   // Certificates
   {
@@ -200,73 +179,64 @@ export const volumeConstraints: readonly Constraint[] = [
   },
 
   // Storage systems
-  {
-    type: 'CSIVolumeSource',
-    fields: ['driver'],
-    format: driverNameFault,
-    formerly: 'reference-name-invalid',
-  },
+  { type: 'CSIVolumeSource', fields: ['driver'], format: driverNameFault },
   {
     type: 'LocalObjectReference',
     requires: { name: true },
     when: (reference) => reference.owner?.type === 'CSIVolumeSource',
   },
-  ...replacing('reference-name-invalid', [
-    {
-      type: 'LocalObjectReference',
-      fields: ['name'],
-      format: subdomainFault,
-      when: (reference) => reference.owner?.type === 'CSIVolumeSource',
-    },
-    { type: 'StorageOSVolumeSource', fields: ['volumeName', 'volumeNamespace'], format: labelFault },
-  ]),
-  ...replacing('in-tree-volume-invalid', [
-    ...['ISCSIVolumeSource', 'ISCSIPersistentVolumeSource'].flatMap((type): readonly Constraint[] => [
-      { type, fields: ['iqn'], format: iscsiNameFault },
-      { type, fields: ['initiatorName'], format: iscsiNameFault, empty: true },
-      ...['chapAuthDiscovery', 'chapAuthSession'].map((field): Constraint => ({
-        type,
-        field,
-        is: [true],
-        requires: { secretRef: true },
-      })),
-    ]),
-    { type: 'FCVolumeSource', field: 'wwids', is: [''], requires: { targetWWNs: true } },
-    { type: 'FCVolumeSource', field: 'targetWWNs', requires: { lun: true } },
-    {
-      type: 'FCVolumeSource',
-      field: 'lun',
-      range: { min: 0, max: 255 },
-      when: ({ node }) => (lengthIn(node, 'targetWWNs') ?? 0) > 0,
-    },
-    { type: 'FCVolumeSource', field: 'targetWWNs', forbids: { wwids: true } },
-    { type: 'FlockerVolumeSource', oneOf: ['datasetName', 'datasetUUID'] },
-    {
-      type: 'FlockerVolumeSource',
-      fields: ['datasetName'],
-      format: (name) => (name.includes('/') ? l10n.t("it can't contain /") : undefined),
-    },
-    { type: 'QuobyteVolumeSource', fields: ['registry'], format: hostPortsFault },
-    { type: 'QuobyteVolumeSource', fields: ['tenant'], format: (tenant) => tooLong(tenant, 64) },
-    {
-      type: 'AzureDiskVolumeSource',
-      fields: ['diskURI'],
-      format: (uri) => startFault(uri, '/subscriptions/'),
-      when: ({ node }) => textIn(node, 'kind') === 'Managed',
-    },
-    {
-      type: 'AzureDiskVolumeSource',
-      fields: ['diskURI'],
-      format: (uri) => startFault(uri, 'https://'),
-      when: ({ node }) => textIn(node, 'kind') !== 'Managed',
-    },
-    ...['FlexVolumeSource', 'FlexPersistentVolumeSource'].map((type): Constraint => ({
+  {
+    type: 'LocalObjectReference',
+    fields: ['name'],
+    format: subdomainFault,
+    when: (reference) => reference.owner?.type === 'CSIVolumeSource',
+  },
+  { type: 'StorageOSVolumeSource', fields: ['volumeName', 'volumeNamespace'], format: labelFault },
+  ...['ISCSIVolumeSource', 'ISCSIPersistentVolumeSource'].flatMap((type): readonly Constraint[] => [
+    { type, fields: ['iqn'], format: iscsiNameFault },
+    { type, fields: ['initiatorName'], format: iscsiNameFault, empty: true },
+    ...['chapAuthDiscovery', 'chapAuthSession'].map((field): Constraint => ({
       type,
-      fields: ['options'],
-      keys: true,
-      format: flexOptionFault,
+      field,
+      is: [true],
+      requires: { secretRef: true },
     })),
   ]),
+  { type: 'FCVolumeSource', field: 'wwids', is: [''], requires: { targetWWNs: true } },
+  { type: 'FCVolumeSource', field: 'targetWWNs', requires: { lun: true } },
+  {
+    type: 'FCVolumeSource',
+    field: 'lun',
+    range: { min: 0, max: 255 },
+    when: ({ node }) => (lengthIn(node, 'targetWWNs') ?? 0) > 0,
+  },
+  { type: 'FCVolumeSource', field: 'targetWWNs', forbids: { wwids: true } },
+  { type: 'FlockerVolumeSource', oneOf: ['datasetName', 'datasetUUID'] },
+  {
+    type: 'FlockerVolumeSource',
+    fields: ['datasetName'],
+    format: (name) => (name.includes('/') ? l10n.t("it can't contain /") : undefined),
+  },
+  { type: 'QuobyteVolumeSource', fields: ['registry'], format: hostPortsFault },
+  { type: 'QuobyteVolumeSource', fields: ['tenant'], format: (tenant) => tooLong(tenant, 64) },
+  {
+    type: 'AzureDiskVolumeSource',
+    fields: ['diskURI'],
+    format: (uri) => startFault(uri, '/subscriptions/'),
+    when: ({ node }) => textIn(node, 'kind') === 'Managed',
+  },
+  {
+    type: 'AzureDiskVolumeSource',
+    fields: ['diskURI'],
+    format: (uri) => startFault(uri, 'https://'),
+    when: ({ node }) => textIn(node, 'kind') !== 'Managed',
+  },
+  ...['FlexVolumeSource', 'FlexPersistentVolumeSource'].map((type): Constraint => ({
+    type,
+    fields: ['options'],
+    keys: true,
+    format: flexOptionFault,
+  })),
 ];
 
 /** Returns the name of the claim that Kubernetes creates for an ephemeral volume, or undefined if the pod has no name. */

@@ -3,7 +3,7 @@ import { scalarAt } from '../../yaml/nodes.ts';
 import { meantPortion, percentFault, shareFault } from '../formats/percent.ts';
 import { integerIn, textIn } from '../given.ts';
 import { within, type Typed } from '../typed.ts';
-import { replacing, type Constraint } from './constraint.ts';
+import type { Constraint } from './constraint.ts';
 
 // Validation of workloads: pkg/apis/{apps,batch,policy}/validation/validation.go in k8s.io/kubernetes.
 
@@ -34,98 +34,82 @@ export const workloadConstraints: readonly Constraint[] = [
     nearest: meantPortion,
     since: 37,
   },
-  ...replacing('restart-policy-unsupported', [
-    {
-      type: 'PodSpec',
-      requires: { restartPolicy: ['Always'] },
-      when: (part) =>
-        runsForever(part) && /^(?:OnFailure|Never)$/.test(textIn(part.node, 'restartPolicy') ?? ''),
-    },
-  ]),
-  ...replacing('active-deadline-unsupported', [
-    { type: 'PodSpec', notAllowed: ['activeDeadlineSeconds'], when: runsForever },
-  ]),
-  ...replacing('rolling-update-on-delete', [
-    { type: 'StatefulSetUpdateStrategy', field: 'rollingUpdate', forbids: { type: ['OnDelete'] } },
-  ]),
-  ...replacing('claim-template-incomplete', [
-    {
-      type: 'PersistentVolumeClaim',
-      requires: { 'metadata.name': true },
-      // Another rule reports a misplaced `name`.
-      when: ({ field, node }) => field === 'volumeClaimTemplates' && !node.byKey.has('name'),
-    },
-    {
-      type: 'PersistentVolumeClaim',
-      requires: { spec: true },
-      when: ({ field }) => field === 'volumeClaimTemplates',
-    },
-  ]),
-  ...replacing('rolling-update-pace', [
-    {
-      type: 'RollingUpdateDaemonSet',
-      field: 'maxSurge',
-      requires: { maxUnavailable: [0] },
-      reports: 'field',
-      when: (part) =>
-        isRolling(part) && !isZero(part, 'maxSurge') && textIn(part.node, 'maxUnavailable') !== '0%',
-    },
-    {
-      type: 'RollingUpdateDaemonSet',
-      field: 'maxUnavailable',
-      is: zero,
-      forbids: { maxSurge: zero },
-      when: isRolling,
-    },
-  ]),
-  ...replacing('deployment-strategy', [
-    { type: 'DeploymentStrategy', field: 'rollingUpdate', forbids: { type: ['Recreate'] } },
-    {
-      type: 'RollingUpdateDeployment',
-      field: 'maxUnavailable',
-      is: zero,
-      forbids: { maxSurge: zero },
-      when: isRolling,
-    },
-    {
-      type: 'DeploymentSpec',
-      fields: ['progressDeadlineSeconds'],
-      format: (text, { node }) =>
-        Number(text) > (integerIn(node, 'minReadySeconds', 0) ?? 0)
-          ? undefined
-          : l10n.t('it must be greater than {0}', 'minReadySeconds'),
-    },
-    {
-      type: 'DeploymentSpec',
-      requires: { progressDeadlineSeconds: true },
-      when: ({ node }) => (integerIn(node, 'minReadySeconds', 0) ?? 0) >= 600,
-    },
-  ]),
-  ...replacing('disruption-budget-both', [
-    { type: 'PodDisruptionBudgetSpec', oneOf: ['minAvailable', 'maxUnavailable'], optional: true },
-  ]),
-  ...replacing('portion-invalid', [
-    {
-      type: 'PodDisruptionBudgetSpec',
-      fields: ['minAvailable', 'maxUnavailable'],
-      format: shareFault,
-      nearest: meantPortion,
-    },
-    {
-      type: 'RollingUpdateDaemonSet',
-      fields: ['maxUnavailable', 'maxSurge'],
-      format: shareFault,
-      nearest: meantPortion,
-      when: isRolling,
-    },
-    {
-      type: 'RollingUpdateDeployment',
-      fields: ['maxUnavailable'],
-      format: shareFault,
-      nearest: meantPortion,
-    },
-    { type: 'RollingUpdateDeployment', fields: ['maxSurge'], format: percentFault, nearest: meantPortion },
-  ]),
+  {
+    type: 'PodSpec',
+    requires: { restartPolicy: ['Always'] },
+    when: (part) =>
+      runsForever(part) && /^(?:OnFailure|Never)$/.test(textIn(part.node, 'restartPolicy') ?? ''),
+  },
+  { type: 'PodSpec', notAllowed: ['activeDeadlineSeconds'], when: runsForever },
+  { type: 'StatefulSetUpdateStrategy', field: 'rollingUpdate', forbids: { type: ['OnDelete'] } },
+  {
+    type: 'PersistentVolumeClaim',
+    requires: { 'metadata.name': true },
+    // Another rule reports a misplaced `name`.
+    when: ({ field, node }) => field === 'volumeClaimTemplates' && !node.byKey.has('name'),
+  },
+  {
+    type: 'PersistentVolumeClaim',
+    requires: { spec: true },
+    when: ({ field }) => field === 'volumeClaimTemplates',
+  },
+  {
+    type: 'RollingUpdateDaemonSet',
+    field: 'maxSurge',
+    requires: { maxUnavailable: [0] },
+    reports: 'field',
+    when: (part) =>
+      isRolling(part) && !isZero(part, 'maxSurge') && textIn(part.node, 'maxUnavailable') !== '0%',
+  },
+  {
+    type: 'RollingUpdateDaemonSet',
+    field: 'maxUnavailable',
+    is: zero,
+    forbids: { maxSurge: zero },
+    when: isRolling,
+  },
+  { type: 'DeploymentStrategy', field: 'rollingUpdate', forbids: { type: ['Recreate'] } },
+  {
+    type: 'RollingUpdateDeployment',
+    field: 'maxUnavailable',
+    is: zero,
+    forbids: { maxSurge: zero },
+    when: isRolling,
+  },
+  {
+    type: 'DeploymentSpec',
+    fields: ['progressDeadlineSeconds'],
+    format: (text, { node }) =>
+      Number(text) > (integerIn(node, 'minReadySeconds', 0) ?? 0)
+        ? undefined
+        : l10n.t('it must be greater than {0}', 'minReadySeconds'),
+  },
+  {
+    type: 'DeploymentSpec',
+    requires: { progressDeadlineSeconds: true },
+    when: ({ node }) => (integerIn(node, 'minReadySeconds', 0) ?? 0) >= 600,
+  },
+  { type: 'PodDisruptionBudgetSpec', oneOf: ['minAvailable', 'maxUnavailable'], optional: true },
+  {
+    type: 'PodDisruptionBudgetSpec',
+    fields: ['minAvailable', 'maxUnavailable'],
+    format: shareFault,
+    nearest: meantPortion,
+  },
+  {
+    type: 'RollingUpdateDaemonSet',
+    fields: ['maxUnavailable', 'maxSurge'],
+    format: shareFault,
+    nearest: meantPortion,
+    when: isRolling,
+  },
+  {
+    type: 'RollingUpdateDeployment',
+    fields: ['maxUnavailable'],
+    format: shareFault,
+    nearest: meantPortion,
+  },
+  { type: 'RollingUpdateDeployment', fields: ['maxSurge'], format: percentFault, nearest: meantPortion },
 ];
 
 function isZero({ node }: Typed, field: string): boolean {

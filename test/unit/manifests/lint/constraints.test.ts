@@ -6,33 +6,27 @@ import { root } from '../../../../scripts/lib/paths.ts';
 import { readSections } from '../../../../scripts/lib/ruleDocs.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import type { Finding } from '../../../../src/manifests/lint/rule.ts';
+import * as constraintRules from '../../../../src/manifests/lint/rules/constraints.ts';
 import { find, fixesOf } from './support.ts';
 
 const errors = (text: string): readonly Finding[] =>
   find(text).filter((finding) => finding.severity === 'error');
 
+const codes = new Set(['number-out-of-range', ...Object.values(constraintRules).map(({ code }) => code)]);
 const folder = join(root, 'test/fixtures/constraints');
 const examples = readdirSync(folder).flatMap((page) => readSections(join(folder, page)));
 
-for (const [code, { incorrect, correct }] of examples) {
-  test(`${code}: constraints report the incorrect example, and fixes correct it`, () => {
+for (const [title, { incorrect, correct }] of examples) {
+  test(`${title}: constraints report the incorrect example, and fixes correct it`, () => {
     const found = errors(incorrect);
     assert.ok(found.length > 0);
     for (const finding of found) {
-      assert.equal(finding.formerly, code, finding.message);
+      assert.ok(codes.has(finding.code), `${finding.code}: ${finding.message}`);
       for (const fix of fixesOf(finding)) {
         const fixed = applyEdits(incorrect, fix.edits);
         assert.ok(errors(fixed).length < found.length, `${fix.title}\n${fixed}`);
       }
     }
     assert.deepEqual(errors(correct), []);
-  });
-
-  test(`${code}: the former code still works in settings and comments`, () => {
-    const [first] = errors(incorrect);
-    assert.ok(first);
-    const off = find(incorrect, [], { severities: { [code]: 'off' } });
-    assert.ok(!off.some((finding) => finding.formerly === code));
-    assert.deepEqual(errors(`# kubesets-ignore: ${code}\n${incorrect}`), []);
   });
 }

@@ -107,13 +107,13 @@ test("doesn't expect patches to be complete", () => {
 
 test('kubesets-ignore applies to its line, the next line or the document', () => {
   const at = '  serviceName: mongodb';
-  assert.deepEqual(marks(alone.replace(at, `${at} # kubesets-ignore: service-missing`)), []);
-  assert.deepEqual(marks(alone.replace(at, `  # kubesets-ignore: service-missing\n${at}`)), []);
-  assert.deepEqual(marks(`# kubesets-ignore: a, service-missing\n${alone}`), []);
-  assert.deepEqual(marks(`# a\n# kubesets-ignore: service-missing\n---\n${alone}`), []);
+  assert.deepEqual(marks(alone.replace(at, `${at} # kubesets-ignore: reference-missing`)), []);
+  assert.deepEqual(marks(alone.replace(at, `  # kubesets-ignore: reference-missing\n${at}`)), []);
+  assert.deepEqual(marks(`# kubesets-ignore: a, reference-missing\n${alone}`), []);
+  assert.deepEqual(marks(`# a\n# kubesets-ignore: reference-missing\n---\n${alone}`), []);
   assert.deepEqual(marks(`# kubesets-ignore: service-name-missing\n${alone}`).length, 1);
-  assert.deepEqual(marks(`a: 1\n---\n# kubesets-ignore: service-missing\n${alone}`), []);
-  assert.deepEqual(marks(`# kubesets-ignore: service-missing\na: 1\n---\n${alone}`).length, 1);
+  assert.deepEqual(marks(`a: 1\n---\n# kubesets-ignore: reference-missing\n${alone}`), []);
+  assert.deepEqual(marks(`# kubesets-ignore: reference-missing\na: 1\n---\n${alone}`).length, 1);
 });
 
 const daemonSet = (path: string, mount = ''): string => `apiVersion: apps/v1

@@ -8,11 +8,11 @@ const pageCodes = new Set(
   [...readRuleDocs()].filter(([, { page }]) => page === 'pod.md').map(([code]) => code),
 );
 
-/** Returns the findings of the rules in docs/rules/pod.md, as `code@token`. */
+/** Returns the findings of the rules in docs/rules/pod.md and of the API server's validation, as `code@token`. */
 function reported(text: string): string[] {
   return find(text)
-    .filter(({ code, formerly }) => pageCodes.has(code) || formerly !== undefined)
-    .map(({ code, formerly = code, range }) => `${formerly}@${text.slice(range.start, range.end)}`);
+    .filter(({ code, basis }) => pageCodes.has(code) || basis === 'api')
+    .map(({ code, range }) => `${code}@${text.slice(range.start, range.end)}`);
 }
 
 const container = (lines: string, pod = ''): string => setExample('DaemonSet', { container: lines, pod });
@@ -107,31 +107,31 @@ for (const [title, text] of Object.entries(accepted)) {
 const rejected: Readonly<Record<string, readonly [text: string, found: readonly string[]]>> = {
   'container names with dots': [
     pod('initContainers:\n- name: my.app\n  image: a:1\n'),
-    ['container-name-invalid@my.app'],
+    ['invalid-format@my.app'],
   ],
-  'an empty valueFrom': [container('env:\n- name: A\n  valueFrom: {}\n'), ['env-source@valueFrom']],
-  'an envFrom without a source': [container('envFrom:\n- prefix: A_\n'), ['env-source@prefix']],
+  'an empty valueFrom': [container('env:\n- name: A\n  valueFrom: {}\n'), ['one-of-fields@valueFrom']],
+  'an envFrom without a source': [container('envFrom:\n- prefix: A_\n'), ['one-of-fields@prefix']],
   'the second of two handlers, in the order of the API server': [
     container('livenessProbe:\n  tcpSocket:\n    port: 80\n  exec:\n    command: [x]\n'),
-    ['probe-handler@tcpSocket'],
+    ['one-of-fields@tcpSocket'],
   ],
   'fields that variables do not support': [
     container('env:\n- name: A\n  valueFrom:\n    fieldRef:\n      fieldPath: metadata.labels\n'),
-    ['field-ref-unsupported@metadata.labels'],
+    ['invalid-format@metadata.labels'],
   ],
   'a divisor in other units': [
     container(
       'env:\n- name: A\n  valueFrom:\n    resourceFieldRef:\n      resource: limits.memory\n      divisor: 1024\n',
     ),
-    ['resource-field-unsupported@1024'],
+    ['invalid-format@1024'],
   ],
   'probes with a quoted port number': [
     container('livenessProbe:\n  httpGet:\n    port: "80"\n'),
-    ['probe-port-invalid@"80"'],
+    ['invalid-format@"80"'],
   ],
   'a sleep longer than the default grace period': [
     container('lifecycle:\n  preStop:\n    sleep:\n      seconds: 31\n'),
-    ['sleep-too-long@31'],
+    ['number-too-large@31'],
   ],
   'a limit with a smaller unit': [
     container('resources:\n  requests:\n    memory: 1Gi\n  limits:\n    memory: 1G\n'),
@@ -149,32 +149,35 @@ const rejected: Readonly<Record<string, readonly [text: string, found: readonly 
     container('resources:\n  limits:\n    hugepages-2Mi: 3Mi\n'),
     ['resource-fraction@resources', 'resource-fraction@3Mi'],
   ],
-  'a path with ..': [pod('volumes:\n- name: a\n  hostPath:\n    path: /a/../b\n'), ['path-outside@/a/../b']],
+  'a path with ..': [
+    pod('volumes:\n- name: a\n  hostPath:\n    path: /a/../b\n'),
+    ['invalid-format@/a/../b'],
+  ],
   'file names reserved for the kubelet': [
     pod('volumes:\n- name: a\n  configMap:\n    name: a\n    items:\n    - key: a\n      path: ..data\n'),
-    ['path-outside@..data'],
+    ['invalid-format@..data'],
   ],
   'bidirectional mounts of unprivileged containers': [
     mounts('- name: a\n  mountPath: /a\n  mountPropagation: Bidirectional\n'),
-    ['mount-propagation@Bidirectional'],
+    ['required-with-field@Bidirectional'],
   ],
   'an address with leading zeros': [
     pod('hostAliases:\n- ip: 010.0.0.1\n  hostnames: [a]\n'),
-    ['ip-invalid@010.0.0.1'],
+    ['invalid-format@010.0.0.1'],
   ],
   'a toleration key with a value': [
     pod('tolerations:\n- key: a=b\n  operator: Exists\n'),
-    ['qualified-name-invalid@a=b'],
+    ['invalid-format@a=b'],
   ],
   'tolerationSeconds without an effect': [
     pod('tolerations:\n- key: a\n  operator: Exists\n  tolerationSeconds: 5\n'),
-    ['toleration-seconds@key'],
+    ['required-with-field@key'],
   ],
   'an unsupported node field': [
     pod(
       'affinity:\n  nodeAffinity:\n    preferredDuringSchedulingIgnoredDuringExecution:\n    - weight: 1\n      preference:\n        matchFields:\n        - key: metadata.namespace\n          operator: In\n          values: [a]\n',
     ),
-    ['requirement-values@metadata.namespace'],
+    ['invalid-format@metadata.namespace'],
   ],
   'duplicate ports with hostNetwork': [
     pod(
@@ -226,7 +229,7 @@ test('only checks existing fields of patches', () => {
   );
   assert.deepEqual(reported(silent), []);
   assert.deepEqual(reported(patch('        ports:\n        - name: A_B\n          containerPort: 1\n')), [
-    'port-name-invalid@A_B',
+    'invalid-format@A_B',
   ]);
 });
 
@@ -288,11 +291,11 @@ test('ignores errors in volumes that a claim template replaces', () => {
   const errors = (from: string): string[] =>
     find(from)
       .filter(({ severity, basis }) => severity === 'error' && basis === 'api')
-      .map(({ code, formerly = code }) => formerly);
+      .map(({ code }) => code);
   assert.deepEqual(errors(text), []);
   assert.deepEqual(errors(text.replace('name: data\n        hostPath', 'name: other\n        hostPath')), [
-    'volume-source',
-    'path-outside',
+    'one-of-fields',
+    'invalid-format',
   ]);
 });
 

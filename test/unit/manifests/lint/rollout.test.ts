@@ -375,7 +375,9 @@ test('port-repeated: reports duplicate numbers in a container and duplicate name
 test('reports ignored settings of rolling updates', () => {
   const strategy = 'updateStrategy:\n  type: RollingUpdate\n  rollingUpdate:\n    maxUnavailable: 2';
   const ignored = (text: string, version: number): boolean =>
-    find(text, [], { version }).some(({ formerly }) => formerly === 'max-unavailable-ignored');
+    find(text, [], { version }).some(
+      ({ code, path }) => code === 'field-ignored' && path.endsWith('.maxUnavailable'),
+    );
   assert.ok(ignored(set(strategy), 36));
   assert.ok(!ignored(set(strategy), 37));
   assert.ok(!ignored(setExample('DaemonSet', { spec: strategy }), 36));

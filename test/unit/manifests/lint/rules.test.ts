@@ -29,7 +29,6 @@ const followUps: Readonly<Record<string, readonly string[]>> = {
   'requests-missing': ['memory-limit-missing'],
   'readiness-probe-missing': ['liveness-probe-missing'],
   'node-logs-not-mounted': ['hostpath-without-type'],
-  'reference-name-invalid': ['info reference-missing spec.template.spec.serviceAccountName'],
 };
 
 /** Returns the findings that didn't exist before, as severity, code and path. For hints, returns only the code. */

@@ -6,9 +6,7 @@ import { find, fixed } from './support.ts';
 function errors(text: string): string[] {
   return find(text)
     .filter(({ severity }) => severity === 'error')
-    .map(
-      ({ code, formerly = code, range, path }) => `${formerly}@${text.slice(range.start, range.end)} ${path}`,
-    );
+    .map(({ code, range, path }) => `${code}@${text.slice(range.start, range.end)} ${path}`);
 }
 
 const selector = '  selector:\n    matchLabels:\n      app: web\n';
@@ -61,14 +59,14 @@ test('requires exactly one of maxSurge and maxUnavailable in a DaemonSet', () =>
   ];
   for (const rolling of silent) assert.deepEqual(errors(daemons(rolling)), [], rolling);
   assert.deepEqual(errors(daemons('    maxSurge: 1\n')), [
-    'rolling-update-pace@1 spec.updateStrategy.rollingUpdate.maxSurge',
+    'required-with-field@1 spec.updateStrategy.rollingUpdate.maxSurge',
   ]);
   assert.deepEqual(errors(daemons('    maxUnavailable: "2"\n    maxSurge: 1\n')), [
-    'portion-invalid@"2" spec.updateStrategy.rollingUpdate.maxUnavailable',
-    'rolling-update-pace@1 spec.updateStrategy.rollingUpdate.maxSurge',
+    'invalid-format@"2" spec.updateStrategy.rollingUpdate.maxUnavailable',
+    'required-with-field@1 spec.updateStrategy.rollingUpdate.maxSurge',
   ]);
   assert.deepEqual(errors(daemons('    maxUnavailable: 0%\n')), [
-    'rolling-update-pace@0% spec.updateStrategy.rollingUpdate.maxUnavailable',
+    'conflicting-fields@0% spec.updateStrategy.rollingUpdate.maxUnavailable',
   ]);
   assert.deepEqual(errors(daemons('    maxSurge: 1\n', '  type: OnDelete\n')), []);
 });
@@ -77,7 +75,7 @@ test('rejects rollingUpdate with OnDelete only in a StatefulSet', () => {
   const strategy = 'updateStrategy:\n  type: OnDelete\n  rollingUpdate: {}\n';
   assert.deepEqual(errors(setExample('DaemonSet', { spec: strategy })), []);
   assert.deepEqual(errors(setExample('StatefulSet', { spec: strategy })), [
-    'rolling-update-on-delete@rollingUpdate spec.updateStrategy.rollingUpdate',
+    'conflicting-fields@rollingUpdate spec.updateStrategy.rollingUpdate',
   ]);
   assert.deepEqual(errors(setExample('StatefulSet', { spec: strategy.replace('{}', 'null') })), []);
 });
@@ -86,7 +84,7 @@ test('requires a name and a spec for claim templates', () => {
   const claims = (lines: string): string =>
     setExample('StatefulSet', { spec: `volumeClaimTemplates:\n${lines}` });
   assert.deepEqual(errors(claims('- metadata:\n    name: data\n')), [
-    'claim-template-incomplete@metadata spec.volumeClaimTemplates[0].spec',
+    'required-with-field@metadata spec.volumeClaimTemplates[0].spec',
   ]);
   assert.deepEqual(
     errors(
@@ -94,7 +92,7 @@ test('requires a name and a spec for claim templates', () => {
         '- metadata:\n    labels:\n      a: b\n  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n',
       ),
     ),
-    ['claim-template-incomplete@metadata spec.volumeClaimTemplates[0].metadata.name'],
+    ['required-with-field@metadata spec.volumeClaimTemplates[0].metadata.name'],
   );
 });
 

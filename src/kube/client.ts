@@ -214,7 +214,7 @@ export class Client implements Api {
       const answer = await this.#send(request, scope, request.timeout ?? TIMEOUT);
       // A long list may take longer than the timeout. From now on, the timeout applies to each chunk.
       scope.clearTimeout();
-      return { answer, body: await readBody(answer, request.buffer) };
+      return { answer, body: await readBody(answer) };
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
       throw changes(request) ? changeError(failure) : failure;

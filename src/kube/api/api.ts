@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Message } from './protobuf.ts';
-import type { ResponseBuffer } from '../http/response.ts';
 import type { ServerClock } from '../http/serverClock.ts';
 
 export const MERGE_PATCH = 'application/merge-patch+json';
@@ -22,8 +21,6 @@ export interface ApiRequest {
   readonly accept?: string;
   /** If set, the list is requested as protobuf, and only these fields of each item are decoded. The server may still return JSON. */
   readonly protobuf?: Message;
-  /** Receives the response. The items of a protobuf list must be read before the buffer is used again. */
-  readonly buffer?: ResponseBuffer;
   readonly signal?: AbortSignal;
   /** How long (ms) to wait for the headers, and then for each chunk of the body. Default: 25 s. */
   readonly timeout?: number;

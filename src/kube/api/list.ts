@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Api, ApiRequest } from './api.ts';
-import { ResponseBuffer } from '../http/response.ts';
 import type { RawObject } from './types.ts';
 
 export interface ListOptions<T> extends Pick<
@@ -38,18 +37,10 @@ export async function* listPages<T>(
   { client, trim, ...request }: ListOptions<T>,
   most = Infinity,
 ): AsyncGenerator<Page<T>> {
-  // One buffer receives the next page while the other is decoded.
-  let [buffer, other] = [new ResponseBuffer(), new ResponseBuffer()];
   const read = (limit: number, token?: string): Promise<RawList> => {
-    [buffer, other] = [other, buffer];
     const query = { ...request.query, limit, continue: token };
     // Later pages are large, and HTTP/1.1 transfers them faster.
-    const page = client.json<RawList>({
-      ...request,
-      query,
-      buffer,
-      multiplexed: request.multiplexed && !token,
-    });
+    const page = client.json<RawList>({ ...request, query, multiplexed: request.multiplexed && !token });
     // The caller gets the error when it needs the page.
     page.catch(() => undefined);
     return page;

@@ -25,14 +25,9 @@ interface FieldDecoder {
   readonly type: Exclude<Type, Message> | 'message';
   readonly repeated: boolean;
   readonly fields: FieldDecoders;
-  /** The field's latest value of each length, and where it starts in the response. */
-  readonly latest: ({ start: number; value: unknown } | undefined)[];
 }
 
 type FieldDecoders = readonly (FieldDecoder | undefined)[];
-
-/** Longer values rarely repeat. */
-const MAX_REUSED_BYTES = 128;
 
 export const PROTOBUF = 'application/vnd.kubernetes.protobuf';
 
@@ -64,7 +59,7 @@ export function isProtobuf(response: Buffer): boolean {
 
 /**
  * Decodes a list into the same shape as its JSON form, except that times are numbers.
- * `items` is decoded lazily and can be iterated only once. Items share equal parts, so they must not be modified.
+ * `items` is decoded lazily and can be iterated only once.
  */
 export function decodeList(response: Buffer, item: Message): Value {
   const reader = new Reader(response);
@@ -100,7 +95,6 @@ function decodersOf(message: Message): FieldDecoders {
       type: typeof type === 'string' ? type : 'message',
       repeated: repeated !== undefined,
       fields: decodersOf(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
-      latest: [],
     };
   }
   return fields;
@@ -144,27 +138,13 @@ class Reader {
       this.#message(field.fields, end, to);
       return;
     }
-    const value = this.#reused(field, end);
+    const value = this.#value(field, end);
     if (type === 'strings' || type === 'quantities') {
       const entry = value as { key?: string; value?: string };
       ((to[name] ??= {}) as Value)[entry.key ?? ''] = entry.value ?? '';
     } else if (!field.repeated) to[name] = value;
     else if (to[name]) (to[name] as unknown[]).push(value);
     else to[name] = [value];
-  }
-
-  /** Decodes a value unless it repeats. The pods of a set are listed together and mostly equal, and comparing is faster than decoding. */
-  #reused(field: FieldDecoder, end: number): unknown {
-    const start = this.#at;
-    if (end - start > MAX_REUSED_BYTES) return this.#value(field, end);
-    const latest = (field.latest[end - start] ??= { start, value: this.#value(field, end) });
-    const bytes = this.#bytes;
-    const distance = start - latest.start;
-    let at = end - 1;
-    while (at >= start && bytes[at] === bytes[at - distance]) at--;
-    if (at >= start) latest.value = this.#value(field, end);
-    latest.start = start;
-    return latest.value;
   }
 
   #value({ type, fields }: FieldDecoder, end: number): unknown {

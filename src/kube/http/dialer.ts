@@ -1,3 +1,5 @@
+import { request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import { connect as netConnect, isIP, type Socket } from 'node:net';
 import {
   checkServerIdentity,
@@ -125,10 +127,9 @@ export class Dialer {
   async #viaConnect(proxy: URL, signal: AbortSignal): Promise<Socket> {
     const target = `${this.#server.hostname}:${portOf(this.#server)}`;
     const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
-    // Importing `node:http` also loads Node's WebSocket client, which would delay the worker's start.
-    const http = await (proxy.protocol === 'https:' ? import('node:https') : import('node:http'));
+    const send = proxy.protocol === 'https:' ? httpsRequest : httpRequest;
     return new Promise((resolve, reject) => {
-      const request = http.request({
+      const request = send({
         host: hostOf(proxy),
         port: portOf(proxy),
         method: 'CONNECT',

@@ -1,5 +1,3 @@
-import type { Readable } from 'node:stream';
-import { finished } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import * as l10n from '@vscode/l10n';
@@ -10,31 +8,16 @@ const gunzipAsync = promisify(gunzip);
 /** The maximum size of a decompressed response in bytes. A typical list page is a few megabytes. */
 const MAX_BYTES = 128 << 20;
 
-/** Memory for one response at a time. Reusing it for the pages of a long list avoids most major garbage collections. */
-export class ResponseBuffer {
-  #bytes = Buffer.alloc(0);
-
-  /** Returns the body. The next call overwrites it. */
-  async read(body: Readable): Promise<Buffer> {
-    let size = 0;
-    body.on('data', (chunk: Buffer) => {
-      const end = size + chunk.length;
-      if (end > MAX_BYTES) return void body.destroy(tooLarge());
-      if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], Math.min(2 * end, MAX_BYTES));
-      this.#bytes.set(chunk, size);
-      size = end;
-    });
-    await finished(body);
-    return this.#bytes.subarray(0, size);
-  }
-}
-
 /** Returns the uncompressed body. @throws UserError if it is larger than {@link MAX_BYTES} */
-export async function readBody(
-  { body, headers }: Dispatcher.ResponseData,
-  buffer = new ResponseBuffer(),
-): Promise<Buffer> {
-  const bytes = await buffer.read(body);
+export async function readBody({ body, headers }: Dispatcher.ResponseData): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > MAX_BYTES) throw tooLarge();
+    chunks.push(chunk);
+  }
+  const bytes = Buffer.concat(chunks);
   if (headers['content-encoding'] !== 'gzip') return bytes;
   try {
     return await gunzipAsync(bytes, { maxOutputLength: MAX_BYTES });

@@ -25,28 +25,7 @@ export function intern(text: string): string {
 
 const values = new Interner<unknown>();
 
-/** The values that were interned last. Consecutive pods usually belong to the same set, and comparing is faster than building a key. */
-const recent = new Interner<{ value?: unknown }>();
-
-/**
- * Returns a shared, frozen copy. Use it for small plain values that are likely to repeat, such as ports and labels.
- * It is fastest if the value equals the previous one with the same `role`.
- */
-export function internValue<T extends object>(role: string, value: T): T {
-  const last = recent.get(role, () => ({}));
-  if (!isEqual(last.value, value)) last.value = values.get(JSON.stringify(value), () => Object.freeze(value));
-  return last.value as T;
-}
-
-function isEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return false;
-  if (Array.isArray(a))
-    return Array.isArray(b) && a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
-  let keys = 0;
-  for (const key in a) {
-    if (!(key in b) || !isEqual(a[key as keyof object], b[key as keyof object])) return false;
-    keys++;
-  }
-  return !Array.isArray(b) && keys === Object.keys(b).length;
+/** Returns a shared, frozen copy. Use it for small plain values that are likely to repeat, such as ports and labels. */
+export function internValue<T extends object>(value: T): T {
+  return values.get(JSON.stringify(value), () => Object.freeze(value)) as T;
 }

@@ -40,20 +40,11 @@ export function claimName(template: string, set: string, ordinal: number): strin
   return `${template}-${set}-${ordinal}`;
 }
 
-/** Sorts `node-2` before `node-10`. Avoids `Intl.Collator`, because loading its data delays the first rows. */
-export function compareNames(a: string, b: string): number {
-  let at = 0;
-  while (at < a.length && a[at] === b[at]) at++;
-  const [left, right] = [digitsFrom(a, at), digitsFrom(b, at)];
-  const isNumber = (left > 0 && right > 0) || digitsFrom(a, at - 1) > 0;
-  // The number with more digits is larger.
-  return (isNumber ? left - right : 0) || (a < b ? -1 : a > b ? 1 : 0);
-}
+const collator = new Intl.Collator('en', { numeric: true });
 
-function digitsFrom(text: string, start: number): number {
-  let end = start;
-  while (text.charCodeAt(end) >= 48 && text.charCodeAt(end) <= 57) end++;
-  return end - start;
+/** Sorts `node-2` before `node-10`. Only equal names compare as equal, although the collator ignores leading zeros. */
+export function compareNames(a: string, b: string): number {
+  return collator.compare(a, b) || (a < b ? -1 : a > b ? 1 : 0);
 }
 
 /** The label that names the zone of a node. */

@@ -131,10 +131,7 @@ function trimTerm(raw: Json<V1NodeSelectorTerm>): NodeSelectorTerm {
 
 /** Puts init containers last, because users rarely need them. */
 function containerNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
-  return internValue(
-    'names',
-    [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''),
-  );
+  return internValue([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''));
 }
 
 /** The pod labels to keep. All pods of a revision have the same values, so they can share one copy. */
@@ -187,7 +184,7 @@ export function trimNode(raw: unknown): Node {
     })),
     // Omit heartbeat times, which change every few minutes.
     conditions: (node.status?.conditions ?? []).filter(({ type }) => type === 'Ready').map(trimCondition),
-    ...(allocatable ? { allocatable: internValue('allocatable', allocatable) } : {}),
+    ...(allocatable ? { allocatable: internValue(allocatable) } : {}),
   };
 }
 

@@ -25,8 +25,7 @@ export function trimMeta(raw: Json<V1ObjectMeta> | undefined, keep?: readonly st
     resourceVersion: raw?.resourceVersion ?? '',
     created: time(raw?.creationTimestamp) ?? 0,
     labels: trimLabels(raw?.labels, keep),
-    owner:
-      owner && internValue('owner', { kind: owner.kind ?? '', name: owner.name ?? '', uid: owner.uid ?? '' }),
+    owner: owner && internValue({ kind: owner.kind ?? '', name: owner.name ?? '', uid: owner.uid ?? '' }),
   };
   // deletionTimestamp is the end of the grace period.
   if (ended !== undefined) meta.deleting = ended - (raw?.deletionGracePeriodSeconds ?? 0) * 1000;
@@ -45,5 +44,5 @@ function trimLabels(
     const value = raw[key];
     if (value !== undefined) labels[key] = value;
   }
-  return internValue('labels', labels);
+  return internValue(labels);
 }

@@ -66,7 +66,7 @@ export function trimPorts(spec: Json<V1PodSpec> | undefined): readonly PortFacts
   };
   spec?.containers?.forEach(add);
   spec?.initContainers?.filter(isSidecar).forEach(add);
-  return internValue('ports', ports);
+  return internValue(ports);
 }
 
 function isSidecar(container: Json<V1Container>): boolean {
@@ -78,7 +78,7 @@ export function trimContainers({ spec, status }: Json<V1Pod>): readonly Containe
   const all = merge(spec?.initContainers ?? [], status?.initContainerStatuses ?? [], true).concat(
     merge(spec?.containers ?? [], status?.containerStatuses ?? [], false),
   );
-  return all.some(isUnique) ? all : internValue('containers', all);
+  return all.some(isUnique) ? all : internValue(all);
 }
 
 /** A healthy container has the same facts in every pod of a set, so the pods can share one copy. */
@@ -102,7 +102,7 @@ function merge(
     if (statuses.some(({ name }) => name === spec.name)) continue;
     const [name, sidecar] = [spec.name ?? '', init && isSidecar(spec)];
     facts.push(
-      internValue(name, { name, init, sidecar, ready: false, started: false, restarts: 0, state: 'absent' }),
+      internValue({ name, init, sidecar, ready: false, started: false, restarts: 0, state: 'absent' }),
     );
   }
   return facts;
@@ -173,5 +173,5 @@ function trimStatus(
   if (last) facts.lastExitCode = last.exitCode ?? 0;
   if (last?.message) facts.lastMessage = last.message.slice(0, MAX_MESSAGE);
   if (resources) facts.resources = resources;
-  return isUnique(facts) ? facts : internValue(facts.name, facts);
+  return isUnique(facts) ? facts : internValue(facts);
 }

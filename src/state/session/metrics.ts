@@ -72,7 +72,7 @@ export async function readMetrics(
 /** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
 const BETWEEN = '},{"metadata":{';
 
-/** Parses a list as it arrives. The metrics API has no pagination, and a response for 150,000 pods is 100 MB. */
+/** Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once delays all rows by a second. */
 async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
   const parse = (text: string): readonly RawMetrics[] =>
     (JSON.parse(text) as { readonly items?: readonly RawMetrics[] }).items ?? [];

@@ -14,6 +14,8 @@ interface Framing {
 /**
  * Restricts a connection to one HTTP request (RFC 9112). The client's next request must not reach the pod, because it contains the
  * proxy's password and could be for another host.
+ *
+ * `node:http` can't do this: it rejects methods that it doesn't know, such as Vault's LIST, and drops the response if the client half-closes.
  */
 export class HttpExchange {
   /** The part of the request to expect once `#left` more bytes have been read. */

@@ -1,32 +1,19 @@
 import assert from 'node:assert/strict';
-import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { Api, ApiRequest } from '../../../../src/kube/api/api.ts';
 import { listAll } from '../../../../src/kube/api/list.ts';
-import { ResponseBuffer } from '../../../../src/kube/http/response.ts';
 
-const body = (...chunks: string[]): Readable => Readable.from(chunks.map((chunk) => Buffer.from(chunk)));
-
-test('a response buffer grows, and is reused without the rest of the previous response', async () => {
-  const buffer = new ResponseBuffer();
-  const first = await buffer.read(body('a', 'bcd', 'efghijklm'));
-  assert.equal(first.toString(), 'abcdefghijklm');
-  assert.equal((await buffer.read(body('x', 'y'))).toString(), 'xy');
-  assert.equal(first.toString(), 'xycdefghijklm');
-});
-
-test('receives the next page while decoding the current one, without overwriting it', async () => {
+test('receives the next page while decoding the current one', async () => {
   const steps: string[] = [];
-  const json = async ({ query, buffer }: ApiRequest): Promise<object> => {
+  const json = async ({ query }: ApiRequest): Promise<object> => {
     const page = Number(query?.['continue'] ?? 1);
     await setImmediate();
-    const bytes = await buffer?.read(body(String(page)));
     steps.push(`receive ${page}`);
-    return { metadata: page < 3 ? { continue: String(page + 1) } : {}, items: [bytes, bytes] };
+    return { metadata: page < 3 ? { continue: String(page + 1) } : {}, items: [page, page] };
   };
-  const trimSlowly = (bytes: unknown): void => {
-    steps.push(`decode ${String(bytes)}`);
+  const trimSlowly = (page: unknown): void => {
+    steps.push(`decode ${String(page)}`);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
   };
   await listAll({ client: { json } as Api, path: '/', trim: trimSlowly });

@@ -21,7 +21,7 @@ for (const [problem, hex] of Object.entries(malformed)) {
 const field = (number: number, content: string): string =>
   String.fromCharCode((number << 3) | 2, content.length) + content;
 
-test('shares repeated values, but not those that differ in one byte', () => {
+test('decodes the nested messages of each item', () => {
   const names = ['abc', 'abc', 'xbc', 'xyc', 'xyz', 'xy', 'abc'];
   const list = names.map((name) => field(2, field(1, field(1, name)))).join('');
   const { items } = decodeList(Buffer.from(`k8s\0${field(2, list)}`), {
@@ -32,5 +32,4 @@ test('shares repeated values, but not those that differ in one byte', () => {
     owners,
     names.map((name) => ({ name })),
   );
-  assert.equal(owners[0], owners[1]);
 });

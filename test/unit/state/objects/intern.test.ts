@@ -3,29 +3,13 @@ import { test } from 'node:test';
 import { internValue } from '../../../../src/state/objects/intern.ts';
 
 test('shares equal values, even if another value comes between them', () => {
-  const first = internValue('labels', { app: 'db' });
-  assert.equal(internValue('labels', { app: 'db' }), first);
-  internValue('labels', { app: 'web' });
-  assert.equal(internValue('labels', { app: 'db' }), first);
+  const first = internValue({ app: 'db' });
+  assert.equal(internValue({ app: 'db' }), first);
+  internValue({ app: 'web' });
+  assert.equal(internValue({ app: 'db' }), first);
 });
 
-test('never returns the previous value for a different one', () => {
-  const values = [
-    {},
-    [],
-    [1],
-    [1, 2],
-    { 0: 1 },
-    { a: 1 },
-    { a: 1, b: 2 },
-    { b: 2, c: undefined },
-    { a: { b: 1 } },
-    { a: { b: 2 } },
-  ];
-  for (const previous of values) {
-    for (const value of values) {
-      internValue('any', previous);
-      assert.deepEqual(internValue('any', value), value);
-    }
-  }
+test('keeps different values apart', () => {
+  const values = [{}, [], [1], [1, 2], { 0: 1 }, { a: 1 }, { a: 1, b: 2 }, { a: { b: 1 } }, { a: { b: 2 } }];
+  assert.deepEqual(values.map(internValue), values);
 });

@@ -204,8 +204,7 @@ async function integration(stage: Stage): Promise<Outcome> {
   if (!(await built(stage))) return check(false);
   const { executable, restricts } = found.value;
   const say = (text: string): void => stage.output.write(text);
-  const run = (restricted: boolean) =>
-    stage.job(() => runIntegration({ executable, restricted, grep, env: {}, say }));
+  const run = (restricted: boolean) => stage.job(() => runIntegration({ executable, restricted, grep, say }));
   const trusted = await run(false);
   if (!restricts) {
     say('Skipped Restricted Mode: test-electron trusts every folder.\n');

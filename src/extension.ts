@@ -19,11 +19,9 @@ import { WorkerClient } from './host/workerClient.ts';
 import { Replacements } from './operations/volumes/replacements.ui.ts';
 import type { WorkerThread } from './rpc/thread.ts';
 
-/** For tests and benchmarks. */
+/** For tests. */
 export interface Internals {
   readonly worker: WorkerClient;
-  /** Duration of `activate` in ms */
-  readonly activation: number;
   readonly lintLoaded: () => boolean;
 }
 
@@ -32,7 +30,6 @@ export interface Internals {
  * `activate` returns an API only in tests, because any installed extension could use it to access the cluster.
  */
 export function activate(context: vscode.ExtensionContext): Internals | undefined {
-  const started = performance.now();
   if (vscode.l10n.bundle) l10n.config({ contents: vscode.l10n.bundle });
   const register = <T extends vscode.Disposable>(part: T): T => {
     context.subscriptions.push(part);
@@ -92,10 +89,8 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   let loading = replacements.unfinished.length > 0 ? load() : undefined;
   const deps = () => (loading ??= load());
   register(registerCommands(commands, { deps, chosenRows: () => views.chosenRows('sets'), log }));
-  const activation = performance.now() - started;
-  log.debug(`Activated in ${activation.toFixed(1)} ms`);
   if (context.extensionMode !== vscode.ExtensionMode.Test) return undefined;
-  return { worker, activation, lintLoaded: () => editor.lintLoaded };
+  return { worker, lintLoaded: () => editor.lintLoaded };
 }
 
 /**

@@ -1,6 +1,5 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as activation from './activation.ts';
 import * as assist from './assist.ts';
 import * as bundles from './bundles.ts';
 import * as firstRows from './firstRows.ts';
@@ -19,7 +18,6 @@ const benches: Readonly<Record<string, () => Promise<BenchResult[]>>> = {
   bundles: bundles.run,
   lint: lint.run,
   assist: assist.run,
-  activation: activation.run,
   firstRows: firstRows.run,
   rows: rows.run,
   scale: scale.run,

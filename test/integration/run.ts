@@ -78,7 +78,6 @@ export async function runIntegration(options: {
   readonly executable: string;
   readonly restricted: boolean;
   readonly grep?: string | undefined;
-  readonly env: NodeJS.ProcessEnv;
   readonly say?: (text: string) => void;
 }): Promise<Counts> {
   const { say = (text) => void process.stdout.write(text) } = options;
@@ -110,7 +109,6 @@ export async function runIntegration(options: {
         KUBESETS_SUITE_REPORT: report,
         ...(options.grep ? { KUBESETS_SUITE_GREP: options.grep } : {}),
         ...(options.restricted ? { VSCODE_TEST_RESTRICTED: '1' } : {}),
-        ...options.env,
       },
       stdout: log,
       stderr: log,

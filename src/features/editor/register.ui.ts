@@ -42,7 +42,14 @@ export interface Editor extends Disposable {
 }
 
 /** Registers the features for manifests. Nothing is read or parsed until a manifest is opened. */
-export function registerEditor({ commands, extensionUri, worker, log, cluster, settings }: EditorDeps): Editor {
+export function registerEditor({
+  commands,
+  extensionUri,
+  worker,
+  log,
+  cluster,
+  settings,
+}: EditorDeps): Editor {
   const store = new DisposableStore();
   const documents = new Documents();
   const info = (message: string): void => log.info(message);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'mocha';
 import * as vscode from 'vscode';
@@ -32,8 +32,6 @@ describe('activation', () => {
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
     assert.ok(extension().isActive, 'a YAML file activates it');
-    const measured = process.env['KUBESETS_ACTIVATION'];
-    if (measured) await writeFile(measured, String(extension().exports.activation));
     // Wait long enough for the linter to load. If a worker were started by mistake, it would be running by then, too.
     await new Promise((resolve) => setTimeout(resolve, 1000));
     assert.equal(extension().exports.lintLoaded(), true, 'the first manifest loads the linter');

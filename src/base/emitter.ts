@@ -31,20 +31,3 @@ export class Emitter<T> implements Disposable {
     this.#listeners.clear();
   }
 }
-
-/** Resolves when the event fires. Rejects when the signal aborts. */
-export function next(event: Event<unknown>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      subscription.dispose();
-      reject(signal.reason as Error);
-    };
-    const subscription = event(() => {
-      subscription.dispose();
-      signal.removeEventListener('abort', abort);
-      resolve();
-    });
-    if (signal.aborted) abort();
-    else signal.addEventListener('abort', abort, { once: true });
-  });
-}

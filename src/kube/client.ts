@@ -6,6 +6,7 @@ import { Emitter, type Event } from '../base/emitter.ts';
 import { UserError, cancelled } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
 import { systemClock, type Clock } from '../base/timers.ts';
+import { abortable, onAbort } from '../base/waiting.ts';
 import {
   changes,
   readOnlyError,
@@ -312,14 +313,14 @@ export class Client implements Api {
   }
 
   async #credential(scope: Scope): Promise<Credential> {
-    const credential = await orAborted(this.#credentials.current(), scope.signal);
+    const credential = await abortable(this.#credentials.current(), scope.signal);
     scope.startTimeout();
     return credential;
   }
 
   async #renew(rejected: Credential, scope: Scope): Promise<Credential | undefined> {
     scope.clearTimeout();
-    const credential = await orAborted(this.#credentials.renew(rejected), scope.signal);
+    const credential = await abortable(this.#credentials.renew(rejected), scope.signal);
     scope.startTimeout();
     return credential;
   }
@@ -341,13 +342,9 @@ export class Client implements Api {
     const { signal, timeout = TIMEOUT } = request;
     let timer: NodeJS.Timeout | undefined;
     const controller = new AbortController();
-    const own = this.#abort.signal;
-    const onCaller = (): void => controller.abort(cancelled());
-    const onDispose = (): void => controller.abort(cancelled());
-    if (signal?.aborted) onCaller();
-    if (own.aborted) onDispose();
-    signal?.addEventListener('abort', onCaller, { once: true });
-    own.addEventListener('abort', onDispose, { once: true });
+    const subscriptions = [signal, this.#abort.signal].map((one) =>
+      onAbort(one, () => controller.abort(cancelled())),
+    );
     return {
       signal: controller.signal,
       startTimeout: () => {
@@ -356,8 +353,7 @@ export class Client implements Api {
       clearTimeout: () => clearTimeout(timer),
       end: () => {
         clearTimeout(timer);
-        signal?.removeEventListener('abort', onCaller);
-        own.removeEventListener('abort', onDispose);
+        for (const subscription of subscriptions) subscription.dispose();
       },
     };
   }
@@ -374,16 +370,6 @@ interface Scope {
   startTimeout(): void;
   clearTimeout(): void;
   end(): void;
-}
-
-/** Returns the result of `work`, or rejects as soon as the signal aborts. */
-function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason as Error);
-    if (signal.aborted) onAbort();
-    else signal.addEventListener('abort', onAbort, { once: true });
-    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
 }
 
 function timedOut(server: string, ms: number): UserError {

@@ -1,9 +1,8 @@
 import type { KubernetesObject, V1ListMeta } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
-import { next } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
-import { delay } from '../../base/timers.ts';
+import { until, delay } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { getObject } from '../../kube/api/objects.ts';
 import { apiPath } from '../../kube/api/paths.ts';
@@ -94,7 +93,7 @@ async function open({ sessions, clock }: Deps, wanted: RowRef, signal: AbortSign
   if (!session) throw disconnected(target.context);
   const pin = sessions.pin(session, namespace ?? CLUSTER_SCOPE);
   try {
-    while (!hasLoaded(session, namespace)) await next(session.onDidChange, signal);
+    await until(session.onDidChange, () => hasLoaded(session, namespace), signal);
   } finally {
     clock.after(SESSION_LEASE_MS, () => pin.dispose());
   }

@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { cancelled, toErrorData, UserError, type ErrorData } from '../../base/errors.ts';
-import { Backoff, delay, type Clock } from '../../base/timers.ts';
+import { Backoff, type Clock } from '../../base/timers.ts';
+import { onAbort, delay } from '../../base/waiting.ts';
 import type { Carrier } from './tunnel/carrier.worker.ts';
 import type { Carriers } from './tunnel/carriers.worker.ts';
 import { dialOnce, worthRetrying } from './tunnel/dialing.worker.ts';
@@ -158,8 +159,7 @@ export class Connection {
     this.#pod = pod;
     const connecting = new AbortController();
     this.#connecting = connecting;
-    const onAbort = (): void => connecting.abort(cancelled());
-    this.#abort.signal.addEventListener('abort', onAbort, { once: true });
+    const subscription = onAbort(this.#abort.signal, () => connecting.abort(cancelled()));
     try {
       return await dialOnce((signal) => carriers.connect(pod, port, signal), {
         clock,
@@ -168,7 +168,7 @@ export class Connection {
       });
     } finally {
       this.#connecting = undefined;
-      this.#abort.signal.removeEventListener('abort', onAbort);
+      subscription.dispose();
     }
   }
 

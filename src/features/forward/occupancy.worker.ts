@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
+import { onAbort, until } from '../../base/waiting.ts';
 import type { Occupant, MemberWatch, PresentPod } from './types.ts';
 
 /** Selects the pod for new connections, or waits until there is one. */
@@ -55,36 +56,27 @@ export class Occupancy {
   /**
    * Resolves with the next pod that accepts connections. Rejects with `timeout` at `deadline` (ms on the clock), or when `signal` aborts.
    */
-  wait(deadline: number, signal: AbortSignal): Promise<PresentPod> {
-    return new Promise((resolve, reject) => {
-      if (signal.aborted) return reject(cancelled());
-      const stop = (): void => {
-        timer.dispose();
-        change.dispose();
-        signal.removeEventListener('abort', onAbort);
-      };
-      const onAbort = (): void => {
-        stop();
-        reject(cancelled());
-      };
-      const timer = this.#clock.after(Math.max(0, deadline - this.#clock.now()), () => {
-        stop();
-        reject(
-          new UserError({
-            code: 'timeout',
-            message: l10n.t('Connection timed out: {0}', this.why),
-            remedy: l10n.t('Connect again when the pod is ready.'),
-          }),
-        );
-      });
-      const change = this.#watch.onDidChange(() => {
-        this.note();
-        const pod = this.servable;
-        if (!pod) return;
-        stop();
-        resolve(pod);
-      });
-      signal.addEventListener('abort', onAbort, { once: true });
-    });
+  async wait(deadline: number, signal: AbortSignal): Promise<PresentPod> {
+    const waiting = new AbortController();
+    const subscription = onAbort(signal, () => waiting.abort(cancelled()));
+    const timer = this.#clock.after(Math.max(0, deadline - this.#clock.now()), () =>
+      waiting.abort(
+        new UserError({
+          code: 'timeout',
+          message: l10n.t('Connection timed out: {0}', this.why),
+          remedy: l10n.t('Connect again when the pod is ready.'),
+        }),
+      ),
+    );
+    const check = (): PresentPod | undefined => {
+      this.note();
+      return this.servable;
+    };
+    try {
+      return await until(this.#watch.onDidChange, check, waiting.signal);
+    } finally {
+      timer.dispose();
+      subscription.dispose();
+    }
   }
 }

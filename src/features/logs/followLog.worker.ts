@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
-import { Backoff, delay, systemClock, type Clock } from '../../base/timers.ts';
+import { Backoff, systemClock, type Clock } from '../../base/timers.ts';
 import { visible } from '../../base/visible.ts';
+import { delay } from '../../base/waiting.ts';
 import type { Query } from '../../kube/api/api.ts';
 import { LineSplitter } from '../../kube/api/lines.ts';
 import { readPod } from '../../kube/api/objects.ts';

@@ -1,5 +1,7 @@
 import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
+import { systemClock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import type { Scaffold } from '../../manifests/scaffold/layout.ts';
 import type { ScaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
 
@@ -82,16 +84,15 @@ async function openSaved(uri: vscode.Uri, { text, snippet }: Scaffold, name: str
   const all = new vscode.Range(new vscode.Position(0, 0), document.positionAt(text.length));
   await editor.insertSnippet(new vscode.SnippetString(snippet), all);
   // If VS Code saves the file automatically at this moment, it reports the file as unsaved for a while.
-  for (let patience = 25; ; patience--) {
+  const isSaved = async (): Promise<boolean> => {
     await document.save();
-    if (!document.isDirty) return;
-    if (patience === 0)
-      throw changedMeanwhile(
-        uri,
-        vscode.l10n.t('Compare your unsaved changes with the file on disk, then save.'),
-      );
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
+    return !document.isDirty;
+  };
+  if (await poll(isSaved, { clock: systemClock, interval: 200, timeout: 5_000 })) return;
+  throw changedMeanwhile(
+    uri,
+    vscode.l10n.t('Compare your unsaved changes with the file on disk, then save.'),
+  );
 }
 
 /** Opens the text with its tab stops in an unsaved editor. */

@@ -2,6 +2,8 @@ import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.
 import * as l10n from '@vscode/l10n';
 import type { RawData, WebSocket } from 'ws';
 import { UserError } from '../../base/errors.ts';
+import { systemClock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { readPod } from '../../kube/api/objects.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
@@ -92,9 +94,8 @@ class RemoteShell implements Shell {
     if (this.#ended) return;
     if (text.includes(CTRL_C)) this.#interrupt();
     this.#send(STDIN, text);
-    while (!this.#ended && this.#socket.bufferedAmount > MAX_BUFFERED) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    const hasRoom = (): boolean => this.#ended || this.#socket.bufferedAmount <= MAX_BUFFERED;
+    await poll(hasRoom, { clock: systemClock, interval: 20 });
   }
 
   resize(columns: number, rows: number): void {

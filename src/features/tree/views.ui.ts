@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { systemClock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import type { Commands } from '../../host/command.ts';
 import { viewIds, type Problem } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -15,6 +16,8 @@ import { StatusItem } from './statusItem.ui.ts';
 /** How long (ms) views show the notice that the worker was restarted. */
 const RESTART_NOTICE_MS = 60_000;
 
+/** How views wait for a row that should appear. */
+const ROW_POLLING = { clock: systemClock, interval: 100, timeout: 5_000 };
 /** How long views wait for a connection before they show that they are connecting, in ms. */
 const CONNECTING_DELAY_MS = 500;
 
@@ -126,32 +129,25 @@ export class Views implements Disposable {
     const entry = this.#trees.get(name);
     if (!entry) return false;
     if (this.#onlyProblems) this.showOnlyProblems(false);
-    for (let tries = 0; tries < 30; tries++) {
-      const node = entry.view.visible ? await entry.tree.load(path) : undefined;
-      if (node) {
-        await entry.view.reveal(node, { select: true, focus: false, expand });
-        return true;
-      }
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    return false;
+    const node = await poll(() => entry.view.visible && entry.tree.load(path), ROW_POLLING);
+    if (node) await entry.view.reveal(node, { select: true, focus: false, expand });
+    return node !== undefined;
   }
 
   /** Expands sets when they appear. Stops waiting after a few seconds. */
   async openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> {
     const entry = this.#trees.get('sets');
     if (this.#onlyProblems) this.showOnlyProblems(false);
-    let pending = sets;
-    for (let tries = 0; entry && pending.length > 0 && tries < 30; tries++) {
-      const missing: Omit<SetRef, 'uid'>[] = [];
+    const pending = new Set(sets);
+    await poll(async () => {
       for (const set of pending) {
-        const node = entry.view.visible ? entry.tree.findSet(set) : undefined;
-        if (node) await entry.view.reveal(node, { select: false, focus: false, expand: true });
-        else missing.push(set);
+        const node = entry?.view.visible ? entry.tree.findSet(set) : undefined;
+        if (!node) continue;
+        await entry?.view.reveal(node, { select: false, focus: false, expand: true });
+        pending.delete(set);
       }
-      pending = missing;
-      if (pending.length > 0) await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+      return pending.size === 0;
+    }, ROW_POLLING);
   }
 
   #create(name: ViewName): void {

@@ -1,6 +1,8 @@
 import type { V1APIResourceList } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { ExpiringCache } from '../../base/cache.ts';
+import { abortable } from '../../base/waiting.ts';
 import type { Client } from '../client.ts';
 import { ApiError } from '../http/serverErrors.ts';
 import { apiPath, apiRoot, assertPathSegment } from './paths.ts';
@@ -12,18 +14,12 @@ export interface Resource {
   readonly namespaced: boolean;
 }
 
-/** How long (ms) a response is cached. A custom kind can be reinstalled with a different scope or plural name. */
-const CACHE_MS = 10_000;
-
-// Each client has its own cache, because API servers serve different resources.
-const cache = new WeakMap<
-  Client,
-  Map<string, { readonly list: Json<V1APIResourceList>; readonly at: number }>
->();
+/** The resources of each API group. A custom kind can be reinstalled with a different scope or plural name. */
+const cache = new ExpiringCache(10_000);
 
 /** Clears a server's cache. Call this when a CustomResourceDefinition has changed. */
 export function forgetResources(client: Client): void {
-  cache.delete(client);
+  cache.clear(client);
 }
 
 /**
@@ -37,17 +33,17 @@ export async function resourceOf(
 ): Promise<Resource> {
   const { apiVersion, kind } = object;
   if (!/^([a-z0-9.-]+\/)?[a-z0-9]+$/.test(apiVersion)) throw unknownVersion(apiVersion);
-  const root = apiRoot(apiVersion);
-  const lists = cache.get(client) ?? new Map<string, { list: Json<V1APIResourceList>; at: number }>();
-  cache.set(client, lists);
-  const last = lists.get(root);
-  for (const kept of [last && performance.now() - last.at < CACHE_MS ? last.list : undefined, undefined]) {
-    const list = kept ?? (await fetchResources(client, root, apiVersion, signal));
-    if (!kept) lists.set(root, { list, at: performance.now() });
+  const find = async (): Promise<Resource | undefined> => {
+    const list = await abortable(
+      cache.get(client, apiVersion, () => fetchResources(client, apiVersion)),
+      signal,
+    );
     const found = list.resources?.find((r) => r.kind === kind && !r.name?.includes('/'));
-    if (found) return { name: found.name ?? '', namespaced: found.namespaced === true };
-    if (!kept) break;
-  }
+    if (!found) cache.clear(client);
+    return found && { name: found.name ?? '', namespaced: found.namespaced === true };
+  };
+  const resource = (await find()) ?? (await find());
+  if (resource) return resource;
   throw new UserError({
     code: 'invalid',
     message: l10n.t('Unknown kind "{0}" in {1}.', kind, apiVersion),
@@ -72,14 +68,9 @@ export async function objectPath(
   return { path: apiPath(object.apiVersion, resource.name, { namespace, name: object.name }), namespace };
 }
 
-async function fetchResources(
-  client: Client,
-  root: string,
-  apiVersion: string,
-  signal?: AbortSignal,
-): Promise<Json<V1APIResourceList>> {
+async function fetchResources(client: Client, apiVersion: string): Promise<Json<V1APIResourceList>> {
   try {
-    return await client.json<Json<V1APIResourceList>>({ path: root, ...(signal ? { signal } : {}) });
+    return await client.json<Json<V1APIResourceList>>({ path: apiRoot(apiVersion) });
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) throw unknownVersion(apiVersion);
     throw error;

@@ -3,6 +3,7 @@ import { access, constants } from 'node:fs/promises';
 import { delimiter, extname, isAbsolute, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { onAbort } from '../../base/waiting.ts';
 import type { ClusterEntry, Env, ExecEntry } from './types.ts';
 
 const MAX_OUTPUT = 1 << 20;
@@ -133,17 +134,16 @@ function run(
       if (settled) return;
       settled = true;
       clearTimeout(timer);
-      signal.removeEventListener('abort', onAbort);
+      subscription.dispose();
       if (error) {
         kill(child);
         reject(error);
       } else resolve(Buffer.concat(stdout).toString('utf8'));
     };
-    const onAbort = (): void => settle(signal.reason as Error);
     const timer = setTimeout(() => {
       settle(failed(entry, l10n.t('no response within {0} s', timeout / 1000), stderr));
     }, timeout);
-    signal.addEventListener('abort', onAbort, { once: true });
+    const subscription = onAbort(signal, settle);
     child.stdout.on('data', (chunk: Buffer) => {
       size += chunk.length;
       if (size > MAX_OUTPUT) settle(failed(entry, l10n.t('its output is too large'), stderr));

@@ -9,6 +9,8 @@ import {
 } from 'node:tls';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { DisposableStore } from '../../base/disposable.ts';
+import { onAbort } from '../../base/waiting.ts';
 
 const CONNECT_TIMEOUT = 15_000;
 
@@ -46,9 +48,7 @@ export class Dialer {
   async dial(tls: TlsMaterial, signal?: AbortSignal, protocols = ['http/1.1']): Promise<Socket> {
     const controller = new AbortController();
     const timer = setTimeout(() => controller.abort(timedOut()), CONNECT_TIMEOUT);
-    const onAbort = (): void => controller.abort(signal?.reason);
-    if (signal?.aborted) onAbort();
-    else signal?.addEventListener('abort', onAbort, { once: true });
+    const subscription = onAbort(signal, (reason) => controller.abort(reason));
     try {
       const secure = this.#server.protocol === 'https:';
       const tunnel = this.#proxy ? await this.#viaProxy(this.#proxy, controller.signal) : undefined;
@@ -61,7 +61,7 @@ export class Dialer {
       return socket;
     } finally {
       clearTimeout(timer);
-      signal?.removeEventListener('abort', onAbort);
+      subscription.dispose();
     }
   }
 
@@ -162,8 +162,9 @@ function ready(socket: Socket, event: 'connect' | 'secureConnect', signal: Abort
   // A proxy's tunnel is already connected.
   if (event === 'connect' && !socket.connecting && !socket.destroyed) return Promise.resolve();
   return new Promise((resolve, reject) => {
+    const subscriptions = new DisposableStore();
     const settle = (error?: Error): void => {
-      signal.removeEventListener('abort', onAbort);
+      subscriptions.dispose();
       socket.removeListener('error', settle);
       socket.removeListener('close', onClose);
       socket.removeListener(event, onReady);
@@ -172,14 +173,12 @@ function ready(socket: Socket, event: 'connect' | 'secureConnect', signal: Abort
       socket.destroy();
       reject(error);
     };
-    const onAbort = (): void => settle(signal.reason as Error);
     const onReady = (): void => settle();
     const onClose = (): void => settle(Object.assign(new Error('Closed'), { code: 'ECONNRESET' }));
-    if (signal.aborted) return settle(signal.reason as Error);
-    signal.addEventListener('abort', onAbort, { once: true });
     socket.once('error', settle);
     socket.once('close', onClose);
     socket.once(event, onReady);
+    subscriptions.add(onAbort(signal, settle));
   });
 }
 

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
+import { onAbort } from '../../base/waiting.ts';
 import type { ErrorResponse } from './serverErrors.ts';
 
 const MAX_BODY = 64 * 1024;
@@ -33,11 +34,7 @@ export function openWebSocket(
       ...(url.protocol === 'https:' ? { generateMask: (mask: Buffer) => void mask.fill(0) } : {}),
       createConnection: () => socket,
     });
-    const onAbort = (): void => {
-      reject(signal.reason as Error);
-      ws.terminate();
-    };
-    const done = (): void => signal.removeEventListener('abort', onAbort);
+    const done = (): void => subscription.dispose();
     // Callers only need to listen for `close`, which follows every error.
     ws.on('error', (error) => {
       done();
@@ -68,8 +65,10 @@ export function openWebSocket(
         socket.destroy();
       });
     });
-    if (signal.aborted) onAbort();
-    else signal.addEventListener('abort', onAbort, { once: true });
+    const subscription = onAbort(signal, (reason) => {
+      reject(reason);
+      ws.terminate();
+    });
   });
 }
 

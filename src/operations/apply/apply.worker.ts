@@ -1,7 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
+import { poll } from '../../base/waiting.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
 import { getObject } from '../../kube/api/objects.ts';
 import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
@@ -89,14 +89,15 @@ export async function apply(
   options: ApplyOptions,
   provided = new Provided([]),
 ): Promise<ApplyOutcome> {
-  const began = performance.now();
-  for (;;) {
+  const { clock } = client;
+  const began = clock.now();
+  const check = async (): Promise<ApplyOutcome | false> => {
     const { outcome } = await attempt(client, object, options, provided);
     if (options.dryRun || outcome.is !== 'failed' || !provided.hasKindOf(object)) return outcome;
     const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
-    if (performance.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT)) return outcome;
-    await delay(200, undefined, options.signal ? { signal: options.signal } : {});
-  }
+    return clock.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT) && outcome;
+  };
+  return poll(check, { clock, interval: 200, signal: options.signal });
 }
 
 export interface Attempt {

@@ -1,7 +1,8 @@
 import type { V1DeleteOptions } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { delay, systemClock, type Clock } from '../../base/timers.ts';
+import { systemClock, type Clock, Backoff } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, METADATA } from '../../kube/api/objects.ts';
@@ -14,10 +15,6 @@ import { Owners, type Doomed } from './findClaims.worker.ts';
 import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
 import type { DeletePlan } from './protocol.ts';
 import { retainClaims } from './retainClaims.worker.ts';
-
-/** The shortest and the longest delay (ms) between checks of an object that is being deleted. */
-const FIRST_WAIT = 200;
-const LONGEST_WAIT = 3000;
 
 export interface DeleteInOrderOptions {
   /** Whether to keep or delete volume claims. Selects one of the plan's two lists. */
@@ -186,16 +183,16 @@ async function untilGone(
   report: (message: string) => void,
 ): Promise<void> {
   const { signal, clock = systemClock, timeout = 300_000 } = options;
-  const until = clock.now() + timeout;
   const selector = isWorkload(step.kind) ? selectorOf(deleted) : undefined;
-  for (let wait = FIRST_WAIT; ; wait = Math.min(wait * 1.5, LONGEST_WAIT)) {
+  const isGone = async (): Promise<boolean> => {
     const live = await getObject(client, step.path, signal, METADATA);
     const pods = await podsLeft(client, step, selector, signal);
-    if (live?.metadata?.uid !== step.uid && pods === 0) return;
+    if (live?.metadata?.uid !== step.uid && pods === 0) return true;
     report(left(step.what, pods));
-    if (clock.now() >= until) throw await deletionTimeout(client, step, selector, timeout);
-    await delay(clock, wait, signal);
-  }
+    return false;
+  };
+  if (await poll(isGone, { clock, interval: new Backoff(200, 3_000), timeout, signal })) return;
+  throw await deletionTimeout(client, step, selector, timeout);
 }
 
 function left(what: string, pods: number): string {

@@ -1,7 +1,8 @@
 import type { V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { delay, type Clock } from '../../base/timers.ts';
+import type { Clock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { MERGE_PATCH, STRATEGIC_MERGE_PATCH } from '../../kube/api/api.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
@@ -79,19 +80,16 @@ async function ownedClaims(
 }
 
 async function untilObserved(client: Client, step: Step, { clock, signal }: Options): Promise<void> {
-  const until = clock.now() + TIMEOUT;
-  for (;;) {
+  const isObserved = async (): Promise<boolean> => {
     const set = await getObject<Json<V1StatefulSet>>(client, step.path, signal);
-    if (!set || (set.status?.observedGeneration ?? 0) >= Number(set.metadata?.generation)) return;
-    if (clock.now() >= until) {
-      throw new UserError({
-        code: 'timeout',
-        message: l10n.t('Nothing was deleted: deleting {0} could also delete its volume claims.', step.what),
-        remedy: l10n.t(
-          "The StatefulSet controller hasn't processed the new retention policy. Check that kube-controller-manager is running, then try again.",
-        ),
-      });
-    }
-    await delay(clock, POLL, signal);
-  }
+    return !set || (set.status?.observedGeneration ?? 0) >= Number(set.metadata?.generation);
+  };
+  if (await poll(isObserved, { clock, interval: POLL, timeout: TIMEOUT, signal })) return;
+  throw new UserError({
+    code: 'timeout',
+    message: l10n.t('Nothing was deleted: deleting {0} could also delete its volume claims.', step.what),
+    remedy: l10n.t(
+      "The StatefulSet controller hasn't processed the new retention policy. Check that kube-controller-manager is running, then try again.",
+    ),
+  });
 }

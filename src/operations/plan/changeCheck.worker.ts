@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { ExpiringCache } from '../../base/cache.ts';
+import { abortable } from '../../base/waiting.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
 import { accessReview } from '../../kube/api/objects.ts';
 import type { Permission } from '../../kube/api/types.ts';
@@ -15,18 +17,14 @@ const CACHE_MS = 60_000;
 
 /** Serves what a command needs before it shows its dialog: a set's spec, its terminating claims, and whether the operation can be offered. */
 export function servePlan({ router, sessions }: Services): void {
-  const known = new WeakMap<Session, Map<string, { readonly at: number; readonly allowed: boolean }>>();
-  const isAllowed = async (session: Session, need: Permission, signal: AbortSignal): Promise<boolean> => {
-    const { clock } = session.client;
-    const reviews = known.get(session) ?? new Map<string, { at: number; allowed: boolean }>();
-    known.set(session, reviews);
-    const key = JSON.stringify(need);
-    const review = reviews.get(key);
-    if (review && clock.now() - review.at < CACHE_MS) return review.allowed;
-    const { allowed } = await accessReview(session.client, need, signal);
-    reviews.set(key, { at: clock.now(), allowed });
-    return allowed;
-  };
+  const reviews = new ExpiringCache(CACHE_MS);
+  const isAllowed = async ({ client }: Session, need: Permission, signal: AbortSignal): Promise<boolean> =>
+    (
+      await abortable(
+        reviews.get(client, JSON.stringify(need), () => accessReview(client, need)),
+        signal,
+      )
+    ).allowed;
   router.on(planRequests.setSpec, async ({ set }, signal) =>
     readSetSpec((await sessions.of(set)).client, set, signal),
   );

@@ -1,5 +1,6 @@
 import type { V1ResourceRule, V1SelfSubjectRulesReview } from '@kubernetes/client-node';
 import type { Disposable } from '../../base/disposable.ts';
+import { ExpiringCache } from '../../base/cache.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -11,7 +12,9 @@ const CACHE_MS = 60_000;
 export class DeniedPermissions implements Disposable {
   readonly #onChange: () => void;
   readonly #abort = new AbortController();
-  readonly #known = new WeakMap<Session, Map<string, { at: number; denied: readonly string[] }>>();
+  readonly #reviews = new ExpiringCache(CACHE_MS);
+  /** The latest results by namespace. Menus use them even after they have expired. */
+  readonly #denied = new WeakMap<Session, Map<string, readonly string[]>>();
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
@@ -22,24 +25,21 @@ export class DeniedPermissions implements Disposable {
    * Omits namespaces in which everything is allowed.
    */
   of(session: Session): Readonly<Record<string, readonly string[]>> {
-    const known = [...(this.#known.get(session) ?? [])];
     return Object.fromEntries(
-      known.flatMap(([name, { denied }]) => (denied.length > 0 ? [[name, denied]] : [])),
+      [...(this.#denied.get(session) ?? [])].filter(([, denied]) => denied.length > 0),
     );
   }
 
   /** Checks `permissions` unless the result is cached. Until it arrives, everything counts as allowed. */
   async load(session: Session, namespace: string, permissions: readonly string[]): Promise<void> {
-    const all = this.#known.get(session) ?? new Map<string, { at: number; denied: readonly string[] }>();
-    this.#known.set(session, all);
-    const now = session.client.clock.now();
-    const before = all.get(namespace);
-    if (before && now - before.at < CACHE_MS) return;
-    const denied = before?.denied ?? [];
-    all.set(namespace, { at: now, denied });
-    const found = await deniedIn(session.client, namespace, permissions, this.#abort.signal);
-    all.set(namespace, { at: now, denied: found });
-    if (found.join() !== denied.join()) this.#onChange();
+    const { client } = session;
+    const found = await this.#reviews.get(client, namespace, () =>
+      deniedIn(client, namespace, permissions, this.#abort.signal),
+    );
+    const all = this.#denied.get(session) ?? new Map<string, readonly string[]>();
+    if (found.join() === (all.get(namespace) ?? []).join()) return;
+    this.#denied.set(session, all.set(namespace, found));
+    this.#onChange();
   }
 
   dispose(): void {

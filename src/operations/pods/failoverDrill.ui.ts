@@ -1,6 +1,8 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
+import { systemClock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { withProgress, type ReportProgress } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
@@ -114,13 +116,13 @@ async function untilReady(
   report: ReportProgress,
   token: vscode.CancellationToken,
 ): Promise<void> {
-  for (;;) {
-    const unready = await worker.request(podRequests.firstUnready, { set }, token);
-    if (!unready) return;
-    report(vscode.l10n.t('Waiting for {0}', present(unready).label));
-    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
+  const isReady = async (): Promise<boolean> => {
     if (token.isCancellationRequested) throw cancelled();
-  }
+    const unready = await worker.request(podRequests.firstUnready, { set }, token);
+    if (unready) report(vscode.l10n.t('Waiting for {0}', present(unready).label));
+    return !unready;
+  };
+  await poll(isReady, { clock: systemClock, interval: POLL_INTERVAL });
 }
 
 /** Lists the pods, the highest ordinal first. @throws UserError if one isn't ready */

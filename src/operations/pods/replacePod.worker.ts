@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
+import { delay, onAbort, until } from '../../base/waiting.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { watchResource } from '../../kube/api/watch.ts';
@@ -84,46 +85,32 @@ function volumesOf({ store }: Session, { meta, claims }: Pod): readonly { claim:
 }
 
 /** Resolves when the pod has been ready for `seconds`. */
-function untilReady(
-  { store, client }: Session,
+async function untilReady(
+  { store, client: { clock } }: Session,
   { meta }: Pod,
   seconds: number,
   signal: AbortSignal,
 ): Promise<Pod> {
-  return new Promise((resolve, reject) => {
-    let timer: Disposable | undefined;
-    const look = (): void => {
-      const pod = store.pod(meta.uid);
-      const now = client.clock.date();
-      const facts = pod && podState(pod, now, seconds);
-      timer?.dispose();
-      for (const reason of facts?.reasons ?? [])
-        if (reason.code === 'settling') timer = client.clock.after(reason.until - now, look);
-      if (facts && facts.state !== 'ready') return;
-      stop();
-      if (pod) resolve(pod);
-      else
-        reject(
-          new UserError({
+  for (;;) {
+    const { pod, readyAt } = await until(
+      store.onDidChange,
+      () => {
+        const pod = store.pod(meta.uid);
+        if (!pod)
+          throw new UserError({
             code: 'gone',
             message: l10n.t('Pod {0} was deleted before it was ready.', meta.name),
-          }),
-        );
-    };
-    const onAbort = (): void => {
-      stop();
-      reject(signal.reason as Error);
-    };
-    const subscription = store.onDidChange(look);
-    const stop = (): void => {
-      timer?.dispose();
-      subscription.dispose();
-      signal.removeEventListener('abort', onAbort);
-    };
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
-    else look();
-  });
+          });
+        const { state, reasons } = podState(pod, clock.date(), seconds);
+        const readyAt = reasons.find((reason) => reason.code === 'settling')?.until;
+        return (state === 'ready' || readyAt !== undefined) && { pod, readyAt };
+      },
+      signal,
+    );
+    if (readyAt === undefined) return pod;
+    // The pod can become unready or be deleted while it waits for minReadySeconds.
+    await delay(clock, Math.min(readyAt - clock.date(), 1_000), signal);
+  }
 }
 
 /** Adds up the time during which something is interrupted. */
@@ -182,7 +169,7 @@ async function watchEndpoints(
       resolve();
     });
     watched.onState(({ is }) => is === 'denied' && resolve());
-    signal.addEventListener('abort', () => resolve(), { once: true });
+    onAbort(signal, () => resolve());
   });
   watched.start();
   await listed;

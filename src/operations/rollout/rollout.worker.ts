@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { delay } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { MERGE_PATCH, type Api } from '../../kube/api/api.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { type ConfirmedSet, readSetSpec, patchSet, readSet } from '../plan/sets.worker.ts';
@@ -55,13 +55,11 @@ export async function deleteUnready(
 
 /** Waits until the controller has seen the latest change. Otherwise, it could re-create a deleted pod from the old template. */
 async function untilObserved(client: Api, set: SetRef, signal?: AbortSignal): Promise<void> {
-  const until = client.clock.now() + OBSERVED_WITHIN;
-  for (;;) {
+  const isObserved = async (): Promise<boolean> => {
     const { metadata, status } = await readSet(client, set, signal);
-    const { observedGeneration = 0 } = status ?? {};
-    if (observedGeneration >= Number(metadata?.generation) || client.clock.now() > until) return;
-    await delay(client.clock, 100, signal);
-  }
+    return (status?.observedGeneration ?? 0) >= Number(metadata?.generation);
+  };
+  await poll(isObserved, { clock: client.clock, interval: 100, timeout: OBSERVED_WITHIN, signal });
 }
 
 export async function restartSet(client: Api, set: ConfirmedSet, signal?: AbortSignal): Promise<void> {

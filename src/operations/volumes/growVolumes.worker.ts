@@ -5,7 +5,7 @@ import type {
 } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { delay } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
@@ -81,7 +81,7 @@ export async function growClaim(
   await resize(client, claim, size, signal);
   const wanted = parseQuantity(size) ?? 0n;
   const { core } = await typedClients(client, { signal });
-  for (;;) {
+  const isGrown = async (): Promise<boolean> => {
     const live = await ifExists(core.readNamespacedPersistentVolumeClaim(claim));
     if (live?.metadata?.uid !== claim.uid) {
       throw new UserError({
@@ -90,9 +90,9 @@ export async function growClaim(
       });
     }
     assertFeasible(live, wanted);
-    if (hasGrown(live, wanted)) return;
-    await delay(client.clock, POLL, signal);
-  }
+    return hasGrown(live, wanted);
+  };
+  await poll(isGrown, { clock: client.clock, interval: POLL, signal });
 }
 
 /** Throws if the storage driver has rejected this size. The status may still refer to an earlier request. */

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { Backoff, delay, systemClock } from '../../base/timers.ts';
+import { Backoff, systemClock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
@@ -75,9 +76,8 @@ function retainsAll(set: Definition): boolean {
 /** Deletes and re-creates the set. The set must not stay deleted, so this can't be aborted and retries if the server is unreachable. */
 async function deleteAndCreate(client: Client, set: SetRef, wanted: Definition): Promise<void> {
   const next = toCreate(wanted);
-  const began = client.clock.now();
-  const backoff = new Backoff(100, 2_000);
-  for (let isMissing = false; ;) {
+  let isMissing = false;
+  const advance = async (): Promise<boolean> => {
     try {
       const live = await readDefinition(client, set);
       const { uid, resourceVersion, deletionTimestamp } = live?.metadata ?? {};
@@ -86,7 +86,7 @@ async function deleteAndCreate(client: Client, set: SetRef, wanted: Definition):
       else if (uid !== set.uid) {
         assertCreated(live, next, set);
         await restoreManagers(client, set, live, wanted);
-        return;
+        return true;
       } else if (!isMissing) {
         assertUnchanged(live, next, set);
         await orphanPods(client, { ...set, resourceVersion });
@@ -95,13 +95,14 @@ async function deleteAndCreate(client: Client, set: SetRef, wanted: Definition):
     } catch (error) {
       if (!isTransient(error)) throw isMissing ? missingError(set, error) : error;
     }
-    if (client.clock.now() - began > RETRY_TIMEOUT_MS) {
-      const code = 'timeout';
-      const error = new UserError({ code, message: l10n.t('The API server took too long.') });
-      throw isMissing ? missingError(set, error) : error;
-    }
-    await delay(client.clock, backoff.next());
-  }
+    return false;
+  };
+  if (
+    await poll(advance, { clock: client.clock, interval: new Backoff(100, 2_000), timeout: RETRY_TIMEOUT_MS })
+  )
+    return;
+  const error = new UserError({ code: 'timeout', message: l10n.t('The API server took too long.') });
+  throw isMissing ? missingError(set, error) : error;
 }
 
 /** Validates both the deletion and the creation with dry runs. */

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { next, type Event } from '../../base/emitter.ts';
+import type { Event } from '../../base/emitter.ts';
+import { until } from '../../base/waiting.ts';
 import type { PodSources } from '../causes/podReasons.ts';
 import { compareNames, parseOrdinal, parsePodName, podName } from '../objects/names.ts';
 import type { Pod, StatefulSet } from '../objects/objects.ts';
@@ -109,7 +110,7 @@ function currentFirst(a: Pod, b: Pod): number {
 }
 
 /** Resolves with the pod that replaces `previous` at its member. Rejects when the signal aborts. */
-export async function successor(
+export function successor(
   store: StoreView & { readonly onDidChange: Event<unknown> },
   previous: PodRef,
   member: Member,
@@ -118,10 +119,5 @@ export async function successor(
   // On a node, a terminating pod can also be a predecessor.
   const isSuccessor = ({ meta }: Pod): boolean =>
     meta.uid !== previous.uid && (member.kind !== 'node' || meta.deleting === undefined);
-  for (;;) {
-    signal.throwIfAborted();
-    const found = podsAt(store, previous.namespace, member).find(isSuccessor);
-    if (found) return found;
-    await next(store.onDidChange, signal);
-  }
+  return until(store.onDidChange, () => podsAt(store, previous.namespace, member).find(isSuccessor), signal);
 }

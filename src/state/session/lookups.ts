@@ -1,6 +1,6 @@
 import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
-import type { Clock } from '../../base/timers.ts';
+import { ExpiringCache } from '../../base/cache.ts';
 import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { placementPreview, typedPlacement } from '../../state/members/placementPreview.ts';
 import type { NodeLabel, Listing } from '../../state/objects/lookups.ts';
@@ -19,7 +19,6 @@ const MAX_VALUES = 50;
 
 interface Deps {
   readonly sessions: Pick<Sessions, 'current' | 'settings'>;
-  readonly clock: Clock;
   readonly log: Log;
 }
 
@@ -27,12 +26,20 @@ interface Deps {
  * Answers the requests in {@link lookups}, which help users to edit manifests. The result is null if nothing is connected, the user has
  * no permission or the server doesn't respond in time.
  */
-export function serveLookups(router: RequestRouter, deps: Deps): void {
-  const { sessions } = deps;
-  const kept = new ResponseCache(deps);
-  const ask = <T>(key: string, question: (session: Session) => Promise<T>): Promise<Lookup<T>> => {
+export function serveLookups(router: RequestRouter, { sessions, log }: Deps): void {
+  const cache = new ExpiringCache(CACHE_TIME);
+  const ask = async <T>(key: string, question: (session: Session) => Promise<T>): Promise<Lookup<T>> => {
     const session = live(sessions);
-    return session ? kept.get(session, key, question) : Promise.resolve(null);
+    if (!session) return null;
+    const value = await cache.get(session.client, key, () =>
+      question(session).catch((error: unknown) => {
+        const { code, message } = toErrorData(error);
+        if (code === 'bug') throw error;
+        log('debug', `Lookup of ${key} failed: ${message}`);
+        return null;
+      }),
+    );
+    return live(sessions) === session ? value : null;
   };
   router.on(lookups.version, () => ask('version', ({ client }) => serverVersion(client)));
   router.on(lookups.names, ({ namespace, ...kind }) =>
@@ -58,56 +65,6 @@ export function serveLookups(router: RequestRouter, deps: Deps): void {
 
 function live({ current }: Pick<Sessions, 'current'>): Session | undefined {
   return current?.state.watch.is === 'live' ? current : undefined;
-}
-
-interface Answer {
-  readonly value: Promise<unknown>;
-  /** When the response arrived. Undefined while it is loading. */
-  at: number | undefined;
-}
-
-/** Caches responses for a short time. Simultaneous callers share a request. */
-class ResponseCache {
-  readonly #deps: Deps;
-  readonly #answers = new WeakMap<Session, Map<string, Answer>>();
-
-  constructor(deps: Deps) {
-    this.#deps = deps;
-  }
-
-  /** Returns null if the request fails or the session is no longer connected. */
-  async get<T>(
-    session: Session,
-    key: string,
-    question: (session: Session) => Promise<T>,
-  ): Promise<Lookup<T>> {
-    const router = this.#answers.get(session) ?? new Map<string, Answer>();
-    this.#answers.set(session, router);
-    const now = this.#deps.clock.now();
-    for (const [old, { at }] of router) if (at !== undefined && now - at >= CACHE_TIME) router.delete(old);
-    let answer = router.get(key);
-    if (!answer) {
-      answer = { value: this.#ask(key, () => question(session)), at: undefined };
-      router.set(key, answer);
-    }
-    try {
-      const value = (await answer.value) as Lookup<T>;
-      return live(this.#deps.sessions) === session ? value : null;
-    } finally {
-      answer.at ??= this.#deps.clock.now();
-    }
-  }
-
-  async #ask<T>(key: string, question: () => Promise<T>): Promise<Lookup<T>> {
-    try {
-      return await question();
-    } catch (error) {
-      const { code, message } = toErrorData(error);
-      if (code === 'bug') throw error;
-      this.#deps.log('debug', `Not known (${key}): ${message}`);
-      return null;
-    }
-  }
 }
 
 function labelsOf(nodes: readonly Node[]): Listing<NodeLabel> {

@@ -1,8 +1,9 @@
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
-import { Emitter, next } from '../../base/emitter.ts';
+import { Emitter } from '../../base/emitter.ts';
 import { toErrorData, type ErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import { until } from '../../base/waiting.ts';
 import type { ContextInfo, Env, Kubeconfig } from '../../kube/auth/types.ts';
 import { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
@@ -145,13 +146,13 @@ export class Sessions implements Disposable {
       // If the session was replaced, continue with the new one.
       if (session !== this.#current) continue;
       if (!session.isLoading(names)) return session;
-      await next(this.onDidChange, signal);
+      await until(this.onDidChange, () => session !== this.#current || !session.isLoading(names), signal);
     }
   }
 
   /** Resolves when a session has listed the sets and pods of a namespace. */
   async listed(session: Session, namespace: string, signal: AbortSignal): Promise<void> {
-    while (!session.listed([...setResources, 'pods'], namespace)) await next(session.onDidChange, signal);
+    await until(session.onDidChange, () => session.listed([...setResources, 'pods'], namespace), signal);
   }
 
   /**

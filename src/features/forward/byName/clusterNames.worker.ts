@@ -5,6 +5,7 @@ import { Emitter } from '../../../base/emitter.ts';
 import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
+import { until } from '../../../base/waiting.ts';
 import type { Client } from '../../../kube/client.ts';
 import type { MemberWatch } from '../types.ts';
 import { meaningsOf } from './clusterName.worker.ts';
@@ -51,17 +52,12 @@ export class ClusterNames implements Disposable {
    */
   async listed(): Promise<void> {
     const all = [...this.#namespaces.values()];
-    for (;;) {
-      if (all.every(({ isListed }) => isListed)) return;
+    await until(this.#changed.event, () => {
+      if (all.every(({ isListed }) => isListed)) return true;
       const failure = all.map((endpoints) => endpoints.failure).find(Boolean);
       if (failure) throw new UserError(failure);
-      await new Promise<void>((resolve) => {
-        const subscription = this.#changed.event(() => {
-          subscription.dispose();
-          resolve();
-        });
-      });
-    }
+      return false;
+    });
   }
 
   /**

@@ -1,52 +1,40 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/timers.ts';
+import { abortable, onAbort } from '../../../base/waiting.ts';
 import type { Carrier } from './carrier.worker.ts';
 
 /**
  * Tries once to connect to a pod's port. Gives up after `limit` ms or when `signal` aborts.
  * If the connection succeeds too late, it is closed.
  */
-export function dialOnce(
+export async function dialOnce(
   dial: (signal: AbortSignal) => Promise<Carrier>,
   options: { readonly clock: Clock; readonly limit: number; readonly signal: AbortSignal },
 ): Promise<Carrier> {
   const { clock, limit, signal } = options;
+  signal.throwIfAborted();
   const attempt = new AbortController();
-  return new Promise((resolve, reject) => {
-    const giveUp = (reason: Error): void => {
-      stop();
-      attempt.abort(reason);
-      reject(reason);
-    };
-    const onAbort = (): void => giveUp(signal.reason as Error);
-    const timer = clock.after(limit, () =>
-      giveUp(
-        new UserError({
-          code: 'timeout',
-          message: l10n.t('No response from the API server'),
-          remedy: l10n.t('Check the connection to the cluster.'),
-        }),
-      ),
-    );
-    const stop = (): void => {
-      timer.dispose();
-      signal.removeEventListener('abort', onAbort);
-    };
-    if (signal.aborted) return onAbort();
-    signal.addEventListener('abort', onAbort, { once: true });
-    dial(attempt.signal).then(
-      (carrier) => {
-        stop();
-        if (attempt.signal.aborted) carrier.terminate();
-        else resolve(carrier);
-      },
-      (error: Error) => {
-        stop();
-        reject(error);
-      },
-    );
-  });
+  const subscription = onAbort(signal, (reason) => attempt.abort(reason));
+  const timer = clock.after(limit, () =>
+    attempt.abort(
+      new UserError({
+        code: 'timeout',
+        message: l10n.t('No response from the API server'),
+        remedy: l10n.t('Check the connection to the cluster.'),
+      }),
+    ),
+  );
+  try {
+    const dialing = dial(attempt.signal).then((carrier) => {
+      if (attempt.signal.aborted) carrier.terminate();
+      return carrier;
+    });
+    return await abortable(dialing, attempt.signal);
+  } finally {
+    timer.dispose();
+    subscription.dispose();
+  }
 }
 
 /**

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../../base/disposable.ts';
 import { UserError } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/timers.ts';
+import { onAbort } from '../../../base/waiting.ts';
 import { KEEP, RESUME, type Carrier } from './carrier.worker.ts';
 import { finFrame, openFrames, pingFrame, dataFrame, resetFrame, SpdyReader } from './spdy.worker.ts';
 import { StreamPair } from './streamPair.worker.ts';
@@ -101,15 +102,14 @@ export class Tunnel {
       taint: () => (this.#retired = true),
     });
     this.#pair = pair;
-    const onAbort = (): void => this.terminate();
-    signal.addEventListener('abort', onAbort, { once: true });
+    const subscription = onAbort(signal, () => this.terminate());
     try {
       if (this.#closed) this.#fail(pair);
       else this.#ws.send(openFrames(streams, port, streams.error === 1));
       await pair.opened;
       return pair;
     } finally {
-      signal.removeEventListener('abort', onAbort);
+      subscription.dispose();
     }
   }
 

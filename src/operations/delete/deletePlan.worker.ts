@@ -158,11 +158,10 @@ function keptObjects(
   resources: ReadonlyMap<string, Resources>,
 ): ReadonlySet<string> {
   const kept = new Set(holders);
-  for (const object of found.values()) {
-    if (!isData(object)) continue;
-    kept.add(object.uid);
-    if (object.kind !== 'PersistentVolumeClaim')
-      for (const { uid = '' } of object.live.metadata?.ownerReferences ?? []) kept.add(uid);
+  for (const { uid, kind, live } of [...found.values()].filter(isData)) {
+    kept.add(uid);
+    if (kind !== 'PersistentVolumeClaim')
+      live.metadata?.ownerReferences?.forEach((owner) => kept.add(owner.uid ?? ''));
   }
   for (const [uid, own] of resources) {
     if (!own.complete || own.found.some((one) => !found.has(one.uid) || kept.has(one.uid))) kept.add(uid);

@@ -46,7 +46,7 @@ export async function readSetSpec(client: Api, set: SetRef, signal?: AbortSignal
     partition,
     unready: set.kind === 'StatefulSet' ? await unreadyPods(client, set, live, signal) : [],
     maxUnavailable: String(maxUnavailable),
-    claimTemplates: set.kind === 'StatefulSet' ? templatesOf(live) : [],
+    claimTemplates: templatesOf(live),
     deletesClaims: spec.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete',
     ...(autoscaler === undefined ? {} : { autoscaler }),
   };

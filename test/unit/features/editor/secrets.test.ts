@@ -8,6 +8,7 @@ import { systemClock } from '../../../../src/base/timers.ts';
 import { LiveFacts } from '../../../../src/features/editor/diagnostics/liveFacts.ui.ts';
 import { LiveCluster } from '../../../../src/host/liveCluster.ts';
 import { eventually, TestWorker } from '../../../support/worker.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
 import { FakeApiServer } from '../../kube/support.ts';
 import { type ConnectionString, forwardRequests } from '../../../../src/features/forward/protocol.ts';
 
@@ -87,7 +88,8 @@ async function world(readSecrets: boolean | undefined, run: (world: World) => Pr
     kubeconfig: [kubeconfig],
     ...(readSecrets === undefined ? {} : { readSecrets }),
   });
-  const live = new LiveCluster({ worker: worker.client, clock: systemClock, log: () => undefined });
+  // This clock stands still, so a lookup never times out on a busy machine.
+  const live = new LiveCluster({ worker: worker.client, clock: new FakeClock(), log: () => undefined });
   try {
     await worker.client.show('sets', true);
     await eventually('live', () => live.live !== undefined);

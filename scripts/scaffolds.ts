@@ -40,7 +40,7 @@ async function attempt(work: () => Promise<string>): Promise<string> {
 
 const cluster = await sharedCluster();
 try {
-  const checks = await ScaffoldChecks.open(cluster);
+  const checks = new ScaffoldChecks(cluster);
   const same = (one: Answers, other: Answers): boolean => JSON.stringify(one) === JSON.stringify(other);
   const row = async (system: System, answers: Answers, namespace: string): Promise<Row> => {
     const { layout, password, ...pods } = answers;

@@ -2,9 +2,15 @@ import { randomInt } from 'node:crypto';
 import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import releases from '../src/manifests/schema/releases.json' with { type: 'json' };
-import type { Cluster } from '../dev/cluster/cluster.ts';
+import {
+  type Cluster,
+  type ClusterOptions,
+  exclusiveOptions,
+  realNodeOptions,
+} from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
 import { endChildren, runNode } from './lib/child.ts';
@@ -94,8 +100,8 @@ const databases = prepareFor(['real-node', 'journeys'], async () => {
 });
 const host = prepareFor(['integration'], () => prepareHost(log));
 const window = prepareFor(['journeys'], () => prepareWindow(log));
-// Integration tests and journeys reuse the production build of the package layer.
-const build = prepareFor(['package', 'integration', 'journeys'], async () => {
+// The other layers reuse the production build of the package layer.
+const build = prepareFor(['package', 'agreement', 'real-node', 'integration', 'journeys'], async () => {
   const output = new BufferedOutput();
   const script = join(root, wants('package') ? 'scripts/package.ts' : 'scripts/build.ts');
   return { passed: (await runNode([script], { cwd: root, output })) === 0, output };
@@ -146,6 +152,8 @@ async function built(stage: Stage): Promise<boolean> {
 const isLong = (file: string): boolean => file.includes('.long.');
 const isRandom = (file: string): boolean =>
   /\/support\/(?:seed|fastCheck)\.ts'/.test(readFileSync(join(root, file), 'utf8'));
+const isExclusive = (file: string): boolean =>
+  readFileSync(join(root, file), 'utf8').includes('exclusiveCluster(');
 const needsRealNode = (file: string): boolean => /ealNode\.(?:long\.)?test\.ts$/.test(file);
 
 /** Returns the test files of this run in alphabetical order. A long run adds the long files, and keeps those for which `repeats` is true. */
@@ -155,29 +163,33 @@ function testFiles(pattern: string, repeats: (file: string) => boolean): string[
     .sort();
 }
 
-/** A long run repeats all agreement tests, because it has another version of Kubernetes. */
-const agreementFiles = testFiles('test/agreement/**/*.test.ts', () => true);
+/** A long run repeats all agreement tests, because it has another version of Kubernetes. Its long files start first. */
+const agreementFiles = testFiles('test/agreement/**/*.test.ts', () => true).sort(
+  (a, b) => Number(isLong(b)) - Number(isLong(a)),
+);
 
 const noCluster = (): Promise<NodeJS.ProcessEnv> => Promise.resolve({});
 
-/** Runs test files in two lanes. Starts their clusters when they are first needed, and stops them afterwards. */
-async function withClusters(
+/** Runs test files in parallel lanes on one cluster. Starts the cluster when it is first needed, and stops it afterwards. */
+async function onCluster(
   files: readonly string[],
+  lanes: number,
+  options: ClusterOptions,
   stage: Stage,
-  use: 'shared' | 'one per lane',
 ): Promise<Outcome> {
-  const clusters: Cluster[] = [];
-  const start = async (): Promise<NodeJS.ProcessEnv> => {
-    const cluster = await startTestCluster(log, use === 'shared');
-    clusters.push(cluster);
-    return { KUBESETS_CLUSTER: cluster.stateFile };
+  if (!(await built(stage))) return check(false);
+  // Coverage is measured on the sources.
+  const worker = coverage ? {} : { KUBESETS_WORKER: pathToFileURL(join(root, 'dist/worker.cjs')).href };
+  let starting: Promise<Cluster> | undefined;
+  let cluster: Cluster | undefined;
+  const lane = async (): Promise<NodeJS.ProcessEnv> => {
+    cluster = await (starting ??= startTestCluster(log, options));
+    return { KUBESETS_CLUSTER: cluster.stateFile, ...worker };
   };
-  let shared: Promise<NodeJS.ProcessEnv> | undefined;
-  const lane = use === 'shared' ? () => (shared ??= start()) : start;
   try {
-    return await nodeTests(files, { lanes: [lane, lane], ...stage });
+    return await nodeTests(files, { lanes: Array.from({ length: lanes }, () => lane), ...stage });
   } finally {
-    await Promise.all(clusters.map((cluster) => cluster.stop()));
+    await cluster?.stop();
   }
 }
 
@@ -185,17 +197,27 @@ async function agreement(stage: Stage): Promise<Outcome> {
   const found = await binaries();
   if (found.is === 'missing') return skip(found.why, found.remedy);
   const files = agreementFiles.filter((file) => !needsRealNode(file));
-  return withClusters(files, stage, 'shared');
+  const outcomes = await Promise.all([
+    onCluster(files.filter(isExclusive), 1, { ...exclusiveOptions, databases: true }, stage),
+    onCluster(
+      files.filter((file) => !isExclusive(file)),
+      4,
+      { keepsNamespaces: true },
+      stage,
+    ),
+  ]);
+  return { is: 'ran', counts: sum(outcomes.flatMap((one) => (one.is === 'ran' ? [one.counts] : []))) };
 }
 
-/** Runs tests with a real kubelet. Each file starts its own cluster. */
+/** Runs tests with a real kubelet. They mostly wait for containers, so together they count as one job. */
 async function realNode(stage: Stage): Promise<Outcome> {
   const prepared = await databases();
   const support = await realNodeSupport();
   if (!support.ok) return skip(`${support.why}.`, support.remedy);
   for (const need of [prepared, await binaries()])
     if (need.is === 'missing') return skip(need.why, need.remedy);
-  return nodeTests(agreementFiles.filter(needsRealNode), { lanes: [noCluster, noCluster], ...stage });
+  const files = agreementFiles.filter(needsRealNode);
+  return stage.job(() => onCluster(files, 4, realNodeOptions, { ...stage, job: (run) => run() }));
 }
 
 async function integration(stage: Stage): Promise<Outcome> {
@@ -220,7 +242,10 @@ async function journeys(stage: Stage): Promise<Outcome> {
   await databases();
   if (!(await built(stage))) return check(false);
   // Windows don't share a cluster, because other tests would move the rows under the mouse.
-  return withClusters(testFiles('test/journeys/**/*.journey.ts', isRandom), stage, 'one per lane');
+  return nodeTests(testFiles('test/journeys/**/*.journey.ts', isRandom), {
+    lanes: [noCluster, noCluster],
+    ...stage,
+  });
 }
 
 const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = {

@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
 import type { IncomingMessage } from 'node:http';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { certificateFiles } from './pki.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 export class ApiError extends Error {
   readonly status: number;
@@ -23,33 +24,39 @@ export class Api {
   }
 
   static async open(server: string, pki: string): Promise<Api> {
-    const admin = certificateFiles(pki, 'admin');
-    const files = [certificateFiles(pki, 'ca').cert, admin.cert, admin.key];
-    const [ca, cert, key] = await Promise.all(files.map((file) => readFile(file)));
+    const files = ['ca.crt', 'admin.crt', 'admin.key'];
+    const [ca, cert, key] = await Promise.all(files.map((file) => readFile(join(pki, file))));
     return new Api(server, new Agent({ keepAlive: true, ca, cert, key }));
   }
 
-  async get<T>(path: string): Promise<T> {
-    return JSON.parse(await text(await this.#send('GET', path))) as T;
+  async get<T>(path: string, accept = 'application/json'): Promise<T> {
+    return JSON.parse(await text(await this.#send('GET', path, undefined, { accept }))) as T;
+  }
+
+  /** Returns an object, or undefined if it doesn't exist. */
+  find<T>(path: string): Promise<T | undefined> {
+    return this.get<T>(path).catch(ignoreNotFound);
+  }
+
+  async create(path: string, object: object): Promise<void> {
+    await text(await this.#send('POST', path, object, { 'content-type': 'application/json' }));
   }
 
   /** Creates or changes an object with server-side apply. `object` can be a string with YAML. `query` starts with `&`. */
   async apply(path: string, object: object | string, query = ''): Promise<void> {
     query = `?fieldManager=test-cluster&force=true${query}`;
-    await text(await this.#send('PATCH', path + query, object, 'application/apply-patch+yaml'));
+    await text(
+      await this.#send('PATCH', path + query, object, { 'content-type': 'application/apply-patch+yaml' }),
+    );
   }
 
   async mergePatch(path: string, patch: object): Promise<void> {
-    await text(await this.#send('PATCH', path, patch, 'application/merge-patch+json'));
+    await text(await this.#send('PATCH', path, patch, { 'content-type': 'application/merge-patch+json' }));
   }
 
   /** Deletes an object, if it exists. */
   async delete(path: string): Promise<void> {
-    try {
-      await text(await this.#send('DELETE', path));
-    } catch (error) {
-      if (!(error instanceof ApiError && error.status === 404)) throw error;
-    }
+    await text(await this.#send('DELETE', path)).catch(ignoreNotFound);
   }
 
   async watch<T>(path: string, onEvent: (type: string, object: T) => void): Promise<void> {
@@ -61,19 +68,29 @@ export class Api {
     }
   }
 
-  #send(
+  async #send(
     method: string,
     path: string,
     body?: object | string,
-    type = 'application/json',
+    headers: Readonly<Record<string, string>> = {},
   ): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      const headers = body ? { 'content-type': type } : {};
-      const sent = request(`${this.#server}${path}`, { method, headers, agent: this.#agent }, resolve);
-      sent.once('error', reject);
-      sent.end(typeof body === 'object' ? JSON.stringify(body) : body);
-    });
+    for (let tries = 1; ; tries++) {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        const sent = request(`${this.#server}${path}`, { method, headers, agent: this.#agent }, resolve);
+        sent.once('error', reject);
+        sent.end(typeof body === 'object' ? JSON.stringify(body) : body);
+      });
+      // The server asks clients to come back later while it fills the cache of a new kind.
+      if (response.statusCode !== 429 || tries === 40) return response;
+      response.resume();
+      await sleep(250);
+    }
   }
+}
+
+function ignoreNotFound(error: unknown): undefined {
+  if (error instanceof ApiError && error.status === 404) return undefined;
+  throw error;
 }
 
 async function text(response: IncomingMessage): Promise<string> {

@@ -2,7 +2,7 @@ import { readdir, readFile, rm, rmdir, stat } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { runPrefix, runsFolder } from './paths.ts';
 import { belongsTo, signal, until } from './processes.ts';
-import { removeTraces } from './realNode/start.ts';
+import { layout } from './realNode/layout.ts';
 import { pidsFile, readJson, volumesFile } from './state.ts';
 
 /** The folder in which the controller manager's host-path provisioner creates volumes. The path is hard-coded in Kubernetes. */
@@ -60,4 +60,33 @@ export async function cleanUp(): Promise<readonly string[]> {
     removed.push(dir);
   }
   return removed;
+}
+
+/** Removes the real node's control groups and empty mount points from the host after its processes have ended. */
+async function removeTraces(dir: string): Promise<void> {
+  const root = '/sys/fs/cgroup';
+  const { controlGroup, madeFolders } = layout(dir);
+  const made = await readFile(madeFolders, 'utf8').catch(() => '');
+  for (const path of made.split('\n').filter(Boolean)) {
+    // Remove the folder only if it is empty, because another program may be using it.
+    await rmdir(path).catch((error: unknown) => console.error(`${path}: ${String(error)}`));
+  }
+  const hierarchies = await readdir(root).catch(() => []);
+  for (const path of [root, ...hierarchies.map((name) => join(root, name))])
+    await removeGroup(join(path, controlGroup));
+}
+
+async function removeGroup(path: string): Promise<void> {
+  const entries = await readdir(path, { withFileTypes: true }).catch(() => undefined);
+  if (!entries) return;
+  for (const entry of entries) if (entry.isDirectory()) await removeGroup(join(path, entry.name));
+  for (let tries = 0; tries < 50; tries++) {
+    const done = await rmdir(path).then(
+      () => true,
+      (error: NodeJS.ErrnoException) => error.code === 'ENOENT',
+    );
+    if (done) return;
+    // The kernel releases a group a moment after its last process ends.
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
 }

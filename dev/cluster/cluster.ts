@@ -6,16 +6,17 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../src/base/errors.ts';
+import { Api } from './api.ts';
 import { ensureBinaries, type Log } from './binaries.ts';
 import { cleanUp } from './cleanUp.ts';
-import { kubeconfigFile, pkiFolder } from './components.ts';
+import { checkServiceAccounts, kubeconfigFile, pkiFolder } from './components.ts';
 import { condaForge } from './condaForge.ts';
 import { runKubectl, type Answer, type KubectlOptions } from './kubectl.ts';
 import { kwokObject, notReadyLabel } from './kwok.ts';
 import { ensureMongo } from './mongo.ts';
 import { nodeObject, type NodeOptions } from './nodes.ts';
+import { Objects } from './objects.ts';
 import { clusterSource, runPrefix, runsFolder } from './paths.ts';
-import { certificateFiles, issueCertificate, kubeconfigText } from './pki.ts';
 import { until } from './processes.ts';
 import { ensureImages } from './realNode/images.ts';
 import type { NodeFiles } from './realNode/layout.ts';
@@ -40,6 +41,8 @@ export interface ClusterOptions {
   /** The Kubernetes version, such as `1.34`. For the default, see `ensureBinaries`. */
   readonly kubernetes?: string;
   readonly apiServerFlags?: readonly string[];
+  /** If true, {@link Cluster.removeNamespace} deletes only workloads and claims. Deleting a namespace takes about 100 requests. */
+  readonly keepsNamespaces?: boolean;
   /** Receives progress messages. By default, they are written to standard error. */
   readonly log?: Log;
   /** If true, the cluster keeps running after this process ends. */
@@ -57,26 +60,31 @@ export interface PortMapping {
 const toStandardError: Log = (line) => process.stderr.write(`${line}\n`);
 
 /** A running control plane with simulated nodes. */
-export class Cluster {
+export class Cluster extends Objects {
   readonly dir: string;
   readonly kubeconfig: string;
+  readonly kubectlPath: string;
   /** The API server's URL, in the form `https://127.0.0.1:port`. */
   readonly server: string;
   /** The path of the state file. Another process can use this cluster if `KUBESETS_CLUSTER` is set to this path. */
   readonly stateFile: string;
+
   readonly #state: ClusterState;
   readonly #release: () => Promise<void>;
 
-  constructor(state: ClusterState, release: () => Promise<void>) {
+  constructor(state: ClusterState, api: Api, release: () => Promise<void>) {
+    super(api);
     this.dir = state.dir;
     this.kubeconfig = state.kubeconfig;
+    this.kubectlPath = state.kubectl;
     this.server = state.server;
     this.stateFile = stateFile(state.dir);
+
     this.#state = state;
     this.#release = release;
   }
 
-  /** Runs kubectl. Returns the result even if the command fails. */
+  /** Runs kubectl. Returns the result even if the command fails. Don't poll with it: a call costs as much as dozens of requests. */
   kubectl(args: readonly string[], options?: KubectlOptions): Promise<Answer> {
     return runKubectl(this.#state, args, options);
   }
@@ -88,29 +96,16 @@ export class Cluster {
     return stdout;
   }
 
-  /** Creates or changes objects with server-side apply, as a separate field manager. */
-  async apply(...objects: readonly object[]): Promise<void> {
-    const input = objects.map((object) => JSON.stringify(object)).join('\n---\n');
-    await this.must(
-      ['apply', '--server-side', '--force-conflicts', '--field-manager=test-cluster', '-f', '-'],
-      { input },
-    );
-  }
-
-  /** Returns an object from the server, or undefined if it doesn't exist. */
-  async get<T = Record<string, unknown>>(
-    kind: string,
-    name: string,
-    namespace?: string,
-  ): Promise<T | undefined> {
-    const where = namespace === undefined ? [] : ['-n', namespace];
-    const text = await this.must(['get', kind, name, ...where, '--ignore-not-found', '-o', 'json']);
-    return text.trim() === '' ? undefined : (JSON.parse(text) as T);
+  /** Deletes a namespace with its contents, without waiting. */
+  async removeNamespace(name: string): Promise<void> {
+    if (!this.#state.keepsNamespaces) return this.delete('namespace', name);
+    for (const kind of ['statefulsets', 'daemonsets', 'deployments', 'jobs', 'pods', 'pvc'])
+      await this.delete(kind, '', name);
   }
 
   /** Adds a simulated node and waits until it is ready. */
   async addNode(name: string, options: NodeOptions = {}): Promise<void> {
-    await this.must(['create', '-f', '-'], { input: JSON.stringify(nodeObject(name, options)) });
+    await this.create('', nodeObject(name, options));
     await this.must(['wait', '--for=condition=Ready', `node/${name}`, '--timeout=30s']);
   }
 
@@ -122,7 +117,7 @@ export class Cluster {
     name: string,
     { leavePods = false }: { readonly leavePods?: boolean } = {},
   ): Promise<void> {
-    await this.must(['delete', 'node', name, '--wait=true']);
+    await this.delete('node', name);
     if (leavePods) return;
     const pods = ['delete', 'pods', '--all-namespaces', `--field-selector=spec.nodeName=${name}`];
     await this.must([...pods, '--grace-period=0', '--force']);
@@ -186,6 +181,8 @@ export class Cluster {
    * granted to `name` or `groups`.
    */
   async user(name: string, groups: readonly string[] = [], namespace?: string): Promise<string> {
+    // The certificate library takes long to load, and few tests need it.
+    const { certificateFiles, issueCertificate, kubeconfigText } = await import('./pki.ts');
     const pki = pkiFolder(this.dir);
     const file = `user-${name.replaceAll(/[^\w.-]/g, '_')}`;
     const client = await issueCertificate(pki, file, { name, groups });
@@ -326,19 +323,19 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const realNode = options.realNode ? { realNode: await prepareRealNode(log) } : {};
   const mongo = options.databases ? { mongo: await ensureMongo(log) } : {};
   for (const dir of await cleanUp()) log(`Removed files of an earlier run: ${dir}`);
-  const { nodes = 4, apiServerFlags = [] } = options;
+  const { nodes = 4, apiServerFlags = [], keepsNamespaces = false } = options;
   const { state, stop } = await launch(
-    { binaries, ...mongo, ...realNode, nodes, apiServerFlags },
+    { binaries, ...mongo, ...realNode, nodes, apiServerFlags, keepsNamespaces },
     options.keep ?? false,
   );
-  return new Cluster(state, stop);
+  return new Cluster(state, await Api.open(state.server, pkiFolder(state.dir)), stop);
 }
 
 /** Returns the cluster with this state file, or undefined if it isn't running. Stopping the returned cluster does nothing. */
 export async function joinCluster(file: string): Promise<Cluster | undefined> {
   const state = await readJson<ClusterState>(file);
   if (!state) return undefined;
-  return new Cluster(state, () => Promise.resolve());
+  return new Cluster(state, await Api.open(state.server, pkiFolder(state.dir)), () => Promise.resolve());
 }
 
 let shared: Promise<Cluster> | undefined;
@@ -358,6 +355,23 @@ export function sharedCluster(options: ClusterOptions = {}): Promise<Cluster> {
   return shared;
 }
 
+/** The options of the cluster that all tests of the real node share. */
+export const realNodeOptions: ClusterOptions = { realNode: true };
+
+/** The options of the cluster that test files use one after the other. */
+export const exclusiveOptions: ClusterOptions = {
+  apiServerFlags: [checkServiceAccounts],
+  keepsNamespaces: true,
+};
+
+/**
+ * Returns a cluster that no other test file uses at the same time. The file may change nodes or restart the API server, but must restore
+ * the cluster. `npm test` finds such files by the call of this function.
+ */
+export function exclusiveCluster(options: Pick<ClusterOptions, 'databases'> = {}): Promise<Cluster> {
+  return sharedCluster({ ...exclusiveOptions, ...options });
+}
+
 export interface TestNamespace extends AsyncDisposable {
   readonly name: string;
   /** Deletes the namespace with its contents, without waiting. */
@@ -367,9 +381,7 @@ export interface TestNamespace extends AsyncDisposable {
 /** Creates a namespace `<prefix>-<random>`. Remove it at the end of the test, or declare it with `await using`. */
 export async function testNamespace(cluster: Cluster, prefix: string): Promise<TestNamespace> {
   const name = `${prefix}-${crypto.randomUUID().slice(0, 6)}`;
-  await cluster.must(['create', 'namespace', name]);
-  const remove = async (): Promise<void> => {
-    await cluster.must(['delete', 'namespace', name, '--wait=false', '--ignore-not-found']);
-  };
+  await cluster.create('', { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+  const remove = (): Promise<void> => cluster.removeNamespace(name);
   return { name, remove, [Symbol.asyncDispose]: remove };
 }

@@ -11,6 +11,10 @@ export const delays = {
   terminate: 'kubesets.test/terminate-delay',
 } as const;
 
+/** Annotations that keep a pod in ContainerCreating, until the pod is patched with {@link released}. */
+export const held = { [delays.ready]: '1h' };
+export const released = { metadata: { annotations: { [delays.ready]: '0s' } } };
+
 /** This label makes a simulated node not ready. */
 export const notReadyLabel = 'kubesets.test/not-ready';
 

@@ -15,7 +15,7 @@ interface Manifest {
 }
 
 /** The folder of the committed recordings, with one file per version. */
-const folder = join(clusterSource, '..', 'fixtures', 'kubernetes-tests');
+const folder = join(clusterSource, '..', '..', 'test', 'fixtures', 'kubernetes-tests');
 
 /** The API groups that the linter validates, by their folder names in Kubernetes' source. */
 const groups = [

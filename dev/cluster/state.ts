@@ -12,6 +12,7 @@ export interface SupervisorOptions {
   /** The `mongod` command to run for simulated MongoDB pods. If omitted, these pods get no real server. */
   readonly mongo?: string;
   readonly apiServerFlags: readonly string[];
+  readonly keepsNamespaces: boolean;
 }
 
 /** The contents of the state file. Other processes read this file to connect to a running cluster. */
@@ -23,6 +24,7 @@ export interface ClusterState {
   readonly kubectl: string;
   readonly control: string;
   readonly supervisor: number;
+  readonly keepsNamespaces: boolean;
 }
 
 export const stateFile = (dir: string): string => join(dir, 'state.json');

@@ -14,8 +14,8 @@ import { prepareEgress, startRealNode } from './realNode/start.ts';
 import { Keeper } from './keeper.ts';
 import { kwokConfiguration, kwokDefinitions, kwokObject } from './kwok.ts';
 import { simulatedUsage } from './simulatedUsage.ts';
-import { LocalDatabases } from './localDatabase.ts';
 import { nodeObjects } from './nodes.ts';
+import { Objects } from './objects.ts';
 import {
   createAuthority,
   createServiceAccountKey,
@@ -24,7 +24,6 @@ import {
   kubeconfigText,
 } from './pki.ts';
 import { freePorts, until } from './processes.ts';
-import { runKubectl } from './kubectl.ts';
 import { followVolumes } from './volumes.ts';
 import {
   failureFile,
@@ -79,12 +78,17 @@ async function isReady(server: string): Promise<boolean> {
 }
 
 async function serverReady(server: string): Promise<void> {
-  await until('the API server to be ready', 60_000, async () => {
-    for (const name of ['etcd', 'kube-apiserver']) {
-      if (!keeper.runs(name)) throw new Error(`${name} exited while starting:\n${keeper.tail(name)}`);
-    }
-    return isReady(server);
-  });
+  await until(
+    'the API server to be ready',
+    120_000,
+    async () => {
+      for (const name of ['etcd', 'kube-apiserver']) {
+        if (!keeper.runs(name)) throw new Error(`${name} exited while starting:\n${keeper.tail(name)}`);
+      }
+      return isReady(server);
+    },
+    200,
+  );
 }
 
 /** Adds a line to the file every second, in the log format of container runtimes. `kubectl logs` shows this file for simulated pods. */
@@ -102,12 +106,8 @@ async function growLog(file: string): Promise<void> {
  */
 const small = '768Mi';
 
-async function fill(state: ClusterState, options: SupervisorOptions): Promise<void> {
-  const apply = async (objects: readonly object[]): Promise<void> => {
-    const input = objects.map((object) => JSON.stringify(object)).join('\n---\n');
-    const { code, stderr } = await runKubectl(state, ['create', '-f', '-'], { input });
-    if (code !== 0) throw new Error(stderr);
-  };
+async function fill(cluster: Objects, folder: string, options: SupervisorOptions): Promise<void> {
+  const apply = (objects: readonly object[]): Promise<void> => cluster.create('default', ...objects);
   await apply([
     ...kwokDefinitions(),
     ...nodeObjects(options.nodes, options.realNode === undefined ? {} : { capacity: { memory: small } }),
@@ -119,11 +119,8 @@ async function fill(state: ClusterState, options: SupervisorOptions): Promise<vo
       reclaimPolicy: 'Delete',
     },
   ]);
-  const established = ['wait', '--for=condition=Established', 'crd', '--all', '--timeout=30s'];
-  const { code, stderr } = await runKubectl(state, established);
-  if (code !== 0) throw new Error(stderr);
-  const podLog = join(state.dir, 'pod.log');
-  const work = join(state.dir, 'exec');
+  const podLog = join(folder, 'pod.log');
+  const work = join(folder, 'exec');
   await mkdir(work);
   // The shell of a simulated pod runs on this machine, because the pod has no container. Show this notice before the user types anything.
   const notice = 'Simulated pod: this shell runs on your machine and can change your files.';
@@ -152,6 +149,18 @@ async function fill(state: ClusterState, options: SupervisorOptions): Promise<vo
   ]);
 }
 
+interface Node {
+  readonly spec: { readonly unschedulable?: boolean; readonly taints?: readonly { readonly key: string }[] };
+  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+}
+
+/** Returns whether a node is ready, and the node lifecycle controller has updated its taints. */
+function isSettled({ spec: { unschedulable = false, taints = [] }, status }: Node): boolean {
+  const has = (name: string): boolean => taints.some(({ key }) => key === `node.kubernetes.io/${name}`);
+  const isReady = status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false;
+  return isReady && !has('not-ready') && has('unschedulable') === unschedulable;
+}
+
 async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   const folder = dir as string;
   const [server = 0, etcd = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0, kwok = 0] =
@@ -168,6 +177,7 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
         ? `\\\\.\\pipe\\${folder.replaceAll(/\W/g, '-')}`
         : join(folder, 'control'),
     supervisor: process.pid,
+    keepsNamespaces: options.keepsNamespaces,
   };
   await mkdir(join(folder, 'log'), { recursive: true });
   const egress = options.realNode === undefined ? [] : await prepareEgress(folder);
@@ -187,29 +197,32 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   await serverReady(url);
   await keeper.start({ ...components.controllerManager(made), again: true });
   await keeper.start({ ...components.scheduler(made), again: true });
-  await fill(state, options);
-  await keeper.start({ ...components.kwok(made), again: true });
   const api = await Api.open(url, pki);
+  const cluster = new Objects(api);
+  await fill(cluster, folder, options);
+  await keeper.start({ ...components.kwok(made), again: true });
   void followVolumes(api, folder);
   if (options.realNode !== undefined) {
     const { kubelet } = options.binaries;
     await startRealNode(keeper, { dir: folder, serverPort: server, kubelet, ...options.realNode });
   }
   if (options.mongo !== undefined) {
+    const { LocalDatabases } = await import('./localDatabase.ts');
     void new LocalDatabases({ api, keeper, binary: options.mongo, dir: folder }).run();
   }
-  // A real node first imports its images, which can take minutes on a busy disk.
-  await until('the nodes to be ready', 180_000, async () => {
-    const query = '{.items[*].status.conditions[?(@.type=="Ready")].status} {.items[*].spec.taints[*].key}';
-    const { stdout } = await runKubectl(state, ['get', 'nodes', '-o', `jsonpath=${query}`]);
-    if (options.realNode !== undefined && !keeper.runs('real-node')) {
-      throw new Error(`The real node didn't start:\n${keeper.tail('real-node')}`);
-    }
-    // New nodes have this taint until the node lifecycle controller has processed them.
-    if (stdout.includes('node.kubernetes.io/not-ready')) return false;
-    const wanted = options.nodes + (options.realNode === undefined ? 0 : 1);
-    return stdout.split(' ').filter((status) => status === 'True').length >= wanted;
-  });
+  // A real node first imports its images.
+  await until(
+    'the nodes to be ready',
+    180_000,
+    async () => {
+      if (options.realNode !== undefined && !keeper.runs('real-node')) {
+        throw new Error(`The real node didn't start:\n${keeper.tail('real-node')}`);
+      }
+      const nodes = await cluster.list<Node>('nodes');
+      return nodes.filter(isSettled).length === options.nodes + (options.realNode === undefined ? 0 : 1);
+    },
+    200,
+  );
   return state;
 }
 

@@ -1,5 +1,10 @@
 import { UserError } from '../../src/base/errors.ts';
-import { type Cluster, prepareRealNode, startCluster } from '../../dev/cluster/cluster.ts';
+import {
+  type Cluster,
+  type ClusterOptions,
+  prepareRealNode,
+  startCluster,
+} from '../../dev/cluster/cluster.ts';
 import { ensureBinaries } from '../../dev/cluster/binaries.ts';
 import { ensureMetricsServer } from '../../dev/cluster/metricsServer.ts';
 import { hasMongo } from '../../dev/cluster/mongo.ts';
@@ -57,8 +62,12 @@ export function prepareDatabases(log: (line: string) => void): Promise<Need<unkn
 }
 
 /** Starts a cluster that stops with this process at the latest. */
-export async function startTestCluster(log: (line: string) => void, databases: boolean): Promise<Cluster> {
-  const cluster = await startCluster({ databases: databases && (await hasMongo(log)), log });
+export async function startTestCluster(
+  log: (line: string) => void,
+  options: ClusterOptions,
+): Promise<Cluster> {
+  const databases = options.databases === true && (await hasMongo(log));
+  const cluster = await startCluster({ ...options, databases, log });
   atEnd(() => cluster.stop());
   return cluster;
 }

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { runChaos } from './run.ts';
 
@@ -6,7 +7,7 @@ import { runChaos } from './run.ts';
 const { values } = parseArgs({
   options: { seed: { type: 'string' }, rounds: { type: 'string', default: '10' } },
 });
-const seed = Number(values.seed ?? Math.floor(Math.random() * 1e6));
+const seed = Number(values.seed ?? randomInt(1e6));
 const failed = await runChaos(seed, Number(values.rounds), (text) => process.stdout.write(text));
 console.log(failed === 0 ? 'All rounds passed.' : `Failed rounds: ${failed}`);
 process.exit(failed === 0 ? 0 : 1);

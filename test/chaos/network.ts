@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -48,7 +49,8 @@ export class FaultyNetwork implements AsyncDisposable {
   async listen(): Promise<void> {
     if (this.#server.listening) return;
     for (let tries = 1; ; tries++) {
-      const port = this.#port || 20_000 + Math.floor(Math.random() * 10_000);
+      // Below the ephemeral ports, which another program could take while connections are refused.
+      const port = this.#port || randomInt(22_000, 30_000);
       try {
         this.#server.listen(port, '127.0.0.1');
         await once(this.#server, 'listening');

@@ -266,6 +266,15 @@ export const brokenSets: Readonly<Record<string, Broken>> = {
     cause: /readiness probe failed/i,
     row: 'Readiness probe failed: HTTP 503',
     ...unready,
+    // A failing readiness probe isn't reported until the container has run for 30 s.
+    status: {
+      containerStatuses: [
+        containerStatus({
+          started: true,
+          state: { running: { startedAt: new Date(Date.now() - 60_000).toISOString() } },
+        }),
+      ],
+    },
     event: { reason: 'Unhealthy', message: 'Readiness probe failed: HTTP probe failed with statuscode: 503' },
   },
   'Missing ConfigMap for a volume': {

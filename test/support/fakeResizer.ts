@@ -17,9 +17,8 @@ export const expandableClass = {
   allowVolumeExpansion: true,
 };
 
-export async function claimsIn(cluster: Cluster, namespace: string): Promise<readonly Claim[]> {
-  const { stdout, code } = await cluster.kubectl(['-n', namespace, 'get', 'pvc', '-o', 'json']);
-  return code === 0 ? (JSON.parse(stdout) as { items: Claim[] }).items : [];
+export function claimsIn(cluster: Cluster, namespace: string): Promise<readonly Claim[]> {
+  return cluster.list<Claim>('pvc', namespace);
 }
 
 /** Simulates a CSI driver that supports expansion. Gives each volume the size that its claim requests. */
@@ -30,11 +29,9 @@ export function fakeResizer(cluster: Cluster, namespace: string): AsyncDisposabl
       for (const { metadata, spec, status } of await claimsIn(cluster, namespace)) {
         const { storage } = spec.resources.requests;
         if (status.phase !== 'Bound' || status.capacity?.storage === storage) continue;
-        const capacity = JSON.stringify({ spec: { capacity: { storage } } });
-        await cluster.kubectl(['patch', 'pv', spec.volumeName ?? '', '-p', capacity]);
-        const grown = JSON.stringify({ status: { capacity: { storage } } });
-        const patch = ['patch', 'pvc', metadata.name, '--subresource=status', '--type=merge', '-p', grown];
-        await cluster.kubectl(['-n', namespace, ...patch]);
+        const capacity = { storage };
+        await cluster.patch('pv', spec.volumeName ?? '', undefined, { spec: { capacity } });
+        await cluster.patch('pvc', `${metadata.name}/status`, namespace, { status: { capacity } });
       }
       await new Promise((resolve) => setTimeout(resolve, 200));
     }

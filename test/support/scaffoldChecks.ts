@@ -5,10 +5,9 @@ import { parse } from '../../src/manifests/yaml/parse.ts';
 import { scaffold } from '../../src/manifests/scaffold/scaffold.ts';
 import type { Answers, System } from '../../src/manifests/scaffold/system.ts';
 import { knownKind } from '../../src/manifests/schema/kinds.ts';
-import { Api } from '../../dev/cluster/api.ts';
-import type { Cluster } from '../../dev/cluster/cluster.ts';
-import { pkiFolder } from '../../dev/cluster/components.ts';
+import type { Api } from '../../dev/cluster/api.ts';
 import { resourcePath } from './judge.ts';
+import type { Cluster } from '../../dev/cluster/cluster.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
@@ -41,14 +40,12 @@ interface Node {
 
 /** Tests scaffolds with the linter, the API server and its controllers. Uses HTTP, because running kubectl each time would take minutes. */
 export class ScaffoldChecks {
+  readonly #cluster: Cluster;
   readonly #api: Api;
 
-  constructor(api: Api) {
-    this.#api = api;
-  }
-
-  static async open(cluster: Cluster): Promise<ScaffoldChecks> {
-    return new ScaffoldChecks(await Api.open(cluster.server, pkiFolder(cluster.dir)));
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#api = cluster.api;
   }
 
   linted(system: System, answers: Answers): readonly string[] {
@@ -74,7 +71,7 @@ export class ScaffoldChecks {
     try {
       return await look(namespace);
     } finally {
-      await this.#api.delete(`/api/v1/namespaces/${namespace}`);
+      await this.#cluster.removeNamespace(namespace);
     }
   }
 
@@ -168,7 +165,7 @@ export class ScaffoldChecks {
 
   async #remove(namespace: string, paths: readonly string[]): Promise<void> {
     for (const path of paths.filter((each) => !each.includes('/namespaces/'))) await this.#api.delete(path);
-    await this.#api.delete(`/api/v1/namespaces/${namespace}`);
+    await this.#cluster.removeNamespace(namespace);
     await this.#api.delete(`/api/v1/namespaces/${namespace}/pods?gracePeriodSeconds=0`);
     await this.#until(`the end of the pods of ${namespace}`, async () => {
       const { items } = await this.#list<Pod>(`/api/v1/namespaces/${namespace}/pods`);
@@ -182,7 +179,7 @@ export class ScaffoldChecks {
       const found = await look();
       if (found !== undefined) return found;
       if (Date.now() > end) throw new Error(`Timed out after ${patience / 1000} s waiting for ${what}`);
-      await sleep(250);
+      await sleep(100);
     }
   }
 }

@@ -199,8 +199,13 @@ export function* shapeCases(): Generator<ShapeCase> {
         seen.add(key);
         if (name === 'status' || (type === 'StatefulSet' && name === 'spec')) continue;
         for (const value of valuesOf(type, name, field)) {
-          const changed = withValue(object.toJs(), [...stepsOf(node), name], value);
-          yield { text: changed, what: `${key} = ${value ?? '(removed)'}` };
+          yield {
+            // Most runs use only some of the cases.
+            get text() {
+              return withValue(object.toJs(), [...stepsOf(node), name], value);
+            },
+            what: `${key} = ${value ?? '(removed)'}`,
+          };
         }
       }
     }

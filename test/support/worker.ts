@@ -12,6 +12,9 @@ import {
 } from '../../src/state/protocol.ts';
 import { ForwardClient } from '../../src/features/forward/forwardClient.ts';
 
+/** `npm test` names the built worker, which starts several times faster than its sources. */
+const script = new URL(process.env['KUBESETS_WORKER'] ?? '../../src/worker.ts', import.meta.url);
+
 /** The real worker thread with its client, but without the editor. */
 export class TestWorker {
   readonly client: WorkerClient;
@@ -35,11 +38,9 @@ export class TestWorker {
     this.settings = { context: undefined, namespaces: undefined, forwardAddress: '127.0.0.1', ...settings };
     this.client = new WorkerClient({
       spawn: async () => {
-        this.#thread = await start(
-          new URL('../../src/worker.ts', import.meta.url),
-          (message) => this.log.push(`error ${message}`),
-          { env: { ...process.env, ...env } },
-        );
+        this.#thread = await start(script, (message) => this.log.push(`error ${message}`), {
+          env: { ...process.env, ...env },
+        });
         return this.#thread;
       },
       settings: () => this.settings,

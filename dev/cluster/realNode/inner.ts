@@ -52,6 +52,9 @@ async function mounts(): Promise<void> {
   // other's mounts.
   await run('mount', ['--make-rshared', '/']);
   await run('mount', ['-t', 'tmpfs', '-o', 'mode=755', 'tmpfs', '/run']);
+  // Unpack the images in memory. On a busy disk, this can take minutes.
+  await mkdir(join(at.folder, 'containerd'));
+  await run('mount', ['-t', 'tmpfs', '-o', 'mode=711', 'tmpfs', join(at.folder, 'containerd')]);
   await mkdir('/run/netns', { recursive: true });
   await mkdir('/run/lock', { recursive: true });
   await cover('/var/lib/cni', 'cni-cache');
@@ -120,7 +123,7 @@ async function containerd(images: string): Promise<void> {
   const ctr = (...args: string[]): Promise<unknown> => run('ctr', ['--address', containerdSocket, ...args]);
   await until(
     'containerd to answer',
-    30_000,
+    120_000,
     () =>
       ctr('version').then(
         () => true,

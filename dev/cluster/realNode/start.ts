@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { kubeconfigFile, pkiFolder } from '../components.ts';
 import type { Keeper } from '../keeper.ts';
@@ -67,33 +67,4 @@ export async function startRealNode(keeper: Keeper, options: NodeOptions): Promi
     dir,
   ];
   await keeper.start({ name: 'real-node', command: 'unshare', args: [...namespaces, ...first] });
-}
-
-/** Removes a run's control groups and empty mount points from the host after its processes have ended. */
-export async function removeTraces(dir: string): Promise<void> {
-  const root = '/sys/fs/cgroup';
-  const { controlGroup, madeFolders } = layout(dir);
-  const made = await readFile(madeFolders, 'utf8').catch(() => '');
-  for (const path of made.split('\n').filter(Boolean)) {
-    // Remove the folder only if it is empty, because another program may be using it.
-    await rmdir(path).catch((error: unknown) => console.error(`${path}: ${String(error)}`));
-  }
-  const hierarchies = await readdir(root).catch(() => []);
-  for (const path of [root, ...hierarchies.map((name) => join(root, name))])
-    await removeGroup(join(path, controlGroup));
-}
-
-async function removeGroup(path: string): Promise<void> {
-  const entries = await readdir(path, { withFileTypes: true }).catch(() => undefined);
-  if (!entries) return;
-  for (const entry of entries) if (entry.isDirectory()) await removeGroup(join(path, entry.name));
-  for (let tries = 0; tries < 50; tries++) {
-    const done = await rmdir(path).then(
-      () => true,
-      (error: NodeJS.ErrnoException) => error.code === 'ENOENT',
-    );
-    if (done) return;
-    // The kernel releases a group a moment after its last process ends.
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
 }

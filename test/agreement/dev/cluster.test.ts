@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { appendFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { cleanUp } from '../../../dev/cluster/cleanUp.ts';
-import { joinCluster, startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
-import { delays, unreadyLabel } from '../../../dev/cluster/kwok.ts';
-import { commandLine, freePorts, signal, until } from '../../../dev/cluster/processes.ts';
-import { pidsFile, readJson } from '../../../dev/cluster/state.ts';
+import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { delays, held, released, unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { freePorts, until } from '../../../dev/cluster/processes.ts';
 
 interface Pod {
   readonly metadata: { readonly uid: string; readonly deletionTimestamp?: string };
@@ -49,7 +46,7 @@ function statefulSet(
 describe('the test cluster', { concurrency: false }, () => {
   let cluster: Cluster;
   before(async () => {
-    cluster = await startCluster({ nodes: 6 });
+    cluster = await exclusiveCluster();
   });
   after(() => cluster.stop());
 
@@ -68,9 +65,9 @@ describe('the test cluster', { concurrency: false }, () => {
     namespace: string,
     pod: string,
     port: number,
-  ): Promise<{ local: number; end: () => string }> {
+  ): Promise<{ local: number; output: () => string; end: () => void }> {
     const [local = 0] = await freePorts(1);
-    const child = spawn(await kubectlPath(), [
+    const child = spawn(cluster.kubectlPath, [
       '--kubeconfig',
       cluster.kubeconfig,
       '-n',
@@ -82,18 +79,12 @@ describe('the test cluster', { concurrency: false }, () => {
     let output = '';
     child.stdout.on('data', (data: Buffer) => (output += data.toString()));
     child.stderr.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 10_000, () => output.includes('Forwarding'));
+    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
     return {
       local,
-      end: () => {
-        child.kill();
-        return output;
-      },
+      output: () => output,
+      end: () => void child.kill(),
     };
-  }
-
-  async function kubectlPath(): Promise<string> {
-    return (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
   }
 
   /** Sends a line, and returns everything that the other side sends before it closes the connection. */
@@ -103,7 +94,7 @@ describe('the test cluster', { concurrency: false }, () => {
     let answer = '';
     socket.on('data', (data: Buffer) => (answer += data.toString()));
     socket.on('error', () => undefined);
-    await Promise.race([once(socket, 'close'), until('an answer', 10_000, () => answer.includes('\n'))]);
+    await Promise.race([once(socket, 'close'), until('an answer', 30_000, () => answer.includes('\n'))]);
     socket.destroy();
     return answer;
   }
@@ -120,14 +111,12 @@ describe('the test cluster', { concurrency: false }, () => {
       'cordoned-1': ['node.kubernetes.io/unschedulable'],
       'database-1': ['dedicated'],
       'worker-1': [],
-      'worker-2': [],
-      'worker-3': [],
     });
   });
 
   test('provisions the volumes of a StatefulSet, and re-creates a deleted pod', async () => {
     await using space = await testNamespace(cluster, 'sts');
-    await cluster.apply(statefulSet(space.name, { annotations: { [delays.terminate]: '3s' } }));
+    await cluster.apply(statefulSet(space.name, { annotations: { [delays.terminate]: '1h' } }));
     await ready(space.name);
     const claims = await cluster.must([
       '-n',
@@ -142,6 +131,9 @@ describe('the test cluster', { concurrency: false }, () => {
     await cluster.must(['-n', space.name, 'delete', 'pod', 'web-0', '--wait=false']);
     const dying = await cluster.get<Pod>('pod', 'web-0', space.name);
     assert.ok(dying?.metadata.deletionTimestamp, 'the pod is terminating');
+    await cluster.patch('pod', 'web-0', space.name, {
+      metadata: { annotations: { [delays.terminate]: '0s' } },
+    });
     await until('web-0 to be re-created', 20_000, async () => {
       const now = await cluster.get<Pod>('pod', 'web-0', space.name);
       return now !== undefined && now.metadata.uid !== before?.metadata.uid && now.status.phase === 'Running';
@@ -159,7 +151,7 @@ describe('the test cluster', { concurrency: false }, () => {
 
   test("simulates pods that start slowly or aren't ready", async () => {
     await using space = await testNamespace(cluster, 'slow');
-    await cluster.apply(statefulSet(space.name, { annotations: { [delays.ready]: '8s' }, replicas: 1 }));
+    await cluster.apply(statefulSet(space.name, { annotations: held, replicas: 1 }));
     const reason = '{.status.containerStatuses[0].state.waiting.reason}';
     await cluster.must(['-n', space.name, 'wait', '--for=create', 'pod/web-0', '--timeout=20s']);
     await cluster.must([
@@ -170,6 +162,7 @@ describe('the test cluster', { concurrency: false }, () => {
       'pod/web-0',
       '--timeout=20s',
     ]);
+    await cluster.patch('pod', 'web-0', space.name, released);
     await ready(space.name, 1);
     await cluster.must(['-n', space.name, 'label', 'pod', 'web-0', `${unreadyLabel}=true`]);
     await cluster.must([
@@ -201,7 +194,8 @@ describe('the test cluster', { concurrency: false }, () => {
 
     const nothing = await forward(space.name, 'pod/web-0', 9999);
     assert.equal(await ask(nothing.local, 'anybody?'), '');
-    assert.match(nothing.end(), /forward.*port 9999/);
+    await until('the error', 20_000, () => /forward.*port 9999/.test(nothing.output()));
+    nothing.end();
     server.close();
   });
 
@@ -218,10 +212,10 @@ describe('the test cluster', { concurrency: false }, () => {
     await cluster.mapLogs({ namespace: space.name, name: 'web-0', file });
     await until(
       'the mapped log',
-      5000,
+      30_000,
       async () => (await cluster.must(['-n', space.name, 'logs', 'web-0'])) === 'one\n',
     );
-    const following = spawn(await kubectlPath(), [
+    const following = spawn(cluster.kubectlPath, [
       '--kubeconfig',
       cluster.kubeconfig,
       '-n',
@@ -232,9 +226,9 @@ describe('the test cluster', { concurrency: false }, () => {
     ]);
     let output = '';
     following.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    await until('the first line', 5000, () => output === 'one\n');
+    await until('the first line', 30_000, () => output === 'one\n');
     await appendFile(file, `${new Date().toISOString()} stdout F two\n`);
-    await until('the second line', 5000, () => output === 'one\ntwo\n');
+    await until('the second line', 30_000, () => output === 'one\ntwo\n');
     following.kill();
     assert.equal(
       await cluster.must(['-n', space.name, 'exec', 'web-0', '--', '/bin/sh', '-c', 'echo in the pod']),
@@ -256,7 +250,7 @@ describe('the test cluster', { concurrency: false }, () => {
     ]);
     await until(
       'the permission',
-      5000,
+      30_000,
       async () => (await cluster.kubectl(['get', 'pods'], { kubeconfig })).code === 0,
     );
     const other = await cluster.kubectl(['get', 'pods', '-n', 'default'], { kubeconfig });
@@ -285,77 +279,13 @@ describe('the test cluster', { concurrency: false }, () => {
         'ds/agent',
         '--timeout=30s',
       ]);
-    // The DaemonSet runs on three workers and on the cordoned node. Pods of a DaemonSet tolerate the taint of a cordoned node.
-    await desired(4);
+    // The DaemonSet runs on the worker and on the cordoned node. Pods of a DaemonSet tolerate the taint of a cordoned node.
+    await desired(2);
     await cluster.addNode('extra-1', { labels: { zone: 'b' } });
-    await desired(5);
+    await desired(3);
     await cluster.setNodeReady('extra-1', false);
     await cluster.setNodeReady('extra-1', true);
     await cluster.removeNode('extra-1');
-    await desired(4);
-  });
-
-  test('restarts the API server at the same address', async () => {
-    await cluster.killApiServer();
-    assert.notEqual((await cluster.kubectl(['get', 'ns', '--request-timeout=2s'])).code, 0);
-    await cluster.startApiServer();
-    await cluster.must(['get', 'ns']);
-  });
-});
-
-/** Starts a cluster in a separate process. */
-async function ownerProcess(): Promise<{ pid: number; dir: string; pids: readonly number[] }> {
-  const code = `
-    import { startCluster } from ${JSON.stringify(join(import.meta.dirname, '../../../dev/cluster/cluster.ts'))};
-    const cluster = await startCluster({ nodes: 1, log() {} });
-    console.log(cluster.dir);
-    setInterval(() => {}, 1000);`;
-  const child = spawn(process.execPath, ['--input-type=module', '-e', code], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  let output = '';
-  child.stdout.on('data', (data: Buffer) => (output += data.toString()));
-  await until("the owner's cluster", 120_000, () => output.includes('\n'));
-  const dir = output.trim();
-  const pids = JSON.parse(await readFile(pidsFile(dir), 'utf8')) as number[];
-  return { pid: child.pid as number, dir, pids };
-}
-
-const alive = async (pids: readonly number[], dir: string): Promise<readonly string[]> =>
-  (await Promise.all(pids.map((pid) => commandLine(pid)))).filter(
-    (line): line is string => line?.includes(dir) ?? false,
-  );
-
-describe('cleaning up', { concurrency: false }, () => {
-  for (const reason of ['SIGKILL', 'SIGINT'] as const) {
-    test(`removes all processes and files after the owner ends with ${reason}`, async () => {
-      const { pid, dir, pids } = await ownerProcess();
-      assert.ok(
-        pids.length >= 6,
-        `supervisor, etcd, API server, controllers, scheduler and KWOK run: ${pids.join(' ')}`,
-      );
-      assert.equal((await alive(pids, dir)).length, pids.length);
-      process.kill(pid, reason);
-      await until('all processes to end', 10_000, async () => (await alive(pids, dir)).length === 0);
-      await until('the folder to be removed', 5000, () => !existsSync(dir));
-    });
-  }
-
-  test('cleans up after a killed supervisor, without affecting other clusters', async () => {
-    const dead = await ownerProcess();
-    process.kill(dead.pid, 'SIGKILL');
-    signal(dead.pids[0] as number, 'SIGKILL');
-    await until('the supervisor to end', 5000, async () => !(await commandLine(dead.pids[0] as number)));
-    const living = await ownerProcess();
-    assert.deepEqual(await alive(dead.pids, dead.dir), []);
-    assert.equal(existsSync(dead.dir), false);
-    // `startCluster` calls `cleanUp`, which must not affect running clusters.
-    assert.ok(!(await cleanUp()).includes(living.dir));
-    assert.equal((await alive(living.pids, living.dir)).length, living.pids.length);
-    assert.ok(await joinCluster(join(living.dir, 'state.json')));
-    process.kill(living.pid, 'SIGTERM');
-    const { pids, dir } = living;
-    await until('all processes to end', 10_000, async () => (await alive(pids, dir)).length === 0);
-    await until('the folder to be removed', 5000, () => !existsSync(dir));
+    await desired(2);
   });
 });

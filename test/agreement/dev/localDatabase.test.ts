@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { after, before, describe, test } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { hasMongo } from '../../../dev/cluster/mongo.ts';
 import { freePorts, until } from '../../../dev/cluster/processes.ts';
-import { readJson } from '../../../dev/cluster/state.ts';
 
 const labels = { app: 'mongodb' };
 const fromSecret = (key: string): object => ({ secretKeyRef: { name: 'mongodb-root', key } });
@@ -57,7 +56,7 @@ const skip = !(await hasMongo(console.error)) && 'MongoDB is required';
 describe('a simulated MongoDB', { concurrency: false, skip }, () => {
   let cluster: Cluster;
   before(async () => {
-    cluster = await sharedCluster({ nodes: 2, databases: true });
+    cluster = await exclusiveCluster({ databases: true });
   });
   after(() => cluster.stop());
 
@@ -68,12 +67,11 @@ describe('a simulated MongoDB', { concurrency: false, skip }, () => {
     work: (client: MongoClient) => Promise<T>,
   ): Promise<T> {
     const [port = 0] = await freePorts(1);
-    const kubectl = (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
     const where = ['--kubeconfig', cluster.kubeconfig, '-n', namespace];
-    const forward = spawn(kubectl, [...where, 'port-forward', pod, `${port}:27017`]);
+    const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', pod, `${port}:27017`]);
     let output = '';
     forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 10_000, () => output.includes('Forwarding'));
+    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
     const client = new MongoClient(`mongodb://root:a%20p%40ss@127.0.0.1:${port}/?directConnection=true`, {
       serverSelectionTimeoutMS: 5000,
     });

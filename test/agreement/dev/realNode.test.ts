@@ -1,25 +1,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
-import { basename } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import pg from 'pg';
 import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
-import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { freePorts, until } from '../../../dev/cluster/processes.ts';
-import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
-import { readJson } from '../../../dev/cluster/state.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-
-const support = await realNodeSupport();
-const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
-if (skip) process.stderr.write(`${skip}\n`);
+import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
 interface Pod {
   readonly metadata: { readonly uid: string };
@@ -38,34 +31,25 @@ function manifest(id: string, answers: Record<string, string>): string {
 
 describe('scaffolds on a node with real containers', { skip, concurrency: false }, () => {
   let cluster: Cluster;
-  let dir = '';
 
   before(async () => {
-    cluster = await startCluster({ nodes: 5, realNode: true });
-    dir = cluster.dir;
+    cluster = await realNodeCluster();
   });
 
   after(async () => {
+    for (const name of ['mongodb', 'shop', 'logging']) await cluster.removeNamespace(name);
     await cluster.stop();
-    assert.equal(existsSync(dir), false, 'the data folder is removed');
-    const groups = readdirSync('/sys/fs/cgroup', { recursive: true, encoding: 'utf8' });
-    assert.deepEqual(
-      groups.filter((path) => path.includes(basename(dir))),
-      [],
-      'all control groups are removed',
-    );
   });
 
   const inNamespace = (...args: string[]): Promise<string> => cluster.must(['-n', 'mongodb', ...args]);
 
   async function connected<T>(pod: string, work: (client: MongoClient) => Promise<T>): Promise<T> {
     const [port = 0] = await freePorts(1);
-    const kubectl = (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
     const where = ['--kubeconfig', cluster.kubeconfig, '-n', 'mongodb'];
-    const forward = spawn(kubectl, [...where, 'port-forward', `pod/${pod}`, `${port}:27017`]);
+    const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', `pod/${pod}`, `${port}:27017`]);
     let output = '';
     forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 10_000, () => output.includes('Forwarding'));
+    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
     const secret = await inNamespace('get', 'secret', 'mongodb-root', '-o', 'jsonpath={.data.password}');
     const password = encodeURIComponent(Buffer.from(secret, 'base64').toString());
     const client = new MongoClient(`mongodb://root:${password}@127.0.0.1:${port}/?directConnection=true`);
@@ -98,14 +82,16 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
   test('MongoDB keeps its data when a pod is re-created', async () => {
     const input = manifest('mongodb', { name: 'mongodb', namespace: 'mongodb', replicas: '3' });
     await cluster.must(['apply', '-f', '-'], { input });
-    await ready(3);
+    await inNamespace('scale', 'sts/mongodb', '--replicas=2');
+    await ready(2);
     const before = await facts('mongodb-0');
     assert.equal(before.node, 'real-1');
     const orders = Array.from({ length: 100 }, (_, n) => ({ n }));
     await connected('mongodb-0', (client) => client.db('shop').collection('orders').insertMany(orders));
 
     await inNamespace('delete', 'pod', 'mongodb-0');
-    await ready(3);
+    await inNamespace('wait', '--for=create', 'pod/mongodb-0', '--timeout=120s');
+    await inNamespace('wait', '--for=condition=Ready', 'pod/mongodb-0', '--timeout=120s');
     const after = await facts('mongodb-0');
     assert.notEqual(after.uid, before.uid);
     assert.equal(after.claim, before.claim);
@@ -138,15 +124,14 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
 
   test("kubectl reports the kubelet's error if nothing listens on a port", async () => {
     const [port = 0] = await freePorts(1);
-    const kubectl = (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
     const where = ['--kubeconfig', cluster.kubeconfig, '-n', 'mongodb'];
-    const forward = spawn(kubectl, [...where, 'port-forward', 'pod/mongodb-0', `${port}:9999`]);
+    const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', 'pod/mongodb-0', `${port}:9999`]);
     let output = '';
     forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
     forward.stderr.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 10_000, () => output.includes('Forwarding'));
+    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
     await fetch(`http://127.0.0.1:${port}`).catch(() => undefined);
-    await until('the error', 10_000, () => output.includes('refused'));
+    await until('the error', 30_000, () => output.includes('refused'));
     forward.kill();
   });
 
@@ -254,19 +239,12 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
   test('Fluentd runs on all eligible nodes, and reads real logs', async () => {
     const input = manifest('fluentd', { name: 'fluentd', namespace: 'logging' });
     await cluster.must(['apply', '-f', '-'], { input });
-    const wanted = async (): Promise<string> =>
-      cluster.must([
-        '-n',
-        'logging',
-        'get',
-        'ds',
-        'fluentd',
-        '-o',
-        'jsonpath={.status.desiredNumberScheduled} {.status.numberReady}',
-      ]);
-    // The DaemonSet runs on four nodes: two workers, the cordoned node and the real node. It doesn't tolerate the taints of the control
-    // plane and the database node.
-    await until('four agents', 60_000, async () => (await wanted()) === '4 4', 300);
+    // The DaemonSet runs on the worker, the cordoned node and the real node. It doesn't tolerate the taints of the control plane and the
+    // database node.
+    await until('three agents', 60_000, async () => {
+      const set = await cluster.get<{ status: Record<string, number> }>('ds', 'fluentd', 'logging');
+      return set?.status['desiredNumberScheduled'] === 3 && set.status['numberReady'] === 3;
+    });
     const pod = await cluster.must([
       '-n',
       'logging',
@@ -276,8 +254,11 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
       '-o',
       'name',
     ]);
-    await until("the database's log in the agent's", 20_000, async () =>
-      (await cluster.must(['-n', 'logging', 'logs', pod.trim()])).includes('mongodb'),
+    await until(
+      "the database's log in the agent's",
+      20_000,
+      async () => (await cluster.must(['-n', 'logging', 'logs', pod.trim()])).includes('mongodb'),
+      500,
     );
   });
 });

@@ -24,7 +24,7 @@ const posix = {
 };
 
 async function runningPod(namespace: string): Promise<PodRef> {
-  await cluster.must(['apply', '--server-side', '-n', namespace, '-f', '-'], { input: statefulSet('db', 1) });
+  await cluster.api.apply(`/apis/apps/v1/namespaces/${namespace}/statefulsets/db`, statefulSet('db', 1));
   const uid = await eventually('the pod runs', async () => {
     const pod = await cluster.get<RawObject & { status?: { phase?: string } }>('pod', 'db-0', namespace);
     return pod?.status?.phase === 'Running' && pod.metadata?.uid;

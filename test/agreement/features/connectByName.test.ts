@@ -49,10 +49,7 @@ describe('Connect by Name', { concurrency: false }, () => {
   let folder: string;
   let kubeconfig: string;
 
-  const create = (...objects: readonly object[]): Promise<string> =>
-    cluster.must(['-n', space.name, 'create', '-f', '-'], {
-      input: objects.map((object) => JSON.stringify(object)).join('\n---\n'),
-    });
+  const create = (...objects: readonly object[]): Promise<void> => cluster.create(space.name, ...objects);
 
   before(async () => {
     cluster = await sharedCluster();

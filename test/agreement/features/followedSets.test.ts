@@ -17,14 +17,14 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
   await using ns = await testNamespace(cluster, 'followed');
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [ns.name] });
   try {
-    const updates: { readonly at: number; readonly sets: readonly FollowedSet[] }[] = [];
-    worker.client.on(followedSetsChanged, (sets) => updates.push({ at: Date.now(), sets }));
+    const updates: { readonly sets: readonly FollowedSet[] }[] = [];
+    worker.client.on(followedSetsChanged, (sets) => updates.push({ sets }));
     const db = { kind: 'StatefulSet', namespace: ns.name, name: 'db' } as const;
     const unnamed = { ...db, namespace: undefined };
     worker.client.publish(followSets, [db, unnamed, { ...db, name: 'none' }]);
     assert.equal(worker.client.running, false, "doesn't start a worker");
 
-    await cluster.must(['-n', ns.name, 'create', '-f', '-'], { input: statefulSet('db', 2) });
+    await cluster.api.apply(`/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`, statefulSet('db', 2));
     await worker.client.show('sets', true);
     const descriptions = (): readonly (string | undefined)[] | undefined =>
       updates.at(-1)?.sets.map(({ row }) => row && present(row).description);
@@ -36,13 +36,11 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
     const rows = await worker.children('sets', namespace.key);
     assert.deepEqual(updates.at(-1)?.sets[0]?.row, rows[0]);
 
-    await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=3']);
-    await eventually('3 of 3 are ready', () => descriptions()?.[0] === '3/3 ready');
-    const gaps = updates.slice(1).map(({ at }, i) => at - (updates[i]?.at ?? 0));
-    assert.ok(
-      gaps.length > 0 && gaps.filter((gap) => gap < 50).length <= 1,
-      `at most ten per second: ${gaps.join()}`,
-    );
+    const [sent, began] = [updates.length, performance.now()];
+    await cluster.patch('statefulset', 'db', ns.name, { spec: { replicas: 8 } });
+    await eventually('8 of 8 are ready', () => descriptions()?.[0] === '8/8 ready');
+    const [count, ms] = [updates.length - sent, performance.now() - began];
+    assert.ok(count <= 2 + ms / 100, `at most ten per second: ${count} in ${ms} ms`);
 
     const before = updates.length;
     worker.client.publish(followSets, []);

@@ -31,7 +31,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     echo = await echoServer();
     await cluster.mapPort({ namespace: space.name, port: 8080, targetPort: echo.port });
     for (const set of [statefulSet('web', 2, { ports }), daemonSet('agent', { ports })])
-      await cluster.must(['-n', space.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
+      await cluster.create(space.name, set);
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name] });
   });
 
@@ -125,9 +125,7 @@ describe('Port Forward All', { concurrency: false }, () => {
         return answers.join() === pods.join();
       });
     for (const name of ['staging', 'prod']) {
-      await cluster.must(['-n', space.name, 'create', '-f', '-'], {
-        input: JSON.stringify(statefulSet(name, 2)),
-      });
+      await cluster.create(space.name, statefulSet(name, 2));
       await eventually(name, async () =>
         (await worker.client.request(stateRequests.sets)).some((set) => set.name === name),
       );

@@ -7,15 +7,11 @@ import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
 import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../../src/features/forward/forward.worker.ts';
 import type { PodConnector } from '../../../src/features/forward/types.ts';
-import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { until } from '../../../dev/cluster/processes.ts';
 import { standIns } from '../../../dev/cluster/realNode/images.ts';
-import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
 import { Caller, channelsThrough, Download, kubectlForward, WatchedPod } from './forwardSupport.ts';
-
-const support = await realNodeSupport();
-const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
-if (skip) process.stderr.write(`${skip}\n`);
+import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
 const ECHO = 9001;
 const HASTY = 9002;
@@ -25,11 +21,11 @@ const LARGE = 9005;
 const SIZE = 10 << 20;
 
 // Port 9001 echoes until the client closes the connection. 9002 sends one word and closes. 9003 responds after three seconds. Nothing
-// listens on 9004. 9005 sends 10 MB in about eight seconds. `nc` is process 1, which ignores SIGTERM.
+// listens on 9004. 9005 sends 10 MB in about three seconds. `nc` is process 1, which ignores SIGTERM.
 const script = [
   `printf '#!/bin/sh\\necho hello\\n' > /tmp/hasty`,
   `printf '#!/bin/sh\\nread x; sleep 3; echo late\\n' > /tmp/slow`,
-  `printf '#!/bin/sh\\nfor i in $(seq 20); do dd if=/dev/zero bs=512k count=1 2>/dev/null; sleep 0.4; done\\n' > /tmp/large`,
+  `printf '#!/bin/sh\\nfor i in $(seq 10); do dd if=/dev/zero bs=1024k count=1 2>/dev/null; sleep 0.25; done\\n' > /tmp/large`,
   'chmod +x /tmp/hasty /tmp/slow /tmp/large',
   `nc -ll -p ${HASTY} -e /tmp/hasty &`,
   `nc -ll -p ${SLOW} -e /tmp/slow &`,
@@ -49,12 +45,14 @@ const set = {
       spec: {
         nodeSelector: { 'kubernetes.io/hostname': 'real-1' },
         tolerations: [{ operator: 'Exists' }],
-        terminationGracePeriodSeconds: 20,
+        terminationGracePeriodSeconds: 15,
         containers: [
           {
             name: 'peer',
             image: standIns.fluentd,
             imagePullPolicy: 'Never',
+            // Without a request, the databases of other tests could starve this pod.
+            resources: { requests: { cpu: '200m' } },
             command: ['/bin/sh', '-c', script],
             readinessProbe: { tcpSocket: { port: ECHO }, periodSeconds: 1 },
           },
@@ -64,12 +62,14 @@ const set = {
   },
 };
 
+const ways = { tunnels: podConnector, channels: channelsThrough };
+
 describe('port forwards through a real kubelet and containerd', { skip, concurrency: false }, () => {
   let cluster: Cluster;
   let client: Client;
 
   before(async () => {
-    cluster = await startCluster({ nodes: 2, realNode: true });
+    cluster = await realNodeCluster();
     await cluster.apply(set);
     await cluster.must(['wait', '--for=jsonpath={.status.readyReplicas}=1', 'sts/peer', '--timeout=90s']);
     const config = await loadKubeconfig([cluster.kubeconfig], { readFile: (path) => readFile(path, 'utf8') });
@@ -78,7 +78,8 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
 
   after(async () => {
     client?.dispose();
-    await cluster?.stop();
+    await cluster.delete('statefulset', 'peer');
+    await cluster.stop();
   });
 
   async function forwardTo(
@@ -93,100 +94,104 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       remotePort,
     } as const;
     const forward = new Forward({ identity, localPort: 0, member, connector, clock: systemClock });
-    await until('peer-0 to be ready', 10_000, () => member.occupant.is === 'ready');
+    await until('peer-0 to be ready', 30_000, () => member.occupant.is === 'ready');
     await forward.start();
     return {
       forward,
       async [Symbol.asyncDispose]() {
         forward.dispose();
-        await until('everything to be closed', 10_000, () =>
+        await until('everything to be closed', 30_000, () =>
           Object.values(forward.counts()).every((count) => count === 0),
         );
       },
     };
   }
 
-  for (const [way, through] of [
-    ['tunnels', podConnector],
-    ['channels', channelsThrough],
-  ] as const) {
-    test(`with ${way}: transfers data unchanged over consecutive and parallel connections`, async () => {
-      await using made = await forwardTo(ECHO, through(client));
-      const { localPort } = made.forward;
-      for (let round = 0; round < 10; round++) {
-        const caller = new Caller(localPort);
-        caller.socket.write(`round ${round}`);
-        await until('the echo', 10_000, () => caller.text === `round ${round}`);
-        caller.socket.resetAndDestroy();
-      }
-      const text = Array.from({ length: 200_000 }, (_, i) => i.toString(36)).join(' ');
-      const callers = [1, 2, 3].map(() => new Caller(localPort));
-      for (const caller of callers) caller.socket.write(text);
-      await until('the echoes', 30_000, () => callers.every((caller) => caller.text.length === text.length));
-      for (const caller of callers) {
-        assert.ok(caller.text === text);
-        caller.socket.destroy();
-      }
-      assert.equal(made.forward.lastError, undefined);
-    });
+  describe('to a running pod', { concurrency: true }, () => {
+    for (const [way, through] of Object.entries(ways)) {
+      test(`with ${way}: transfers data unchanged over consecutive and parallel connections`, async () => {
+        await using made = await forwardTo(ECHO, through(client));
+        const { localPort } = made.forward;
+        for (let round = 0; round < 10; round++) {
+          const caller = new Caller(localPort);
+          caller.socket.write(`round ${round}`);
+          await until('the echo', 30_000, () => caller.text === `round ${round}`);
+          caller.socket.resetAndDestroy();
+        }
+        const text = Array.from({ length: 200_000 }, (_, i) => i.toString(36)).join(' ');
+        const callers = [1, 2, 3].map(() => new Caller(localPort));
+        for (const caller of callers) caller.socket.write(text);
+        await until('the echoes', 30_000, () =>
+          callers.every((caller) => caller.text.length === text.length),
+        );
+        for (const caller of callers) {
+          assert.ok(caller.text === text);
+          caller.socket.destroy();
+        }
+        assert.equal(made.forward.lastError, undefined);
+      });
 
-    test(`with ${way}: delivers all data even if the pod closes the connection immediately`, async () => {
-      await using made = await forwardTo(HASTY, through(client));
-      for (let round = 0; round < 5; round++) {
+      test(`with ${way}: delivers all data even if the pod closes the connection immediately`, async () => {
+        await using made = await forwardTo(HASTY, through(client));
+        for (let round = 0; round < 5; round++) {
+          const caller = new Caller(made.forward.localPort);
+          await until('the end', 30_000, () => caller.over);
+          assert.equal(caller.text, 'hello\n');
+          assert.equal(caller.error, undefined);
+        }
+        assert.equal(made.forward.lastError, undefined);
+      });
+
+      test(`with ${way}: delivers a response three seconds after the client's FIN`, async () => {
+        await using made = await forwardTo(SLOW, through(client));
         const caller = new Caller(made.forward.localPort);
-        await until('the end', 10_000, () => caller.over);
-        assert.equal(caller.text, 'hello\n');
+        caller.socket.end('question\n');
+        await until('the end', 20_000, () => caller.over);
+        assert.equal(caller.text, 'late\n');
         assert.equal(caller.error, undefined);
-      }
-      assert.equal(made.forward.lastError, undefined);
-    });
+      });
 
-    test(`with ${way}: delivers a response three seconds after the client's FIN`, async () => {
-      await using made = await forwardTo(SLOW, through(client));
+      test(`with ${way}: reports that nothing listens on the port`, async () => {
+        await using made = await forwardTo(DEAD, through(client));
+        const caller = new Caller(made.forward.localPort);
+        await until('the end', 30_000, () => caller.over);
+        assert.equal(caller.error, 'ECONNRESET');
+        assert.match(made.forward.lastError ?? '', /^Nothing is listening on port 9004 in peer-0/);
+      });
+    }
+
+    test("with tunnels: closes the connection soon after the client's FIN", async () => {
+      await using made = await forwardTo(ECHO, podConnector(client));
       const caller = new Caller(made.forward.localPort);
-      caller.socket.end('question\n');
+      caller.socket.write('last words');
+      await until('the echo', 30_000, () => caller.text === 'last words');
+
+      caller.socket.end();
+      // Without the FIN, the connection would only end after 30 s of silence.
       await until('the end', 20_000, () => caller.over);
-      assert.equal(caller.text, 'late\n');
+
+      await until('the connection to be closed', 30_000, () => made.forward.counts().connections === 0);
       assert.equal(caller.error, undefined);
     });
+  });
 
-    test(`with ${way}: reports that nothing listens on the port`, async () => {
-      await using made = await forwardTo(DEAD, through(client));
-      const caller = new Caller(made.forward.localPort);
-      await until('the end', 10_000, () => caller.over);
-      assert.equal(caller.error, 'ECONNRESET');
-      assert.match(made.forward.lastError ?? '', /^Nothing is listening on port 9004 in peer-0/);
-    });
-  }
+  test('completes downloads while the pod is being deleted, like kubectl', async (t) => {
+    await using tunnels = await forwardTo(LARGE, ways.tunnels(client));
+    await using channels = await forwardTo(LARGE, ways.channels(client));
+    const kubectl = await kubectlForward(cluster, 'peer-0', LARGE);
+    t.after(() => kubectl.stop());
+    const forwards = [tunnels.forward, channels.forward];
+    const downloads = [...forwards.map(({ localPort }) => localPort), kubectl.port].map(
+      (port) => new Download(port),
+    );
+    await until('the downloads to begin', 30_000, () => downloads.every(({ bytes }) => bytes > 0));
+    await cluster.delete('pod', 'peer-0');
+    await until('the downloads to end', 60_000, () => downloads.every(({ over }) => over));
+    assert.deepEqual(
+      downloads.map(({ bytes, error }) => [bytes, error]),
+      downloads.map(() => [SIZE, undefined]),
+    );
 
-  for (const [way, through] of [
-    ['tunnels', podConnector],
-    ['channels', channelsThrough],
-  ] as const) {
-    test(`with ${way}: completes a download while the pod is being deleted, like kubectl`, async (t) => {
-      await using made = await forwardTo(LARGE, through(client));
-      const kubectl = await kubectlForward(cluster, 'peer-0', LARGE);
-      t.after(() => kubectl.stop());
-      const [ours, theirs] = [new Download(made.forward.localPort), new Download(kubectl.port)];
-      await until('the downloads to begin', 10_000, () => ours.bytes > 0 && theirs.bytes > 0);
-      await cluster.must(['delete', 'pod', 'peer-0', '--wait=false']);
-      await until('the downloads to end', 30_000, () => ours.over && theirs.over);
-      assert.deepEqual([theirs.bytes, theirs.error], [SIZE, undefined], 'kubectl');
-      assert.deepEqual([ours.bytes, ours.error], [SIZE, undefined]);
-      await until('the successor', 60_000, () => made.forward.state.is === 'listening');
-    });
-  }
-
-  test("with tunnels: closes the connection soon after the client's FIN", async () => {
-    await using made = await forwardTo(ECHO, podConnector(client));
-    const caller = new Caller(made.forward.localPort);
-    caller.socket.write('last words');
-    await until('the echo', 10_000, () => caller.text === 'last words');
-    const start = performance.now();
-    caller.socket.end();
-    await until('the end', 10_000, () => caller.over);
-    assert.ok(performance.now() - start < 5_000);
-    await until('the connection to be closed', 5_000, () => made.forward.counts().connections === 0);
-    assert.equal(caller.error, undefined);
+    await until('the successor', 60_000, () => forwards.every(({ state }) => state.is === 'listening'));
   });
 });

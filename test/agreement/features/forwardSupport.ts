@@ -11,7 +11,8 @@ import { isTrue } from '../../../src/state/objects/podStatus.ts';
 import { trimPod } from '../../../src/state/objects/trim.ts';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { until } from '../../../dev/cluster/processes.ts';
-import { readJson } from '../../../dev/cluster/state.ts';
+import { seeded } from '../../support/random.ts';
+import { seed } from '../../support/seed.ts';
 import type { Watched } from '../../../src/kube/api/types.ts';
 
 /** Simulates an API server without tunnels, so that each connection uses a separate channel. */
@@ -35,7 +36,7 @@ export class WatchedPod implements MemberWatch {
       trim: trimPod,
       clock: systemClock,
       log: () => undefined,
-      random: Math.random,
+      random: seeded(seed),
     });
     this.#watch.onDelta((delta) => {
       const is = (pod: Pod): boolean => pod.meta.name === name;
@@ -114,10 +115,15 @@ export async function kubectlForward(
   pod: string,
   remotePort: number,
 ): Promise<{ readonly port: number; stop(): void }> {
-  const kubectl = (await readJson<{ kubectl: string }>(cluster.stateFile))?.kubectl ?? 'kubectl';
-  const child = spawn(kubectl, ['--kubeconfig', cluster.kubeconfig, 'port-forward', pod, `:${remotePort}`]);
+  const child = spawn(cluster.kubectlPath, [
+    '--kubeconfig',
+    cluster.kubeconfig,
+    'port-forward',
+    pod,
+    `:${remotePort}`,
+  ]);
   let output = '';
   child.stdout.on('data', (data: Buffer) => (output += data.toString()));
-  const port = await until('kubectl to listen', 10_000, () => /127\.0\.0\.1:(\d+)/.exec(output)?.[1]);
+  const port = await until('kubectl to listen', 30_000, () => /127\.0\.0\.1:(\d+)/.exec(output)?.[1]);
   return { port: Number(port), stop: () => void child.kill() };
 }

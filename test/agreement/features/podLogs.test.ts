@@ -10,6 +10,7 @@ import { loggingPods, openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
+import { rounds } from '../../support/seed.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-pod-logs-'));
@@ -85,28 +86,32 @@ test('explains why a set has no pods', async () => {
   );
 });
 
-test('loses no lines when 50 pods write a total of 10,000 lines per second', async (t) => {
-  await using log = await openSet(50);
+test('loses no lines when many pods write 200 lines per second each', async (t) => {
+  const pods = rounds(8, 50);
+  await using log = await openSet(pods);
   await eventually(
     'all pods run',
     async () => {
-      const ready = ['-n', log.namespace, 'get', 'sts/web', '-o', 'jsonpath={.status.readyReplicas}'];
-      return (await cluster.must(ready)) === '50';
+      const set = await cluster.get<{ status: { readyReplicas?: number } }>('sts', 'web', log.namespace);
+      return set?.status.readyReplicas === pods;
     },
     60_000,
   );
-  for (let i = 0; i < 50; i++) await log.write(i, 'begins');
-  await eventually('all pods are followed', async () => (await log.saved()).split(' begins\n').length === 51);
+  for (let i = 0; i < pods; i++) await log.write(i, 'begins');
+  await eventually(
+    'all pods are followed',
+    async () => (await log.saved()).split(' begins\n').length === pods + 1,
+  );
   const heap = await log.heap();
   const started = performance.now();
-  const rounds = 60;
-  for (let round = 0; round < rounds; round++) {
+  const writes = rounds(6, 60);
+  for (let round = 0; round < writes; round++) {
     const lines = Array.from({ length: 50 }, (_, i) => `line ${round * 50 + i} ${'.'.repeat(80)}`);
-    await Promise.all(Array.from({ length: 50 }, (_, i) => log.write(i, ...lines)));
+    await Promise.all(Array.from({ length: pods }, (_, i) => log.write(i, ...lines)));
     await sleep(Math.max(0, started + (round + 1) * 250 - performance.now()));
   }
   const seconds = (performance.now() - started) / 1_000;
-  const all = rounds * 50 * 50;
+  const all = writes * 50 * pods;
   const text = await eventually(
     'all lines are stored',
     async () => {
@@ -122,12 +127,12 @@ test('loses no lines when 50 pods write a total of 10,000 lines per second', asy
   }
   assert.deepEqual(
     [...next.values()],
-    Array.from({ length: 50 }, () => rounds * 50),
+    Array.from({ length: pods }, () => writes * 50),
   );
   const grown = (await log.heap()) - heap;
   t.diagnostic(
     `${Math.round(all / seconds)} lines/s; ${log.received.messages} messages with ${(log.received.characters / 1e6).toFixed(0)} MB; memory grew by ${grown.toFixed(0)} MB`,
   );
-  // Keeping the lines in memory would take at least 18 MB.
+  // In the long run, keeping the lines in memory would take at least 18 MB.
   assert.ok(grown < 12, `${grown} MB`);
 });

@@ -1,22 +1,19 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, test } from 'node:test';
 import { MongoClient, type Collection } from 'mongodb';
 import { nameRequests } from '../../../src/features/forward/byName/protocol.ts';
 import { mongodb } from '../../../src/manifests/scaffold/mongodb.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
-import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
-import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
+import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
 // The members of the scaffolded replica set run on a real kubelet, and find each other through the cluster's DNS.
 
-const support = await realNodeSupport();
-const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
-if (skip) process.stderr.write(`${skip}\n`);
-
-const namespace = 'shop';
+const namespace = 'replica-set';
 const hosts = [0, 1, 2].map((n) => `db-${n}.db.${namespace}.svc.cluster.local:27017`);
 
 type Orders = Collection<{ _id: number }>;
@@ -35,6 +32,7 @@ class Writer {
     for (let _id = 0; this.#isRunning; _id++) {
       await orders.insertOne({ _id });
       this.acknowledged.push(_id);
+      await sleep(20);
     }
   }
 
@@ -63,8 +61,7 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     cluster.must(['-n', namespace, 'wait', '--timeout=300s', ...args]);
 
   before(async () => {
-    // Start without simulated nodes. Otherwise, the Job that initiates the replica set could be scheduled on one.
-    cluster = await startCluster({ nodes: 0, realNode: true });
+    cluster = await realNodeCluster();
     const answers = { name: 'db', namespace, replicas: 'replicaSet', size: '1Gi' };
     const { text } = scaffold(mongodb(), answers, (count) => randomBytes(count));
     await cluster.must(['apply', '-f', '-'], { input: text });
@@ -75,7 +72,8 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
 
   after(async () => {
     worker?.dispose();
-    await cluster?.stop();
+    await cluster.removeNamespace(namespace);
+    await cluster.stop();
   });
 
   /** Starts Connect by Name, copies the replica set's connection string, and returns that string. */

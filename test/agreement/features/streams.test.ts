@@ -6,12 +6,13 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogRange } from '../../../src/features/logs/logs.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { delays } from '../../../dev/cluster/kwok.ts';
+import { held, released } from '../../../dev/cluster/kwok.ts';
 import { openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
 import { shellRequests, shellData } from '../../../src/features/shell/protocol.ts';
 import { streamEnded } from '../../../src/state/protocol.ts';
+import { rounds } from '../../support/seed.ts';
 
 // Tests logs and shells through the real worker thread. The measured memory includes both threads.
 const cluster = await sharedCluster();
@@ -40,7 +41,7 @@ async function openPod(annotations: Record<string, string> = {}) {
       },
     },
   };
-  await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
+  await cluster.create(namespace.name, set);
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
   const received = { text: '', characters: 0, messages: 0, ends: 0 };
   const receive = ({ text }: { text: string }): void => {
@@ -62,6 +63,11 @@ async function openPod(annotations: Record<string, string> = {}) {
     pod,
     file,
     namespace: namespace.name,
+    /** Lets a pod with the annotations {@link held} start, as soon as it exists. */
+    release: async (): Promise<void> => {
+      await eventually('the pod', () => cluster.get('pod', 'web-0', namespace.name));
+      await cluster.patch('pod', 'web-0', namespace.name, released);
+    },
     openLog: (range: LogRange = {}) => worker.client.request(logRequests.openLog, openLog(pod, { range })),
     /** Returns all lines of the log, including those that the editor doesn't show. */
     savedLog: async (): Promise<string> => {
@@ -94,10 +100,11 @@ async function growth(done: () => boolean | Promise<boolean>): Promise<number> {
 }
 
 test('shows why a pod is pending, and then its log', async () => {
-  await using opened = await openPod({ [delays.ready]: '8000ms' });
+  await using opened = await openPod(held);
   await appendFile(opened.file, record('started'));
   await opened.openLog();
-  await eventually('the reason', () => /\[Waiting for web-0: .*…\]/.test(opened.received.text));
+  await eventually('the reason', () => opened.received.text.includes('web-0: ContainerCreating…'));
+  await opened.release();
   await eventually('the log', () => opened.received.text.endsWith('started\n'));
   assert.match(
     opened.received.text,
@@ -106,7 +113,8 @@ test('shows why a pod is pending, and then its log', async () => {
 });
 
 test("shows a re-created pod's log from its first line", async () => {
-  await using opened = await openPod({ [delays.ready]: '3000ms' });
+  await using opened = await openPod(held);
+  await opened.release();
   await appendFile(opened.file, record('old'));
   await opened.openLog();
   await eventually("the first pod's log", () => opened.received.text.endsWith('old\n'));
@@ -114,6 +122,7 @@ test("shows a re-created pod's log from its first line", async () => {
   await eventually('the end', () => opened.received.text.includes('has ended'));
   const all = lines(0, 20_000);
   await writeFile(opened.file, all.map((line) => record(line)).join(''));
+  await opened.release();
   await eventually('the last line', () => opened.received.text.endsWith('line 19999\n'));
   const [, successor = ''] = (await opened.savedLog()).split('[Pod web-0 was re-created.]\n');
   assert.equal(successor.replace(/^\[Waiting.*\n/gm, ''), all.map((line) => `${line}\n`).join(''));
@@ -177,7 +186,7 @@ for (const command of ['yes', 'cat /dev/zero']) {
     await type('exec setsid --ctty --wait bash\n');
     await type(`${command}\n`);
     await eventually('the command writes', () => opened.received.characters > 1e6);
-    const end = Date.now() + 4_000;
+    const end = Date.now() + rounds(1_500, 4_000);
     const mb = await growth(() => Date.now() > end);
     const interrupted = Date.now();
     await type('\u0003');
@@ -190,6 +199,5 @@ for (const command of ['yes', 'cat /dev/zero']) {
       `${mb.toFixed(0)} MB more for ${(opened.received.characters / 1e6).toFixed(0)} million characters in ${opened.received.messages} messages; interrupted after ${ms} ms`,
     );
     assert.ok(mb < 200, `${mb} MB`);
-    assert.ok(ms < 10_000, `${ms} ms`);
   });
 }

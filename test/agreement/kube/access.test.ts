@@ -14,9 +14,10 @@ import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
 import type { ExecEntry } from '../../../src/kube/auth/types.ts';
 import { accessReview } from '../../../src/kube/api/objects.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually, targetOf, TestProxy } from '../support.ts';
+import { seeded } from '../../support/random.ts';
+import { seed } from '../../support/seed.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-access-'));
@@ -25,7 +26,6 @@ after(async () => {
   await cluster.stop();
 });
 
-const { kubectl } = await ensureBinaries(() => undefined);
 const posix = { skip: process.platform === 'win32' ? 'requires a POSIX shell' : false };
 
 async function whoAmI(client: Client): Promise<string> {
@@ -96,9 +96,13 @@ contexts: [{name: two, context: {cluster: red, user: v, namespace: of-two}}, {na
   ]) {
     const paths = order.map((name) => join(folder, name));
     const ours = await loadKubeconfig(paths, { readFile: (p) => readFile(p, 'utf8') });
-    const { stdout } = await promisify(execFile)(kubectl, ['config', 'view', '--raw', '-o', 'json'], {
-      env: { KUBECONFIG: paths.join(delimiter) },
-    });
+    const { stdout } = await promisify(execFile)(
+      cluster.kubectlPath,
+      ['config', 'view', '--raw', '-o', 'json'],
+      {
+        env: { KUBECONFIG: paths.join(delimiter) },
+      },
+    );
     const theirs = JSON.parse(stdout) as {
       'current-context': string;
       contexts: { name: string; context: { cluster: string; user: string; namespace?: string } }[];
@@ -157,7 +161,7 @@ test('works with permissions for one namespace, and reports missing permissions 
     trim: () => undefined,
     clock: systemClock,
     log: () => undefined,
-    random: Math.random,
+    random: seeded(seed),
   });
   watched.start();
   await eventually('the watch is denied', () => watched.state.is === 'denied');

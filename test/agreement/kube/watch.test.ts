@@ -3,12 +3,16 @@ import { after, test } from 'node:test';
 import { systemClock } from '../../../src/base/timers.ts';
 import { listAll } from '../../../src/kube/api/list.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
-import { sharedCluster, startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually, statefulSet } from '../support.ts';
 import type { Watched, RawObject } from '../../../src/kube/api/types.ts';
+import { seeded } from '../../support/random.ts';
+import { rounds, seed } from '../../support/seed.ts';
+import { simple } from '../operations/deleteSupport.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
 
-const cluster = await sharedCluster();
+const cluster = await exclusiveCluster();
 after(() => cluster.stop());
 
 interface Kept {
@@ -52,7 +56,7 @@ async function watchPods(of: Cluster, namespace: string) {
     },
     clock: systemClock,
     log: () => undefined,
-    random: Math.random,
+    random: seeded(seed),
   });
   const store = new Store(watched);
   watched.start();
@@ -63,30 +67,30 @@ async function watchPods(of: Cluster, namespace: string) {
   return { client, watched, store, stop, [Symbol.dispose]: stop };
 }
 
-async function kubectlPods(of: Cluster, namespace: string): Promise<string[]> {
-  const format = '{range .items[*]}{.metadata.name} {.metadata.uid} {.metadata.resourceVersion}{"\\n"}{end}';
-  const selector = ['-l', 'controller-revision-hash'];
-  const text = await of.must(['get', 'pods', '-n', namespace, ...selector, '-o', `jsonpath=${format}`]);
-  return text.split('\n').filter(Boolean).sort();
+async function listedPods(of: Cluster, namespace: string): Promise<string[]> {
+  return (await of.list('pods', namespace))
+    .filter(({ metadata }) => metadata.labels?.['controller-revision-hash'])
+    .map(({ metadata }) => `${metadata.name} ${metadata.uid} ${metadata.resourceVersion}`)
+    .sort();
 }
 
-/** Waits until kubectl lists `count` pods and the store contains the same pods, in two consecutive checks. */
+/** Waits until the server lists `count` pods and the store contains the same pods. */
 async function agree(of: Cluster, namespace: string, store: Store, count: number): Promise<void> {
   try {
-    await eventually('store and kubectl agree', async () => {
-      const expected = await kubectlPods(of, namespace);
+    await eventually('store and server agree', async () => {
+      const expected = await listedPods(of, namespace);
       return expected.length === count && expected.join('\n') === store.lines.join('\n');
     });
   } catch (error) {
-    assert.deepEqual(store.lines, await kubectlPods(of, namespace), String(error));
+    assert.deepEqual(store.lines, await listedPods(of, namespace), String(error));
   }
 }
 
 async function apply(of: Cluster, namespace: string, yaml: string): Promise<void> {
-  await of.must(['apply', '--server-side', '-n', namespace, '-f', '-'], { input: yaml });
+  await of.api.apply(`/apis/apps/v1/namespaces/${namespace}/statefulsets/db`, yaml);
 }
 
-test('the watch has the same pods as kubectl after creation, re-creation and deletion', async () => {
+test('the watch has the same pods as the server after creation, re-creation and deletion', async () => {
   await using ns = await testNamespace(cluster, 'watch');
   using watch = await watchPods(cluster, ns.name);
   // This pod doesn't belong to a set, so the watch doesn't receive it.
@@ -111,11 +115,11 @@ test('the watch has the same pods as kubectl after creation, re-creation and del
 
 test('reads all pages of a list', async () => {
   await using ns = await testNamespace(cluster, 'pages');
-  const many = Array.from(
-    { length: 620 },
-    (_, i) => `{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c${i}"}}`,
+  const many = Array.from({ length: 620 }, (_, i) => simple('ConfigMap', `c${i}`));
+  await cluster.create(ns.name, ...many);
+  await eventually('the controller has added its own', () =>
+    cluster.get('configmap', 'kube-root-ca.crt', ns.name),
   );
-  await cluster.must(['create', '-n', ns.name, '-f', '-'], { input: many.join('\n---\n') });
   const client = await clientOf(cluster.kubeconfig);
   const { objects } = await listAll<string>({
     client,
@@ -127,26 +131,51 @@ test('reads all pages of a list', async () => {
   assert.deepEqual(objects.map((n) => `configmap/${n}`).sort(), expected.trim().split('\n').sort());
 });
 
-test('reconnects after the API server restarts, without missing changes', async () => {
-  // Use a separate cluster, because restarting the API server would disturb other tests.
-  const own = await startCluster({ nodes: 4 });
-  try {
-    await using ns = await testNamespace(own, 'restart');
-    using watch = await watchPods(own, ns.name);
-    await apply(own, ns.name, statefulSet('db', 3));
-    await agree(own, ns.name, watch.store, 3);
-    await own.killApiServer();
-    await eventually('the watch reports the outage', () => watch.watched.state.is === 'retrying');
-    await own.startApiServer();
-    // Change the cluster immediately, possibly before the watch has reconnected.
-    await own.must(['delete', 'pod', 'db-0', '-n', ns.name, '--wait=false']);
-    await own.must(['scale', 'statefulset/db', '--replicas=4', '-n', ns.name]);
-    await eventually('the watch is live', () => watch.watched.state.is === 'live', 40_000);
-    await agree(own, ns.name, watch.store, 4);
-    assert.ok(watch.store.deltas.filter((d) => d === 'replace').length <= 2, watch.store.deltas.join(' '));
-    watch.stop();
-    await eventually('all connections are closed', () => watch.client.counts().sockets === 0);
-  } finally {
-    await own.stop();
+test('reconnects after the API server restarts, without missing changes', async (t) => {
+  await using ns = await testNamespace(cluster, 'restart');
+  await using other = await testNamespace(cluster, 'other');
+  using watch = await watchPods(cluster, ns.name);
+  await apply(cluster, ns.name, statefulSet('db', 3));
+  await apply(cluster, other.name, statefulSet('db', 0));
+  await agree(cluster, ns.name, watch.store, 3);
+
+  // A starting server briefly rejects users whose permissions come from a role binding. They must see all namespaces afterwards.
+  const user = `user-${ns.name}`;
+  await cluster.must(['create', 'clusterrolebinding', user, '--clusterrole=cluster-admin', `--user=${user}`]);
+  const kubeconfig = [await cluster.user(user)];
+  const workers = Array.from({ length: rounds(2, 4) }, () => new TestWorker({ kubeconfig }));
+  t.after(() => workers.forEach((worker) => worker.dispose()));
+  const showsBoth = async (worker: TestWorker): Promise<boolean> => {
+    const names = (await worker.children('sets')).map((row) => row.kind === 'namespace' && row.name);
+    return worker.state?.watch.is === 'live' && names.includes(ns.name) && names.includes(other.name);
+  };
+  for (const worker of workers) {
+    await worker.client.show('sets', true);
+    await eventually('both namespaces', () => showsBoth(worker));
   }
+
+  await cluster.killApiServer();
+  try {
+    await eventually('the watch reports the outage', () => watch.watched.state.is === 'retrying');
+    await eventually('the workers report it', () => workers.every(({ state }) => state?.watch.is !== 'live'));
+  } finally {
+    await cluster.startApiServer();
+  }
+  // Change the cluster immediately, possibly before the watch has reconnected.
+  await cluster.delete('pod', 'db-0', ns.name);
+  await cluster.patch('statefulset', 'db', ns.name, { spec: { replicas: 4 } });
+  await eventually('the watch is live', () => watch.watched.state.is === 'live', 60_000);
+  for (const worker of workers) await eventually('both namespaces again', () => showsBoth(worker), 60_000);
+  await eventually(
+    'the controllers work again',
+    async () => {
+      const set = await cluster.get<{ status: { readyReplicas?: number } }>('statefulset', 'db', ns.name);
+      return set?.status.readyReplicas === 4;
+    },
+    120_000,
+  );
+  await agree(cluster, ns.name, watch.store, 4);
+  assert.ok(watch.store.deltas.filter((d) => d === 'replace').length <= 2, watch.store.deltas.join(' '));
+  watch.stop();
+  await eventually('all connections are closed', () => watch.client.counts().sockets === 0);
 });

@@ -5,20 +5,11 @@ import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { Agreement, documentsOf, judgeOf, mutants, shown } from '../../support/agreement.ts';
 import { podAnswers } from '../../support/answers.ts';
+import { rounds, seed } from '../../support/seed.ts';
 
-const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
-const thorough = process.env['CI'] === 'true';
-const asked = process.env['KUBESETS_SEED'];
-/**
- * The run with the fixed seed can't fail by chance. The run with a random seed tolerates a few false positives, because it may hit server
- * quirks that we don't know about yet.
- */
-const seeds = asked
-  ? [{ seed: Number(asked), allowed: 0 }]
-  : [
-      { seed: 20_261_124, allowed: 0 },
-      { seed: Date.now() % 1_000_000, allowed: 0.005 },
-    ];
+const random = (count: number): Uint8Array => Uint8Array.from({ length: count }, (_, i) => i * 7);
+/** The fraction of tolerated false errors. A random seed may hit quirks of the server that we don't know about yet. */
+const allowed = rounds(0, 0.005);
 
 const judge = judgeOf('lint');
 
@@ -39,19 +30,17 @@ test('agrees with the API server on all scaffolds and examples of rules', async 
   assert.ok(agreement.rejected > 20 && agreement.accepted > 100, String(agreement));
 });
 
-for (const { seed, allowed } of seeds) {
-  test(`agrees with the API server on random changes to the scaffolds and examples (KUBESETS_SEED=${seed})`, async (t) => {
-    const bases: string[] = [];
-    for (const text of new Set(documents)) if ((await judge().verdict(text))?.accepted) bases.push(text);
-    const agreement = new Agreement();
-    for (const { text, operator, path } of mutants(bases, seed, thorough ? 1500 : 400)) {
-      await agreement.add(judge(), text, `${operator} ${path}`);
-    }
-    const { falseAlarms, accepted } = agreement;
-    const alarms = falseAlarms.length > 0 ? `\nnot rejected:${shown(falseAlarms)}` : '';
-    t.diagnostic(`${String(agreement)}${alarms}`);
-    assert.ok(falseAlarms.length <= accepted * allowed, `seed ${seed}${alarms}`);
-    assert.ok(agreement.recall >= 0.98, `seed ${seed}, ${String(agreement)}${shown(agreement.missed)}`);
-    assert.ok(agreement.location >= 0.95, `seed ${seed}, ${String(agreement)}${shown(agreement.elsewhere)}`);
-  });
-}
+test('agrees with the API server on random changes to the scaffolds and examples', async (t) => {
+  const bases: string[] = [];
+  for (const text of new Set(documents)) if ((await judge().verdict(text))?.accepted) bases.push(text);
+  const agreement = new Agreement();
+  for (const { text, operator, path } of mutants(bases, seed, rounds(400, 1500))) {
+    await agreement.add(judge(), text, `${operator} ${path}`);
+  }
+  const { falseAlarms, accepted } = agreement;
+  const alarms = falseAlarms.length > 0 ? `\nnot rejected:${shown(falseAlarms)}` : '';
+  t.diagnostic(`${String(agreement)}${alarms}`);
+  assert.ok(falseAlarms.length <= accepted * allowed, `seed ${seed}${alarms}`);
+  assert.ok(agreement.recall >= 0.98, `seed ${seed}, ${String(agreement)}${shown(agreement.missed)}`);
+  assert.ok(agreement.location >= 0.95, `seed ${seed}, ${String(agreement)}${shown(agreement.elsewhere)}`);
+});

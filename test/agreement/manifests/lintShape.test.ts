@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Agreement, judgeOf, shown } from '../../support/agreement.ts';
 import { shapeBases, shapeCases } from '../../support/shapeCases.ts';
+import { rounds, seed } from '../../support/seed.ts';
 
 const judge = judgeOf('shape');
 
@@ -11,9 +12,9 @@ test('the objects are valid before they are changed', async () => {
 
 test('checks required fields, types, ranges and enums like the API server', async (t) => {
   const agreement = new Agreement();
-  // In CI, test all cases. Elsewhere, test every fifth case, starting at a random offset.
-  const every = process.env['CI'] === 'true' ? 1 : 5;
-  const first = Math.floor(Math.random() * every);
+  // The short run tests every fifth case.
+  const every = rounds(5, 1);
+  const first = seed % every;
   const cases = [...shapeCases()].filter((_, i) => i % every === first);
   while (cases.length > 0) {
     await Promise.all(cases.splice(0, 8).map(({ text, what }) => agreement.add(judge(), text, what)));

@@ -15,7 +15,7 @@ let checks: ScaffoldChecks;
 
 before(async () => {
   cluster = await sharedCluster();
-  checks = await ScaffoldChecks.open(cluster);
+  checks = new ScaffoldChecks(cluster);
 });
 
 after(async () => {

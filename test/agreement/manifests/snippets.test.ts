@@ -10,6 +10,9 @@ import {
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
 import { expandSnippet } from '../../support/expandSnippet.ts';
+import { knownKind } from '../../../src/manifests/schema/kinds.ts';
+import { documentsOf } from '../../support/agreement.ts';
+import { resourcePath } from '../../support/judge.ts';
 
 interface Snippet {
   readonly name: string;
@@ -112,17 +115,15 @@ describe('snippets', () => {
           .map(({ message }) => message),
         [],
       );
-      const args = [
-        'apply',
-        '-n',
-        namespace.name,
-        '--server-side',
-        '--validate=strict',
-        '--dry-run=server',
-        '-f',
-        '-',
-      ];
-      assert.match(await cluster.must(args, { input: text }), /serverside-applied/);
+      for (const document of documentsOf(text)) {
+        const {
+          apiVersion,
+          kind,
+          name = '',
+        } = parse(document).documents[0]?.objects[0] ?? assert.fail(document);
+        const path = resourcePath(knownKind(apiVersion, kind) ?? assert.fail(kind), namespace.name);
+        await cluster.api.apply(`${path}/${name}`, document, '&fieldValidation=Strict&dryRun=All');
+      }
     });
   }
 });

@@ -8,7 +8,6 @@ import { kustomize } from '../../../src/operations/apply/kustomize.worker.ts';
 import { planReplace } from '../../../src/operations/volumes/planReplace.worker.ts';
 import { replaceSet } from '../../../src/operations/volumes/replaceSet.worker.ts';
 import { changeText } from '../../../src/operations/plan/changeText.ts';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
@@ -89,7 +88,7 @@ test('describes changes in words and numbers', async () => {
 test('re-creates a StatefulSet to change immutable fields, without restarting its pods', async () => {
   await using ns = await testNamespace(cluster, 'immutable');
   const uids = async (): Promise<string> =>
-    cluster.must(['-n', ns.name, 'get', 'pods', '-o', 'jsonpath={.items[*].metadata.uid}']);
+    (await cluster.list('pods', ns.name)).map(({ metadata }) => metadata.uid).join(' ');
   await apply(database(ns.name, { replicas: 2 }));
   await eventually('both pods exist', async () => (await uids()).split(' ').length === 2);
   const before = await uids();
@@ -137,8 +136,8 @@ test("builds a kustomization with the user's kubectl", async () => {
   try {
     await writeFile(join(folder, 'kustomization.yaml'), 'resources: [a.yaml]\nnamePrefix: shop-\n');
     await writeFile(join(folder, 'a.yaml'), 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n');
-    const { kubectl } = await ensureBinaries(() => undefined);
-    const env = { PATH: dirname(kubectl) };
+
+    const env = { PATH: dirname(cluster.kubectlPath) };
     assert.match(await kustomize(folder, env), /name: shop-a/);
     await writeFile(join(folder, 'kustomization.yaml'), 'resources: [missing.yaml]\n');
     await assert.rejects(kustomize(folder, env), { code: 'invalid', message: /missing\.yaml/ });

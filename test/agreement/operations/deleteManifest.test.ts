@@ -21,22 +21,12 @@ import {
 const cluster = await sharedCluster();
 after(() => cluster.stop());
 
-async function create(namespace: string, ...objects: readonly Manifest[]): Promise<void> {
-  const input = objects.map((object) => JSON.stringify(object)).join('\n---\n');
-  await cluster.must(['-n', namespace, 'create', '-f', '-'], { input });
-}
-
-interface Uids {
-  readonly items: readonly {
-    readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string };
-  }[];
-}
+const create = cluster.create.bind(cluster);
 
 /** Maps the names of claims to their UIDs. Omits claims that are being deleted. */
 async function claims(namespace: string): Promise<Readonly<Record<string, string>>> {
-  const list = JSON.parse(await cluster.must(['-n', namespace, 'get', 'pvc', '-o', 'json'])) as Uids;
   return Object.fromEntries(
-    list.items
+    (await cluster.list('pvc', namespace))
       .filter((one) => !one.metadata.deletionTimestamp)
       .map(({ metadata: { name, uid } }) => [name, uid]),
   );
@@ -48,7 +38,7 @@ const ready = (namespace: string, name: string, replicas: number): Promise<unkno
     return set?.status.readyReplicas === replicas;
   });
 
-describe('Delete Manifest Objects in Order', () => {
+describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
   test('keeps all claims and volumes when the user chooses Keep Claims', async () => {
     await using ns = await testNamespace(cluster, 'keep');
     await using product = await RecordedWorker.start(cluster, ns.name);
@@ -106,7 +96,7 @@ PersistentVolumeClaims in ${ns.name}: data-db-0`,
       assert.deepEqual(await claims(ns.name), {});
       assert.equal((await product.plan(objects.map(written))).dialog, undefined, 'nothing is left');
     } finally {
-      await cluster.must(['delete', 'pv', disk.metadata.name, '--ignore-not-found', '--wait=false']);
+      await cluster.delete('pv', disk.metadata.name);
     }
   });
 
@@ -144,11 +134,6 @@ PersistentVolumeClaims in ${ns.name}: data-db-0`,
     const objects = [definition(group), gadget(group, 'one'), gadget('missing.example.com', 'two')];
     await cluster.apply(definition(group));
     try {
-      await cluster.must(['wait', '--for=condition=Established', `crd/gadgets.${group}`, '--timeout=20s']);
-      await eventually('the kind is served', async () => {
-        const { code } = await cluster.kubectl(['-n', ns.name, 'get', `gadgets.${group}`]);
-        return code === 0;
-      });
       await create(ns.name, gadget(group, 'one'), gadget(group, 'other'));
       // This claim belongs to an operator's resource.
       const owner = await cluster.get<{ metadata: { uid: string } }>(`gadgets.${group}`, 'one', ns.name);
@@ -173,7 +158,7 @@ Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
       assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/kube-root-ca.crt`]);
       assert.deepEqual(Object.keys(await claims(ns.name)), ['owned']);
     } finally {
-      await cluster.must(['delete', 'crd', `gadgets.${group}`, '--ignore-not-found', '--wait=false']);
+      await cluster.delete('crd', `gadgets.${group}`);
     }
   });
 
@@ -221,11 +206,13 @@ Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
     ]);
     product.proxy.reads.length = 0;
     const run = product.run(plan, 'delete');
-    await new Promise((resolve) => setTimeout(resolve, 3000));
-    const lists = product.proxy.reads.filter((path) => path.includes('/pods'));
+    const began = performance.now();
+    const read = (): readonly string[] => product.proxy.reads.filter((path) => path.includes('/pods'));
+    await eventually('the pods were listed repeatedly', () => read().length >= 5);
+    const [lists, seconds] = [read(), (performance.now() - began) / 1000];
     await cluster.must(['-n', ns.name, 'patch', 'pod', 'web-1', '-p', '{"metadata":{"finalizers":null}}']);
     await run;
-    assert.ok(lists.length > 0 && lists.length <= 6, `${lists.length} lists in 3 s`);
+    assert.ok(lists.length <= 4 + seconds, `${lists.length} lists in ${seconds} s`);
     for (const path of lists) assert.match(path, /labelSelector=app%3Dweb/);
   });
 });

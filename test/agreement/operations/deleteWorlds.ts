@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import {
@@ -11,6 +10,8 @@ import {
   volume,
   type Manifest,
 } from './deleteSupport.ts';
+import { fc } from '../../support/fastCheck.ts';
+import { resourcePath } from '../../support/judge.ts';
 
 // Generates random objects in two namespaces, and manifests that contain some of them.
 
@@ -86,18 +87,14 @@ export interface Existing {
   readonly deleting: boolean;
 }
 
-interface Listed {
-  readonly items: readonly {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly metadata: {
-      readonly name: string;
-      readonly namespace?: string;
-      readonly uid: string;
-      readonly deletionTimestamp?: string;
-      readonly ownerReferences?: readonly { readonly kind: string; readonly uid: string }[];
-    };
-  }[];
+interface Live {
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly uid: string;
+    readonly deletionTimestamp?: string;
+    readonly ownerReferences?: readonly { readonly kind: string; readonly uid: string }[];
+  };
 }
 
 /** Creates the objects in two existing namespaces, and waits until the StatefulSets are ready. */
@@ -113,13 +110,7 @@ export async function buildWorld(
     statefulSet(name, { namespace: names[at], ...options }),
   );
   const gadgets = (plan.gadgets ?? []).map((name) => gadget(group, name, names.main));
-  if (plan.gadgets) {
-    await cluster.apply(crd);
-    await eventually('the kind is served', async () => {
-      const { code } = await cluster.kubectl(['get', `gadgets.${group}`, '-n', names.main]);
-      return code === 0;
-    });
-  }
+  if (plan.gadgets) await cluster.apply(crd);
   const configs = (['main', 'other'] as const).map((at) => simple('ConfigMap', 'settings', names[at]));
   const services = [service('db', names.main)];
   await cluster.apply(...sets, ...gadgets, ...configs, ...services, ...(plan.volume ? [disk] : []));
@@ -129,7 +120,7 @@ export async function buildWorld(
       const found = candidates.find(({ metadata }) => metadata.namespace === names[at]);
       if (!found) return claim(name, names[at]);
       const { apiVersion, kind, metadata } = found;
-      const resource = kind === 'Gadget' ? `gadgets.${group}` : kind;
+      const resource = kind === 'Gadget' ? `gadgets.${group}` : 'statefulset';
       const live = await cluster.get<{ metadata: { uid: string } }>(
         resource,
         metadata.name,
@@ -186,28 +177,28 @@ export async function buildWorld(
 
   const snapshot = async (): Promise<readonly Existing[]> => {
     const kinds = [
-      'pvc',
-      'configmap',
-      'service',
-      'statefulset',
-      ...(plan.gadgets ? [`gadgets.${group}`] : []),
-    ];
-    const list = async (...args: readonly string[]): Promise<Listed['items']> => {
-      const { stdout, code } = await cluster.kubectl(['get', ...args, '--ignore-not-found', '-o', 'json']);
-      // `kubectl get` fails if the custom kind has been deleted. Retry without this kind.
-      if (code !== 0)
-        return args[0]?.includes(',') ? list(args[0].replace(/,[^,]*$/, ''), ...args.slice(1)) : [];
-      const found = JSON.parse(stdout || '{"items":[]}') as Listed | Listed['items'][number];
-      return 'items' in found ? found.items : [found];
-    };
-    const all = await Promise.all([
-      list(kinds.join(','), '-n', names.main),
-      list(kinds.join(','), '-n', names.other),
-      list('namespace', names.main),
-      list('namespace', names.other),
-      list('pv', disk.metadata.name),
-      list('crd', crd.metadata.name),
-    ]);
+      ['v1', 'PersistentVolumeClaim'],
+      ['v1', 'ConfigMap'],
+      ['v1', 'Service'],
+      ['apps/v1', 'StatefulSet'],
+      [`${group}/v1`, 'Gadget'],
+    ] as const;
+    const lists = [names.main, names.other].flatMap((namespace) =>
+      kinds.map(async ([apiVersion, kind]) => {
+        // The list doesn't exist if the custom kind has been deleted.
+        const list = await cluster.api.find<{ items: Live[] }>(
+          resourcePath({ apiVersion, kind, namespaced: true }, namespace),
+        );
+        return (list?.items ?? []).map(({ metadata }) => ({ apiVersion, kind, metadata }));
+      }),
+    );
+    const single = [simple('Namespace', names.main), simple('Namespace', names.other), disk, crd].map(
+      async ({ apiVersion, kind, metadata: { name } }) => {
+        const live = await cluster.get<Live>(kind.toLowerCase(), name);
+        return live ? [{ apiVersion, kind, metadata: live.metadata }] : [];
+      },
+    );
+    const all = await Promise.all([...lists, ...single]);
     return all.flat().flatMap(({ apiVersion, kind, metadata }) => {
       const { name, namespace, uid, ownerReferences = [] } = metadata;
       if (name === 'kube-root-ca.crt') return [];
@@ -226,8 +217,8 @@ export async function buildWorld(
     });
   };
   const remove = async (): Promise<void> => {
-    await cluster.must(['delete', 'crd', crd.metadata.name, '--ignore-not-found', '--wait=false']);
-    await cluster.must(['delete', 'pv', disk.metadata.name, '--ignore-not-found', '--wait=false']);
+    await cluster.delete('crd', crd.metadata.name);
+    await cluster.delete('pv', disk.metadata.name);
   };
   return { manifest, snapshot, remove };
 }

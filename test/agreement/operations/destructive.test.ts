@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import fc from 'fast-check';
 import { CancellationTokenSource, type CancellationToken } from 'vscode-jsonrpc';
 import type { CommandFunction } from '../../../src/host/command.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
@@ -8,6 +7,8 @@ import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually } from '../../support/worker.ts';
 import { labelOf, RecordedWorker, written } from './deleteSupport.ts';
 import { buildWorld, worldArbitrary, type Existing, type World, type WorldPlan } from './deleteWorlds.ts';
+import { fc } from '../../support/fastCheck.ts';
+import { rounds, seed } from '../../support/seed.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import {
   type DeleteRequest,
@@ -22,13 +23,7 @@ const { deleteRows } = await import('../../../src/operations/delete/deleteRows.u
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 
 // Runs every command that deletes something, on random clusters with random manifests. The API server must receive exactly the
-// requests that the confirmation listed, and all other objects must still exist afterwards. `KUBESETS_SEED=<seed>` repeats a run,
-// `KUBESETS_ROUNDS=<n>` makes it longer.
-
-const { KUBESETS_SEED, KUBESETS_ROUNDS } = process.env;
-const ROUNDS = Number(KUBESETS_ROUNDS ?? 5);
-// The short run has a fixed seed, so it can't fail by chance.
-const SEED = Number(KUBESETS_SEED ?? (KUBESETS_ROUNDS ? Date.now() % 1_000_000_000 : 20_261_217));
+// requests that the confirmation listed, and all other objects must still exist afterwards.
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -142,10 +137,6 @@ function readDialog(
   };
 }
 
-function random(seed: number): readonly WorldPlan[] {
-  return fc.sample(worldArbitrary, { seed, numRuns: ROUNDS });
-}
-
 interface Person {
   readonly button: string;
   /** A change in the cluster while the dialog is open. */
@@ -234,9 +225,9 @@ async function checkDeleteManifest(product: RecordedWorker, world: World, plan: 
   });
 }
 
-test(`destructive commands do exactly what was confirmed (KUBESETS_SEED=${SEED})`, async (t) => {
+test('destructive commands do exactly what was confirmed', async (t) => {
   await using product = await RecordedWorker.start(cluster, 'default');
-  for (const [round, plan] of random(SEED).entries()) {
+  for (const [round, plan] of fc.sample(worldArbitrary, { seed, numRuns: rounds(5, 10) }).entries()) {
     await t.test(`round ${round}`, async () => {
       await using main = await testNamespace(cluster, 'main');
       await using other = await testNamespace(cluster, 'other');
@@ -332,9 +323,8 @@ async function checkScale(product: RecordedWorker, world: World, plan: WorldPlan
   const replicas = plan.sets.find(({ member }) => member === 'main')?.replicas ?? 0;
   if (!set || replicas === 0) return;
   const pods = async (): Promise<readonly string[]> => {
-    const path = `jsonpath={.items[?(@.metadata.labels.app=="${set.name}")].metadata.name}`;
-    const text = await cluster.must(['-n', set.namespace, 'get', 'pods', '-o', path]);
-    return text.split(' ').filter(Boolean).sort();
+    const all = await cluster.list('pods', set.namespace);
+    return all.flatMap(({ metadata }) => (metadata.labels?.['app'] === set.name ? [metadata.name] : []));
   };
   const before = await pods();
   fake.reset('0', 'Scale');

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import fc from 'fast-check';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
@@ -9,6 +8,8 @@ import type { Change } from '../../support/recordingProxy.ts';
 import { eventually } from '../../support/worker.ts';
 import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { labelOf, RecordedWorker } from './deleteSupport.ts';
+import { fc } from '../../support/fastCheck.ts';
+import { rounds, seed } from '../../support/seed.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
@@ -25,10 +26,6 @@ const { unblockRollout } = await import('../../../src/operations/rollout/unblock
 
 // Tests the commands that replace pods, using random StatefulSets. Each command must replace exactly the pods listed in its dialog, and
 // change nothing else. destructive.test.ts does the same for commands that delete objects.
-
-const { KUBESETS_SEED, KUBESETS_ROUNDS } = process.env;
-const ROUNDS = Number(KUBESETS_ROUNDS ?? 1);
-const SEED = Number(KUBESETS_SEED ?? (KUBESETS_ROUNDS ? Date.now() % 1_000_000_000 : 20_261_217));
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -157,10 +154,10 @@ function assertPinned(sent: readonly Change[]): void {
     assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${method} ${path} could hit a successor`);
 }
 
-test(`commands replace exactly the pods that were confirmed (KUBESETS_SEED=${SEED})`, async (t) => {
+test('commands replace exactly the pods that were confirmed', async (t) => {
   await using product = await RecordedWorker.start(cluster, 'default');
   await cluster.apply(expandableClass);
-  for (const [round, shape] of fc.sample(shapeArbitrary, { seed: SEED, numRuns: ROUNDS }).entries())
+  for (const [round, shape] of fc.sample(shapeArbitrary, { seed, numRuns: rounds(1, 3) }).entries())
     await t.test(`round ${round}: ${JSON.stringify(shape)}`, () => check(product, shape));
 });
 
@@ -171,10 +168,8 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
   await client.configure();
   await client.request(stateRequests.show, { view: 'sets', visible: true });
   const uids = async (kind: string): Promise<ReadonlyMap<string, string>> => {
-    const path = 'jsonpath={range .items[*]}{.metadata.name}={.metadata.uid} {end}';
-    const text = await cluster.must(['-n', namespace.name, 'get', kind, '-o', path]);
-    const pairs = text.trim().split(' ').filter(Boolean);
-    return new Map(pairs.map((pair) => pair.split('=') as [string, string]));
+    const all = await cluster.list(kind, namespace.name);
+    return new Map(all.map(({ metadata }) => [metadata.name, metadata.uid]));
   };
   const names = Object.keys(operations);
   const apply = async (step: number): Promise<void> => {
@@ -192,9 +187,15 @@ async function check({ worker, proxy }: RecordedWorker, shape: Shape): Promise<v
   const isReady = async (name: string): Promise<boolean> =>
     (await states(name)).split(',').every((state) => state.startsWith('ready'));
   await apply(0);
+  await eventually(
+    'the sets are listed',
+    async () => (await client.request(stateRequests.sets)).length === names.length,
+  );
   for (const name of names) await eventually(`${name} is ready`, () => isReady(name), 60_000);
   await apply(1);
-  await eventually('the new template is broken', async () => !(await isReady('unblock')));
+  await eventually('a pod has the broken template', async () =>
+    (await cluster.list('pods', namespace.name)).some(({ metadata }) => metadata.labels?.[unreadyLabel]),
+  );
   await eventually('the others are updated', async () => {
     const updated = (await states('roll-back')).split(',').filter((state) => state === 'ready');
     return updated.length === shape.replicas - shape.partition;

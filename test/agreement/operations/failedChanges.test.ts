@@ -145,27 +145,37 @@ function manifest(name: string, { version = 1, partition = 0, replicas = 1, brok
   };
 }
 
+interface LivePod {
+  readonly spec: { readonly containers: readonly { readonly image: string }[] };
+  readonly status: { readonly phase: string };
+}
+
+interface LiveSet {
+  readonly metadata: { readonly generation: number };
+  readonly status: { readonly observedGeneration?: number; readonly readyReplicas?: number };
+}
+
 /** Creates three sets: one with two revisions, one whose rollout is on hold, and one whose rollout is blocked. */
 async function create(): Promise<void> {
-  const path = 'jsonpath={.status.readyReplicas}/{.status.observedGeneration}/{.metadata.generation}';
-  const settled = (name: string, ready: string): Promise<boolean> =>
+  /** Waits until the pod of a set runs this version, and the controller has seen it. */
+  const settled = (name: string, version: number, ready: number): Promise<boolean> =>
     eventually(`${name} has settled`, async () => {
-      const text = await cluster.must(['-n', namespace.name, 'get', `statefulset/${name}`, '-o', path]);
-      const [isReady, observed, generation] = text.split('/');
-      return (isReady || '0') === ready && observed === generation;
+      const live = await cluster.get<LivePod>('pod', `${name}-0`, namespace.name);
+      if (live?.status.phase !== 'Running' || live.spec.containers[0]?.image !== `db:${version}`)
+        return false;
+      const { metadata, status } = (await cluster.get<LiveSet>('sts', name, namespace.name)) ?? assert.fail();
+      return status.observedGeneration === metadata.generation && (status.readyReplicas ?? 0) === ready;
     });
   await cluster.apply(manifest('db'), manifest('held', { partition: 1 }), manifest('stuck'));
-  await Promise.all(['db', 'held', 'stuck'].map((name) => settled(name, '1')));
+  await Promise.all(['db', 'held', 'stuck'].map((name) => settled(name, 1, 1)));
   await cluster.apply(manifest('db', { version: 2 }), manifest('stuck', { version: 2, broken: true }));
-  await settled('stuck', '0');
+  await settled('stuck', 2, 0);
   await cluster.apply(manifest('stuck'));
-  await settled('stuck', '0');
-  await settled('db', '1');
-  const get = ['-n', namespace.name, 'get', 'statefulsets,pods', '-o', 'json'];
-  const { items } = JSON.parse(await cluster.must(get)) as {
-    items: { kind: string; metadata: { name: string; uid: string } }[];
-  };
-  for (const { kind, metadata } of items) uids.set(`${kind} ${metadata.name}`, metadata.uid);
+  await settled('stuck', 2, 0);
+  await settled('db', 2, 1);
+  for (const kind of ['StatefulSet', 'Pod'])
+    for (const { metadata } of await cluster.list(kind.toLowerCase(), namespace.name))
+      uids.set(`${kind} ${metadata.name}`, metadata.uid);
 }
 
 /** Runs a command with the real worker and a fake editor. Awaits `meanwhile` before each change that the command makes. */

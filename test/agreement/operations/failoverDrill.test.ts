@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { after, test } from 'node:test';
 import type { OrdinalRow } from '../../../src/state/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
@@ -43,6 +44,7 @@ async function fakeEndpoints(namespace: string, uid: string): Promise<AsyncDispo
         pod?.status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
       if (isReady !== wasReady) await set(isReady);
       wasReady = isReady;
+      await sleep(50);
     }
   };
   const following = follow();
@@ -78,11 +80,13 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const identity = { context, clusterId, namespace: namespace.name, member, remotePort: 5432 };
     await client.request(forwardRequests.startForward, { identity, localPort: 0 });
 
+    const began = Date.now();
     const recovery = await client.request(podRequests.replacePod, { pod });
+    const took = Date.now() - began;
     assert.equal(recovery.pod, 'db-0');
-    assert.ok(recovery.readyAfter > 0 && recovery.readyAfter < 20_000, String(recovery.readyAfter));
+    assert.ok(recovery.readyAfter > 0 && recovery.readyAfter <= took, String(recovery.readyAfter));
     const { db: gap = -1 } = recovery.withoutEndpoints ?? {};
-    assert.ok(gap > 0 && gap <= recovery.readyAfter + 1000, `${gap} of ${recovery.readyAfter}`);
+    assert.ok(gap > 0 && gap <= took, `${gap} of ${took}`);
     assert.ok((recovery.forward?.waited ?? 0) > 0);
     assert.deepEqual(recovery.volumes, [{ claim: 'data-db-0', isKept: true }]);
 

@@ -91,9 +91,10 @@ class World implements AsyncDisposable {
   }
 
   async pods(): Promise<readonly (readonly [uid: string, owner: string | undefined])[]> {
-    const { items } = JSON.parse(await cluster.must(['-n', this.namespace, 'get', 'pods', '-o', 'json'])) as {
-      items: { metadata: { uid: string; ownerReferences?: { uid: string }[] } }[];
-    };
+    const items = await cluster.list<{ metadata: { uid: string; ownerReferences?: { uid: string }[] } }>(
+      'pods',
+      this.namespace,
+    );
     return items.map(({ metadata }) => [metadata.uid, metadata.ownerReferences?.[0]?.uid]);
   }
 

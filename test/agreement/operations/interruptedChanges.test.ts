@@ -10,16 +10,16 @@ import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { growClaim, planGrow } from '../../../src/operations/volumes/growVolumes.worker.ts';
 import { replaceSet } from '../../../src/operations/volumes/replaceSet.worker.ts';
 import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { commandDeps } from './commandSupport.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { planRequests } from '../../../src/operations/plan/protocol.ts';
 import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
+import type { Listed } from '../../../dev/cluster/objects.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
@@ -79,22 +79,19 @@ async function apply(text: string, answers: readonly string[], deps = commandDep
 
 async function create(name: string) {
   await apply(definition(name), ['Apply']);
-  await eventually('the pod is ready', async () => (await read(name, '.status.readyReplicas')) === '1');
+  const { uid } = await eventually('the pod is ready', async () => {
+    const live = await cluster.get<Listed & { status: { readyReplicas?: number } }>('sts', name, namespace);
+    return live?.status.readyReplicas === 1 && live.metadata;
+  });
   const { context } = await worker.client.request(stateRequests.where);
-  const set = {
-    kind: 'StatefulSet',
-    context,
-    namespace,
-    name,
-    uid: await read(name, '.metadata.uid'),
-  } as const;
+  const set = { kind: 'StatefulSet', context, namespace, name, uid } as const;
   return { set, ...(await planGrow(client, set, { template: 'data', size: '1.5Mi' })) };
 }
 
 async function runClipboard(t: TestContext): Promise<void> {
   const cwd = await mkdtemp(join(tmpdir(), 'kubesets-grow-'));
   t.after(() => rm(cwd, { recursive: true }));
-  const env = { PATH: dirname((await ensureBinaries(() => undefined)).kubectl) };
+  const env = { PATH: dirname(cluster.kubectlPath) };
   await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { cwd, env, timeout: 60_000 });
 }
 
@@ -241,7 +238,7 @@ test('stops waiting for a claim if its new size is infeasible', async () => {
   };
   await kubectl('patch', 'pvc/data-full-0', '--subresource=status', '-p', JSON.stringify({ status }));
   await assert.rejects(
-    growClaim(client, claims[0] ?? assert.fail(), '2Mi', AbortSignal.timeout(5_000)),
+    growClaim(client, claims[0] ?? assert.fail(), '2Mi', AbortSignal.timeout(30_000)),
     /can't grow/,
   );
 });

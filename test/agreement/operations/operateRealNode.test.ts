@@ -8,14 +8,15 @@ import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts
 import type { PodFacts } from '../../../src/state/rows/rows.ts';
 import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
-import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
-import { realNodeSupport } from '../../../dev/cluster/realNode/support.ts';
+import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { claimsIn, fakeResizer } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
+import { realNodeCluster, skip } from '../realNodeSupport.ts';
+import { proxied, type ProxiedCluster } from '../../support/proxiedCluster.ts';
 
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 const { growVolumes, resumeReplacements } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
@@ -25,11 +26,7 @@ const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.
 // Runs commands that replace pods or change volumes, while a client writes to PostgreSQL through a port forward. The pods run on a
 // real kubelet, and only the volume resizer is a fake.
 
-const support = await realNodeSupport();
-const skip = support.ok ? false : `NO REAL NODE HERE: ${support.why}. ${support.remedy}`;
-if (skip) process.stderr.write(`${skip}\n`);
-
-const namespace = 'shop';
+const namespace = 'operations';
 
 /** Inserts numbers through a port forward, and remembers those that the database has acknowledged. */
 class Writer {
@@ -60,7 +57,7 @@ class Writer {
           const number = ++this.#last;
           await client.query('INSERT INTO orders VALUES ($1)', [number]);
           this.acknowledged.push(number);
-          await sleep(5);
+          await sleep(20);
         }
         await client.end();
       } catch (error) {
@@ -114,6 +111,7 @@ interface LiveSet {
 
 describe('commands while a client writes to PostgreSQL through a port forward', { skip }, () => {
   let cluster: Cluster;
+  let proxy: ProxiedCluster;
   let worker: TestWorker;
   let writer: Writer;
   let connectionString = '';
@@ -135,7 +133,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     return eventually(
       'pg-0 is ready',
       async () => {
-        // This fails if the set doesn't exist yet, or if the API server is restarting.
+        // This fails if the set doesn't exist yet, or during an outage.
         const found = await members().catch(() => undefined);
         const [member] = found?.members ?? [];
         return member?.state === 'ready' && member.pod?.ref.uid !== before && member.pod;
@@ -159,18 +157,26 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     await died;
   }
 
+  /** Resets all connections to the API server, and refuses new ones for a second. */
+  async function outage(): Promise<void> {
+    proxy.disconnect();
+    await sleep(1_000);
+    await proxy.network.listen();
+  }
+
   async function run(command: CommandFunction, ...answers: readonly string[]): Promise<void> {
     fake.reset(...answers);
     await command(deps() as never, { row: { kind: 'statefulset', set: (await members()).set } });
   }
 
   before(async () => {
-    cluster = await startCluster({ nodes: 1, realNode: true });
+    cluster = await realNodeCluster();
     await cluster.must(['patch', 'storageclass', 'standard', '-p', '{"allowVolumeExpansion": true}']);
     const answers = { name: 'pg', namespace, size: '1Gi' };
     const { text } = scaffold(postgresql(), answers, (count) => randomBytes(count));
     await cluster.must(['apply', '-f', '-'], { input: text });
-    worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+    proxy = await proxied(cluster);
+    worker = new TestWorker({ kubeconfig: [proxy.kubeconfig], namespaces: [namespace] });
     await worker.client.show('sets', true);
     const first = await successor('');
     assert.equal(first.node, 'real-1');
@@ -192,7 +198,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   after(async () => {
     await writer?.stop();
     worker?.dispose();
-    await cluster?.stop();
+    await proxy?.[Symbol.asyncDispose]();
+    await cluster.removeNamespace(namespace);
+    await cluster.stop();
   });
 
   test('Restart', async () => {
@@ -235,7 +243,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
       const result = await worker.client.request(type, params);
       if ((type as unknown) !== volumeRequests.growClaim) return result;
       await crash();
-      await cluster.restartApiServer({ downFor: 0 });
+      await outage();
       return result;
     };
     fake.reset('2Gi', 'Grow');
@@ -246,17 +254,17 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
       growing,
       eventually(
         'the set is being deleted',
-        // Requests fail while the API server restarts.
-        async () => (await live().catch(() => undefined))?.metadata.deletionTimestamp,
+
+        async () => (await live())?.metadata.deletionTimestamp,
         120_000,
       ),
     ]);
     await crash();
     await assert.rejects(growing, { reason: 'WorkerStopped' });
-    await cluster.restartApiServer({ downFor: 0 });
+    await outage();
     await eventually(
       'the garbage collector has released the pods',
-      async () => (await live().catch(() => undefined))?.metadata.finalizers?.join() === 'example.com/hold',
+      async () => (await live())?.metadata.finalizers?.join() === 'example.com/hold',
       120_000,
     );
     await hold([]);
@@ -294,6 +302,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   });
 
   test('no acknowledged write is lost', async () => {
+    await eventually('enough writes', () => writer.acknowledged.length > 100);
     await writer.stop();
     assert.deepEqual(writer.unexpected, []);
     const client = new pg.Client({ connectionString });
@@ -301,7 +310,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     const { rows } = await client.query<{ number: number }>('SELECT number FROM orders');
     await client.end();
     const stored = new Set(rows.map(({ number }) => number));
-    assert.ok(writer.acknowledged.length > 100);
+
     assert.deepEqual(
       writer.acknowledged.filter((number) => !stored.has(number)),
       [],

@@ -249,19 +249,19 @@ test("a deletion reports what blocks it, can be canceled, and doesn't delete a r
   const quiet = { claims: 'keep', onProgress: () => undefined } as const;
   const messages = new Set<string>();
   const onProgress = (p: { message: string }) => void messages.add(p.message);
+  const controller = new AbortController();
+  const run = deleteInOrder(client, plan, { ...quiet, onProgress, signal: controller.signal });
+  await eventually('one pod is left', () => messages.has('StatefulSet db: 1 pod left'));
+  controller.abort();
+  await assert.rejects(run);
   await assert.rejects(
-    deleteInOrder(client, plan, { ...quiet, onProgress, timeout: 1500 }),
+    deleteInOrder(client, plan, { ...quiet, timeout: 500 }),
     (e: Error & { code?: string }) => {
       assert.equal(e.code, 'timeout');
       assert.match(e.message, /StatefulSet db.*pod db-1 \(finalizers test.example\/hold\)/);
       return true;
     },
   );
-  assert.ok(messages.has('StatefulSet db: 1 pod left'), [...messages].join('\n'));
-  const controller = new AbortController();
-  const run = deleteInOrder(client, plan, { ...quiet, signal: controller.signal });
-  setTimeout(() => controller.abort(), 300);
-  await assert.rejects(run);
   await patch('null');
   await eventually('the set is deleted', async () => !(await cluster.get('statefulset', 'db', ns.name)));
   await deploy(ns.name, '');

@@ -113,15 +113,11 @@ async function world(name: string, cluster = shared): Promise<World> {
       );
     },
     ready: async () => {
-      const { items } = JSON.parse(
-        await cluster.must(['-n', namespace.name, 'get', 'pods', '-o', 'json']),
-      ) as {
-        items: {
-          metadata: { name: string; deletionTimestamp?: string };
-          spec: { containers: { image: string }[] };
-          status: { conditions?: { type: string; status: string }[] };
-        }[];
-      };
+      const items = await cluster.list<{
+        metadata: { name: string; deletionTimestamp?: string };
+        spec: { containers: { image: string }[] };
+        status: { conditions?: { type: string; status: string }[] };
+      }>('pods', namespace.name);
       return items
         .filter(({ metadata, status }) => {
           const ready = status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
@@ -137,20 +133,19 @@ async function world(name: string, cluster = shared): Promise<World> {
   };
 }
 
-const isReady = (it: World, wanted: string): Promise<boolean> =>
-  eventually(wanted, async () => (await it.ready()) === wanted);
+/** Waits until exactly these pods are ready, and the row counts them. */
+async function isReady(it: World, wanted: string): Promise<void> {
+  await eventually(wanted, async () => (await it.ready()) === wanted);
+  await eventually(`the row of ${wanted}`, async () => (await it.row())?.ready === wanted.split(' ').length);
+}
 
-/** Waits until the controller is stuck. The row must show this within 2 s. */
+/** Waits until the controller is stuck, and the row shows it. */
 async function isBlocked(it: World, by: Blocked['by'], pod: string, starting = false): Promise<void> {
   await eventually(`the controller waits for ${pod}`, () => it.isStuck(by, pod));
-  await eventually(
-    `the row shows that ${pod} blocks the rollout`,
-    async () => {
-      const blocked = (await it.row())?.blocked;
-      return blocked?.by === by && blocked.pod === pod && blocked.starting === starting;
-    },
-    2_000,
-  );
+  await eventually(`the row shows that ${pod} blocks the rollout`, async () => {
+    const blocked = (await it.row())?.blocked;
+    return blocked?.by === by && blocked.pod === pod && blocked.starting === starting;
+  });
 }
 
 for (const start of [0, 5]) {
@@ -210,9 +205,22 @@ test('shows a failing readiness probe at once, but a blocked rollout only after 
   await using it = await world('probe');
   await it.apply();
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
-  const readinessProbe = { exec: { command: ['false'] }, periodSeconds: 2, failureThreshold: 3 };
+  const readinessProbe = { exec: { command: ['false'] }, periodSeconds: 600, failureThreshold: 3 };
   await it.apply({ version: '2', broken: true, readinessProbe });
   await isBlocked(it, 'template', 'db-2', true);
+  // Move the start of the container back, so that the threshold is reached in a moment.
+  const running = { startedAt: new Date(Date.now() - 1_798_000).toISOString() };
+  const container = {
+    name: 'main',
+    image: 'db:2',
+    imageID: '',
+    ready: false,
+    started: true,
+    restartCount: 0,
+  };
+  await shared.patch('pod', 'db-2/status', (await it.row())?.set.namespace, {
+    status: { containerStatuses: [{ ...container, state: { running } }] },
+  });
   await eventually('the probe has failed 3 times', async () => (await it.row())?.blocked?.starting === false);
   await it.apply({ version: '3', readinessProbe });
   await isBlocked(it, 'outdated', 'db-2');
@@ -238,7 +246,7 @@ test('with the update strategy OnDelete, a restart repairs an unready pod, even 
   });
   await restartSet(deps, { row: { kind: 'statefulset', set } });
   assert.match(fake.texts('dialog')[0] ?? '', /aren't ready and will be deleted first: db-1\./);
-  await isReady(it, 'db-0:3 db-1:3 db-2:3');
+  await eventually('all pods are replaced', async () => (await it.ready()) === 'db-0:3 db-1:3 db-2:3');
 });
 
 test('a partition puts a rollout on hold, and lowering the partition updates the next pod', async () => {

@@ -31,8 +31,7 @@ const live = async (namespace: string): Promise<Live> => {
 };
 
 async function create(namespace: string): Promise<SetRef> {
-  await cluster.apply(statefulSet('db', { namespace }));
-  await cluster.must(['-n', namespace, 'scale', 'statefulset/db', '--replicas=3']);
+  await cluster.apply(statefulSet('db', { namespace, replicas: 3 }));
   await eventually('3 pods are ready', async () => (await live(namespace)).status.readyReplicas === 3);
   const { uid } = (await live(namespace)).metadata;
   return { context: '', kind: 'StatefulSet', namespace, name: 'db', uid };
@@ -59,10 +58,8 @@ test("scales a set only if it hasn't changed since the confirmation", async () =
 test('restarts all pods', async () => {
   await using namespace = await testNamespace(cluster, 'restart');
   const set = await create(namespace.name);
-  const uids = async (): Promise<readonly string[]> => {
-    const path = 'jsonpath={.items[*].metadata.uid}';
-    return (await cluster.must(['-n', namespace.name, 'get', 'pods', '-o', path])).split(' ');
-  };
+  const uids = async (): Promise<readonly string[]> =>
+    (await cluster.list('pods', namespace.name)).map(({ metadata }) => metadata.uid);
   const before = await uids();
   await restartSet(client, set);
   await eventually('all pods are new and ready', async () => {

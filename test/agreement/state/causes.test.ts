@@ -3,8 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { after, before, describe, test } from 'node:test';
 import type { NodeMemberRow, Row, OrdinalRow } from '../../../src/state/rows/rows.ts';
 import { present } from '../../../src/state/rows/present.ts';
-import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
-import { checkServiceAccounts } from '../../../dev/cluster/components.ts';
+import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { brokenSets, claimTemplate, type Broken } from '../../support/brokenSets.ts';
 import { causesPage, kubectlOutput, type Comparison } from '../../support/causesPage.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
@@ -14,7 +13,8 @@ import { eventually, TestWorker } from '../../support/worker.ts';
 /** The number of characters that fit in a tree row. */
 const VISIBLE = 40;
 
-const namespaceOf = (index: number): string => `causes-${index}`;
+const run = crypto.randomUUID().slice(0, 6);
+const namespaceOf = (index: number): string => `causes-${run}-${index}`;
 
 function objects(index: number, broken: Broken): readonly object[] {
   const { kind = 'StatefulSet', spec, labels, annotations, pod, container, others = [] } = broken;
@@ -51,8 +51,8 @@ describe('rows start with the cause', () => {
   const compared: Comparison[] = [];
 
   before(async () => {
-    cluster = await startCluster({ nodes: 4, apiServerFlags: [checkServiceAccounts] });
-    await cluster.apply(...cases.flatMap(([, broken], index) => objects(index, broken)));
+    cluster = await exclusiveCluster();
+    await create(...cases.map(([, broken], index) => objects(index, broken)));
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
     await worker.client.show('sets', true);
     await eventually('live', () => worker.state?.watch.is === 'live');
@@ -60,8 +60,24 @@ describe('rows start with the cause', () => {
 
   after(async () => {
     worker.dispose();
+    for (let index = 0; index <= cases.length; index++) await cluster.removeNamespace(namespaceOf(index));
+    await cluster.delete('validatingwebhookconfiguration', 'dead');
     await cluster.stop();
   });
+
+  /** Creates the result of {@link objects}. The sets come last, because admission must be ready before their pods are created. */
+  async function create(...all: readonly (readonly object[])[]): Promise<void> {
+    await cluster.apply(...all.flatMap((each) => each.slice(0, -1)));
+    const sets = all.flatMap((each) => each.slice(-1)) as { metadata: { namespace: string } }[];
+    for (const { namespace } of sets.map(({ metadata }) => metadata)) {
+      await eventually('the ServiceAccount', () => cluster.get('serviceaccount', 'default', namespace));
+      await eventually('the status of quotas', async () => {
+        const quotas = await cluster.list<{ status: { used?: object } }>('resourcequotas', namespace);
+        return quotas.every(({ status }) => status.used);
+      });
+    }
+    await cluster.apply(...sets);
+  }
 
   async function rowsOf(
     namespace: string,
@@ -93,7 +109,6 @@ describe('rows start with the cause', () => {
           const right = troubled.filter((row) => present(row).description.startsWith(wanted));
           const enough = broken.everywhere ? right.length === rows.members.length : right.length === 1;
           return enough && present(rows.set).description.startsWith(wanted);
-          // A failing readiness probe isn't reported until the container has run for 30 s.
         },
         60_000,
       ).catch((error: unknown) => assert.fail(`${String(error)}\nbut:\n${seen.join('\n')}`));
@@ -101,14 +116,17 @@ describe('rows start with the cause', () => {
     });
   }
 
-  test('names a missing default storage class as the cause', async () => {
-    const classes = await cluster.must(['get', 'storageclass', '-o', 'name']);
-    const annotation = 'storageclass.kubernetes.io/is-default-class-';
-    await cluster.must(['annotate', ...classes.trim().split('\n'), annotation]);
+  test('names a missing default storage class as the cause', async (t) => {
+    const setDefault = (is: boolean): Promise<void> =>
+      cluster.patch('storageclass', 'standard', undefined, {
+        metadata: { annotations: { 'storageclass.kubernetes.io/is-default-class': String(is) } },
+      });
+    await setDefault(false);
+    t.after(() => setDefault(true));
     const row = 'No default storage class';
     const broken = { cause: /default storage class/, row, spec: claimTemplate({}) };
     const namespace = namespaceOf(cases.length);
-    await cluster.apply(...objects(cases.length, broken));
+    await create(objects(cases.length, broken));
     await eventually(row, async () => {
       const [member] = (await rowsOf(namespace))?.members ?? [];
       return member && present(member).description.startsWith(row);
@@ -151,18 +169,7 @@ describe('rows start with the cause', () => {
       const found = await cluster.get<Started>('pod', 'web-0', namespace);
       return found?.status?.startTime ? found : undefined;
     });
-    if (status) {
-      const patch = [
-        'patch',
-        'pod',
-        'web-0',
-        '--subresource=status',
-        '--type=merge',
-        '-p',
-        JSON.stringify({ status }),
-      ];
-      await cluster.must(['-n', namespace, ...patch]);
-    }
+    if (status) await cluster.patch('pod', 'web-0/status', namespace, { status });
     if (!event) return;
     const now = new Date().toISOString();
     const involvedObject = { kind: 'Pod', name: 'web-0', namespace, uid: pod.metadata.uid };
@@ -172,16 +179,14 @@ describe('rows start with the cause', () => {
       metadata: { name: 'web-0.1', namespace },
       type: 'Warning',
     };
-    await cluster.must(['create', '-f', '-'], {
-      input: JSON.stringify({
-        ...object,
-        ...event,
-        involvedObject,
-        source: { component: 'kubelet' },
-        firstTimestamp: now,
-        lastTimestamp: now,
-        count: 3,
-      }),
+    await cluster.create(namespace, {
+      ...object,
+      ...event,
+      involvedObject,
+      source: { component: 'kubelet' },
+      firstTimestamp: now,
+      lastTimestamp: now,
+      count: 3,
     });
   }
 });

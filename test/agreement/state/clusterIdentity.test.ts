@@ -66,7 +66,7 @@ describe('a context that now points to another server or user', { concurrency: f
     space = await testNamespace(cluster, 'targets');
     pod = await echoServer();
     await cluster.mapPort({ namespace: space.name, port: 8080, targetPort: pod.port });
-    await cluster.must(['-n', space.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
+    await cluster.create(space.name, set);
     other = await relay(cluster.server);
     folder = await mkdtemp(join(tmpdir(), 'kube-sets-targets-'));
     kubeconfig = join(folder, 'config');

@@ -1,25 +1,32 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
 import { nodeMembers } from '../../../src/state/members/nodeMembers.ts';
 import type { DaemonSet, Node, Pod } from '../../../src/state/objects/objects.ts';
 import { placementOn } from '../../../src/state/members/placement.ts';
 import { trimDaemonSet, trimNode, trimPod } from '../../../src/state/objects/trim.ts';
-import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { notReadyLabel } from '../../../dev/cluster/kwok.ts';
-import { nodeObject } from '../../../dev/cluster/nodes.ts';
+import { nodeObject, type Taint } from '../../../dev/cluster/nodes.ts';
+import { fc } from '../../support/fastCheck.ts';
+import { rounds, seed } from '../../support/seed.ts';
+import { eventually } from '../../support/worker.ts';
 
 // Tests whether the predicted placement agrees with the real DaemonSet controller, for random nodes and DaemonSets. Then changes the nodes
-// while pods are running. This shows which nodes get a new pod, and which only keep an existing one. Uses a separate cluster.
+// while pods are running. This shows which nodes get a new pod, and which only keep an existing one.
 
-const USUAL_SEED = 20_260_301;
-const SEED = Number(process.env['KUBESETS_SEED'] ?? USUAL_SEED);
-const NODES = 16;
-const SETS = 24;
-const NAMESPACE = 'placement';
+const NODES = rounds(10, 16);
+const SETS = rounds(14, 24);
+const NAMESPACE = `placement-${crypto.randomUUID().slice(0, 6)}`;
 
 const PRESSURES = ['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'] as const;
+
+const taintOf = {
+  MemoryPressure: 'memory-pressure',
+  DiskPressure: 'disk-pressure',
+  PIDPressure: 'pid-pressure',
+  NetworkUnavailable: 'network-unavailable',
+};
 
 const nodeName = (i: number): string => `n${i}`;
 
@@ -109,14 +116,14 @@ const toleration = fc.oneof(
   fc.record({ operator: fc.constant('Exists'), effect }),
   fc.record({ key: fc.constant('node.kubernetes.io/not-ready'), operator: fc.constant('Exists') }),
 );
-const rarely = <T>(arbitrary: fc.Arbitrary<T>, often: number): fc.Arbitrary<T | undefined> =>
-  fc.option(arbitrary, { nil: undefined, freq: often });
+const sometimes = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
+  fc.option(arbitrary, { nil: undefined, freq: 2 });
 
 const templateArbitrary = fc.record({
   nodeName: fc.nat(9).chain((n) => (n === 0 ? fc.nat(NODES - 1).map(nodeName) : fc.constant(undefined))),
   hostNetwork: fc.constantFrom(undefined, undefined, true),
-  nodeSelector: rarely(labels, 1),
-  terms: rarely(fc.array(term, { minLength: 1, maxLength: 3 }), 1),
+  nodeSelector: sometimes(labels),
+  terms: sometimes(fc.array(term, { minLength: 1, maxLength: 3 })),
   tolerations: fc.array(toleration, { maxLength: 3 }),
 });
 
@@ -168,26 +175,27 @@ interface World {
   readonly pods: ReadonlyMap<string, ReadonlyMap<string, Pod>>;
 }
 
+interface LiveNode {
+  readonly metadata: { readonly labels: object };
+  readonly spec: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
+  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+}
+
 describe('placement agrees with the DaemonSet controller', { concurrency: false }, () => {
   let cluster: Cluster;
   before(async () => {
-    cluster = await startCluster({ nodes: 0 });
+    cluster = await exclusiveCluster();
     await cluster.must(['create', 'namespace', NAMESPACE]);
   });
-  after(() => cluster.stop());
-
-  /** Uses raw requests, because `kubectl get` is slow for several hundred pods. */
-  async function list(path: string): Promise<readonly object[]> {
-    return (JSON.parse(await cluster.must(['get', '--raw', path])) as { items: object[] }).items;
-  }
+  after(async () => {
+    await cluster.removeNamespace(NAMESPACE);
+    for (let i = 0; i < NODES; i++) await cluster.delete('node', nodeName(i));
+    await cluster.stop();
+  });
 
   async function look(): Promise<World> {
     const [nodes, sets, pods] = await Promise.all(
-      [
-        '/api/v1/nodes',
-        `/apis/apps/v1/namespaces/${NAMESPACE}/daemonsets`,
-        `/api/v1/namespaces/${NAMESPACE}/pods`,
-      ].map(list),
+      ['nodes', 'daemonsets', 'pods'].map((kind) => cluster.list<object>(kind, NAMESPACE)),
     );
     const byOwner = new Map<string, Map<string, Pod>>();
     for (const pod of (pods ?? []).map(trimPod)) {
@@ -198,36 +206,42 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
     return { nodes: (nodes ?? []).map(trimNode), sets: (sets ?? []).map(trimDaemonSet), pods: byOwner };
   }
 
-  /** Returns a fingerprint of the nodes, DaemonSets and pods, to detect when the cluster has stopped changing. */
-  function gist({ nodes, sets, pods }: World): string {
-    return JSON.stringify([
-      nodes.map((n) => [n.meta.labels, n.taints, n.unschedulable]),
-      sets.map((s) => [s.generation, s.status]),
-      [...pods].map(([, members]) =>
-        [...members.values()].map((p) => [p.meta.uid, p.phase, p.meta.deleting]),
-      ),
-    ]);
+  /** Waits until KWOK and the node lifecycle controller have converted the labels and conditions of all nodes to taints. */
+  async function tainted(): Promise<void> {
+    await eventually(
+      'the taints of the nodes',
+      async () =>
+        (await cluster.list<LiveNode>('nodes')).every(({ metadata, spec, status }) => {
+          const is = (type: string): string | undefined =>
+            status.conditions?.find((c) => c.type === type)?.status;
+          const has = (name: string): boolean =>
+            (spec.taints ?? []).some(
+              (t) => t.key === `node.kubernetes.io/${name}` && t.effect === 'NoSchedule',
+            );
+          const notReady = notReadyLabel in metadata.labels;
+          return (
+            is('Ready') === (notReady ? 'False' : 'True') &&
+            has('not-ready') === notReady &&
+            has('unschedulable') === (spec.unschedulable ?? false) &&
+            PRESSURES.every((type) => has(taintOf[type]) === (is(type) === 'True'))
+          );
+        }),
+      60_000,
+    );
   }
 
-  /** Waits until nothing has changed for 3 s and the controller has processed each DaemonSet. */
-  async function settled(): Promise<World> {
-    const deadline = Date.now() + 180_000;
-    let last = '';
-    let since = Date.now();
-    for (;;) {
+  /** Waits until the controller has processed each DaemonSet, and its results agree with the predictions. */
+  async function agreed(earlier: World | undefined): Promise<[World, Record<string, number>]> {
+    for (const deadline = Date.now() + 120_000; ; await sleep(500)) {
       const world = await look();
-      const now = gist(world);
-      if (now !== last) since = Date.now();
-      last = now;
-      const seen = world.sets.every((set) => set.status.observedGeneration === set.generation);
-      if (seen && Date.now() - since > 3000) return world;
-      assert.ok(Date.now() < deadline, "the cluster didn't settle");
-      await sleep(1000);
+      const { seen, wrong } = compare(world, earlier);
+      if (wrong.length === 0) return [world, seen];
+      if (Date.now() > deadline) assert.deepEqual(wrong, [], `seed ${seed}`);
     }
   }
 
-  const patch = (i: number, change: object, ...more: string[]): Promise<string> =>
-    cluster.must(['patch', 'node', nodeName(i), '-p', JSON.stringify(change), ...more]);
+  const patch = (i: number, change: object): Promise<void> =>
+    cluster.patch('node', nodeName(i), undefined, change);
 
   /** Sets a pressure condition on a node and clears the others. The node lifecycle controller converts the condition to a taint. */
   async function press(i: number, { pressure }: NodeFacts): Promise<void> {
@@ -237,7 +251,12 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
       reason: 'Test',
       message: '',
     }));
-    await patch(i, { status: { conditions } }, '--subresource=status', '--type=strategic');
+    await cluster.api.apply(`/api/v1/nodes/${nodeName(i)}/status`, {
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: nodeName(i) },
+      status: { conditions },
+    });
   }
 
   /**
@@ -249,26 +268,30 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
       const managed = node.taints.filter((t) => t.key.startsWith('node.kubernetes.io/') && !isOwn(t.key));
       const labels = { zone: null, disk: null, cpu: null, ...facts.labels };
       const taints = [...managed, ...facts.taints];
-      await patch(i, { metadata: { labels }, spec: { taints } }, '--type=merge');
+      await patch(i, { metadata: { labels }, spec: { taints } });
     } else if (facet === 1) await press(i, facts);
     else if (facet === 2) {
-      await patch(i, { spec: { unschedulable: facts.unschedulable } }, '--type=merge');
+      await patch(i, { spec: { unschedulable: facts.unschedulable } });
     } else if (facet === 3) {
       const labels = { [notReadyLabel]: facts.notReady ? 'true' : null };
-      await patch(i, { metadata: { labels } }, '--type=merge');
+      await patch(i, { metadata: { labels } });
     }
   }
 
   /**
    * Compares the expected and actual pods of each DaemonSet on each node. `earlier` is the state before the nodes changed.
-   * Returns how often each outcome occurred.
+   * Returns how often each outcome occurred, and the differences.
    */
-  function compare(world: World, earlier: World | undefined): Record<string, number> {
+  function compare(
+    world: World,
+    earlier: World | undefined,
+  ): { seen: Record<string, number>; wrong: string[] } {
     const seen: Record<string, number> = { run: 0, kept: 0, removed: 0, excluded: 0 };
     const wrong: string[] = [];
     for (const set of world.sets) {
       const there = world.pods.get(set.meta.uid) ?? new Map<string, Pod>();
       const were = earlier?.pods.get(set.meta.uid);
+      if (set.status.observedGeneration !== set.generation) wrong.push(`${set.meta.name} wasn't processed`);
       let wanted = 0;
       let strays = 0;
       for (const node of world.nodes) {
@@ -276,6 +299,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         const name = node.meta.name;
         const was = were?.get(name)?.meta.uid;
         const is = there.get(name)?.meta.uid;
+        if (there.get(name)?.meta.deleting !== undefined)
+          wrong.push(`${set.meta.name} on ${name} is terminating`);
         const expected = shouldRun || (keep && was !== undefined);
         const kind = shouldRun ? 'run' : was === undefined ? 'excluded' : keep ? 'kept' : 'removed';
         seen[kind] = (seen[kind] ?? 0) + 1;
@@ -309,34 +334,43 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         wrong.push(`${set.meta.name}: nodeMembers returns ${JSON.stringify({ eligible, ...counts })}`);
       }
     }
-    assert.deepEqual(wrong, [], `seed ${SEED}`);
-    return seen;
+    return { seen, wrong };
   }
 
-  const rounds = fc.sample(fc.array(nodeArbitrary, { minLength: NODES, maxLength: NODES }), {
-    seed: SEED,
+  const states = fc.sample(fc.array(nodeArbitrary, { minLength: NODES, maxLength: NODES }), {
+    seed,
     numRuns: 3,
   });
-  const templates = fc.sample(templateArbitrary, { seed: SEED, numRuns: SETS });
+  const templates = fc.sample(templateArbitrary, { seed, numRuns: SETS });
+  // With every seed, the first round of changes keeps one pod and removes another.
+  templates[0] = {
+    nodeName: undefined,
+    hostNetwork: undefined,
+    nodeSelector: undefined,
+    terms: undefined,
+    tolerations: [],
+  };
+  for (const [i, effect] of [
+    [4, 'NoSchedule'],
+    [9, 'NoExecute'],
+  ] as const) {
+    const plain = { labels: {}, taints: [], unschedulable: false, notReady: false, pressure: undefined };
+    states[0]?.splice(i, 1, plain);
+    states[1]?.splice(i, 1, { ...plain, taints: [{ key: 'dedicated', value: 'db', effect }] });
+  }
   let world: World | undefined;
-  const total = { kept: 0, removed: 0 };
 
-  test(`${SETS} DaemonSets on ${NODES} nodes (seed ${SEED})`, async (t) => {
-    const facts = rounds[0] as NodeFacts[];
+  test(`${SETS} DaemonSets on ${NODES} nodes`, async (t) => {
+    const facts = states[0] as NodeFacts[];
     await cluster.apply(...facts.map(nodeManifest));
-    await cluster.must([
-      'wait',
-      '--for=jsonpath={.status.nodeInfo.kernelVersion}=simulated',
-      'nodes',
-      '--all',
-    ]);
+    await tainted();
     for (const [i, fact] of facts.entries()) if (fact.pressure) await press(i, fact);
     // Create the DaemonSets last. Otherwise, the controller would create pods before the nodes have taints.
-    await settled();
+    await tainted();
     await cluster.apply(...templates.map(setManifest));
-    world = await settled();
-    assert.equal(world.nodes.length * world.sets.length, NODES * SETS);
-    const seen = compare(world, undefined);
+    const [first, seen] = await agreed(undefined);
+    world = first;
+    assert.equal(world.sets.length, SETS);
     t.diagnostic(JSON.stringify(seen));
     assert.ok((seen['run'] ?? 0) >= 20 && (seen['excluded'] ?? 0) >= 20, 'enough results of each kind');
   });
@@ -346,28 +380,18 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
       assert.ok(world, 'the first comparison is complete');
       const earlier = world;
       const nodes = new Map(earlier.nodes.map((node) => [node.meta.name, node]));
-      for (const [i, facts] of (rounds[round] as NodeFacts[]).entries()) {
+      for (const [i, facts] of (states[round] as NodeFacts[]).entries()) {
         await change(i, (i + round) % 5, facts, nodes.get(nodeName(i)) as Node);
       }
-      await settled();
+      await tainted();
       // When a node becomes excluded but keeps its pod, the controller doesn't update the DaemonSet's status (syncNodeUpdate in
-      // daemon_controller.go). Annotate the DaemonSets to force an update.
-      await cluster.must([
-        'annotate',
-        'daemonsets',
-        '--all',
-        '-n',
-        NAMESPACE,
-        `kubesets.test/round=${round}`,
-        '--overwrite',
-      ]);
-      world = await settled();
-      const seen = compare(world, earlier);
+      // daemon_controller.go). Change the DaemonSets to force an update.
+      for (const { meta } of earlier.sets)
+        await cluster.patch('daemonset', meta.name, NAMESPACE, { spec: { revisionHistoryLimit: round } });
+      const [later, seen] = await agreed(earlier);
+      world = later;
       t.diagnostic(JSON.stringify(seen));
-      for (const kind of ['kept', 'removed'] as const) total[kind] += seen[kind] ?? 0;
-      // With other seeds, some outcomes may not occur.
-      if (round === 2 && SEED === USUAL_SEED)
-        assert.ok(total.kept > 0 && total.removed > 0, 'some pods were kept and some removed');
+      if (round === 1) assert.ok(seen['kept'] && seen['removed'], 'some pods were kept and some removed');
     });
   }
 });

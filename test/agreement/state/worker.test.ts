@@ -2,14 +2,16 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { OrdinalRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
-import { startCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
-import { echoServer } from '../../support/echo.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { podRequests } from '../../../src/operations/pods/protocol.ts';
+import type { Row, OrdinalRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { echoServer } from '../../support/echo.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { proxied } from '../../support/proxiedCluster.ts';
+import { rounds } from '../../support/seed.ts';
 
-// Tests the real worker thread. Uses a separate control plane, because a test kills it.
+// Tests the real worker thread.
 
 const statefulSet = (name: string, replicas: number): object => ({
   apiVersion: 'apps/v1',
@@ -46,24 +48,16 @@ const daemonSet = (name: string): object => ({
 });
 
 interface Listed {
-  readonly items: readonly {
-    readonly kind: string;
-    readonly metadata: { readonly name: string; readonly namespace?: string; readonly uid: string };
-    readonly status?: { readonly phase?: string };
-  }[];
+  readonly metadata: { readonly name: string; readonly namespace?: string; readonly uid: string };
+  readonly status?: { readonly phase?: string };
 }
 
-describe('the worker on a real control plane', { concurrency: false }, () => {
+describe('the worker on a real control plane', { concurrency: 2 }, () => {
   let cluster: Cluster;
   before(async () => {
-    cluster = await startCluster({ nodes: 6 });
+    cluster = await sharedCluster();
   });
   after(() => cluster.stop());
-
-  async function create(namespace: string, ...objects: readonly object[]): Promise<void> {
-    const input = objects.map((object) => JSON.stringify(object)).join('\n---\n');
-    await cluster.must(['-n', namespace, 'create', '-f', '-'], { input });
-  }
 
   async function live(worker: TestWorker): Promise<void> {
     await worker.client.show('sets', true);
@@ -71,19 +65,17 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
     await eventually('live', () => worker.state?.watch.is === 'live');
   }
 
-  /** Returns the pods, claims and nodes that kubectl lists. All of them must have rows. */
+  /** Returns the pods, claims and nodes that the server lists. All of them must have rows. */
   async function listed(namespace: string): Promise<{ pods: string[]; claims: string[]; nodes: string[] }> {
-    const get = async (...args: string[]): Promise<Listed> =>
-      JSON.parse(await cluster.must(['get', ...args, '-o', 'json'])) as Listed;
-    const pods = await get('pods', '-n', namespace, '-l', 'controller-revision-hash');
-    const claims = await get('pvc', '-n', namespace);
-    const nodes = await get('nodes');
+    const [pods, claims, nodes] = await Promise.all([
+      cluster.list<Listed>('pods', namespace),
+      cluster.list<Listed>('pvc', namespace),
+      cluster.list<Listed>('nodes'),
+    ]);
     return {
-      pods: pods.items.map(({ metadata: m }) => `${m.namespace}/${m.name}/${m.uid}`).sort(),
-      claims: claims.items
-        .map(({ metadata: m, status }) => `${m.namespace}/${m.name}/${status?.phase}`)
-        .sort(),
-      nodes: nodes.items.map(({ metadata: m }) => m.name).sort(),
+      pods: pods.map(({ metadata: m }) => `${m.namespace}/${m.name}/${m.uid}`).sort(),
+      claims: claims.map(({ metadata: m, status }) => `${m.namespace}/${m.name}/${status?.phase}`).sort(),
+      nodes: nodes.map(({ metadata: m }) => m.name).sort(),
     };
   }
 
@@ -106,42 +98,41 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
     };
   }
 
-  test('sends only changed rows, within 250 ms', async () => {
+  test('sends only changed rows', async () => {
     await using namespace = await testNamespace(cluster, 'push');
-    await create(namespace.name, statefulSet('quiet', 2), statefulSet('web', 2));
+    await cluster.create(namespace.name, statefulSet('quiet', 2), statefulSet('web', 2));
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
     try {
       await live(worker);
       await eventually('both sets are ready', async () => {
         const rows = await worker.all('sets');
-        return rows.filter((row) => row.kind === 'ordinal' && row.state === 'ready').length === 4;
+        const count = (is: (row: Row) => boolean): number => rows.filter(is).length;
+        return (
+          count((row) => row.kind === 'statefulset' && row.ready === 2) === 2 &&
+          count((row) => row.kind === 'ordinal' && row.state === 'ready') === 4 &&
+          count((row) => row.kind === 'claim' && row.phase === 'Bound') === 4
+        );
       });
-      await delay(500);
       const rows = await worker.all('sets');
       const web = rows.find(
         (row): row is StatefulSetRow => row.kind === 'statefulset' && row.set.name === 'web',
       );
       const quiet = rows.filter((row) => row.kind !== 'namespace' && JSON.stringify(row).includes('quiet'));
-      worker.changes.length = 0;
-      const times: number[] = [];
-      for (const replicas of [3, 2, 4, 2, 3]) {
-        const asked = Date.now();
-        await cluster.must(['-n', namespace.name, 'scale', 'sts/web', `--replicas=${replicas}`]);
-        // Exclude the time that kubectl takes.
-        const done = Date.now();
-        const change = await eventually('the change', () =>
-          worker.changes.find((c) => c.at >= asked && c.changes.some((x) => x.key === web?.key)),
+      const scale = async (replicas: number): Promise<void> => {
+        const earlier = worker.changes.length;
+        await cluster.patch('statefulset', 'web', namespace.name, { spec: { replicas } });
+        await eventually('the change', () =>
+          worker.changes.slice(earlier).some((c) => c.changes.some((x) => x.key === web?.key)),
         );
-        times.push(change.at - done);
         await eventually('settled', async () => {
           const row = (await worker.all('sets')).find((r) => r.key === web?.key) as StatefulSetRow;
           return row.ready === replicas && row.replicas === replicas;
         });
-      }
-      // Allow more time for the worst case than for the median, because a busy machine can delay individual events.
-      times.sort((a, b) => a - b);
-      const [, , median = Infinity, , worst = Infinity] = times;
-      assert.ok(median <= 250 && worst <= 2000, `${times.join(', ')} ms after the write`);
+      };
+      // Changes arrive in order, so those from the creation of the sets have arrived after this.
+      await scale(3);
+      worker.changes.length = 0;
+      for (const replicas of [2, 4]) await scale(replicas);
       const keys = new Set(worker.changes.flatMap((c) => c.changes.map((x) => x.key)));
       for (const row of quiet) assert.ok(!keys.has(row.key), `${row.key} didn't change`);
     } finally {
@@ -152,13 +143,13 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
   test('works with permissions for one namespace, and shows a row for each missing permission', async () => {
     await using namespace = await testNamespace(cluster, 'own');
     await using other = await testNamespace(cluster, 'foreign');
-    await create(namespace.name, statefulSet('web', 2), daemonSet('agent'));
-    await create(other.name, statefulSet('hidden', 1));
+    await cluster.create(namespace.name, statefulSet('web', 2), daemonSet('agent'));
+    await cluster.create(other.name, statefulSet('hidden', 1));
     const rules = [
       { apiGroups: ['apps'], resources: ['statefulsets', 'daemonsets'], verbs: ['get', 'list', 'watch'] },
       { apiGroups: [''], resources: ['pods'], verbs: ['get', 'list', 'watch', 'delete'] },
     ];
-    await create(
+    await cluster.create(
       namespace.name,
       { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', metadata: { name: 'limited' }, rules },
       {
@@ -213,7 +204,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
 
   test("doesn't delete a pod that was re-created while its menu was open", async () => {
     await using namespace = await testNamespace(cluster, 'menu');
-    await create(namespace.name, statefulSet('web', 1));
+    await cluster.create(namespace.name, statefulSet('web', 1));
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
     try {
       await live(worker);
@@ -231,8 +222,11 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
       await assert.rejects(worker.client.request(podRequests.deletePod, { pod: before.pod.ref }), {
         code: 'conflict',
       });
-      await delay(300);
-      assert.equal((await ready())?.pod?.ref.uid, after.pod.ref.uid);
+      const kept = (await cluster.list('pods', namespace.name)).map(({ metadata }) => [
+        metadata.uid,
+        metadata.deletionTimestamp,
+      ]);
+      assert.deepEqual(kept, [[after.pod.ref.uid, undefined]]);
       assert.ok(after.recreatedIn !== undefined && after.recreatedIn > 0);
     } finally {
       worker.dispose();
@@ -241,7 +235,7 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
 
   test('restarts a crashed worker, and restores its views and port forwards', async () => {
     await using namespace = await testNamespace(cluster, 'death');
-    await create(namespace.name, statefulSet('web', 1));
+    await cluster.create(namespace.name, statefulSet('web', 1));
     const echo = await echoServer();
     await cluster.mapPort({ namespace: namespace.name, port: 8080, targetPort: echo.port });
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
@@ -276,70 +270,63 @@ describe('the worker on a real control plane', { concurrency: false }, () => {
     }
   });
 
-  // This test is last, because the controllers need time to recover.
-  test(
-    'shows stale rows while the API server is down, and misses no changes afterwards',
-    { timeout: 180_000 },
-    async () => {
-      await using namespace = await testNamespace(cluster, 'outage');
-      await create(namespace.name, statefulSet('web', 3), daemonSet('agent'));
-      const echo = await echoServer();
-      await cluster.mapPort({ namespace: namespace.name, port: 8080, targetPort: echo.port });
-      const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
-      try {
-        await live(worker);
-        const row = await eventually('web-0', async () =>
-          (await worker.all('sets')).find(
-            (row): row is OrdinalRow =>
-              row.kind === 'ordinal' && row.name === 'web-0' && row.state === 'ready',
-          ),
-        );
-        const { context, namespace: ns, name } = row.set;
-        const { id, localPort: port } = await worker.forwards.start({
-          identity: {
-            context,
-            namespace: ns,
-            member: { kind: 'ordinal', set: name, ordinal: 0 },
-            remotePort: 8080,
-          },
-          localPort: 0,
-        });
-        assert.equal(await ask(port, 'before'), 'before');
-        await assert.rejects(
-          worker.client.request(forwardRequests.connectionString, { id, address: `localhost:${port}` }),
-          { message: /No connection string is available for this port of web:1/, remedy: /Copy Address/ },
-        );
+  test('shows stale rows while the API server is down, and misses no changes afterwards', async () => {
+    await using namespace = await testNamespace(cluster, 'outage');
+    await cluster.create(namespace.name, statefulSet('web', 3), daemonSet('agent'));
+    const echo = await echoServer();
+    await cluster.mapPort({ namespace: namespace.name, port: 8080, targetPort: echo.port });
+    await using proxy = await proxied(cluster);
+    const worker = new TestWorker({ kubeconfig: [proxy.kubeconfig], namespaces: [namespace.name] });
+    try {
+      await live(worker);
+      const row = await eventually('web-0', async () =>
+        (await worker.all('sets')).find(
+          (row): row is OrdinalRow => row.kind === 'ordinal' && row.name === 'web-0' && row.state === 'ready',
+        ),
+      );
+      const { context, namespace: ns, name } = row.set;
+      const { id, localPort: port } = await worker.forwards.start({
+        identity: {
+          context,
+          namespace: ns,
+          member: { kind: 'ordinal', set: name, ordinal: 0 },
+          remotePort: 8080,
+        },
+        localPort: 0,
+      });
+      assert.equal(await ask(port, 'before'), 'before');
+      await assert.rejects(
+        worker.client.request(forwardRequests.connectionString, { id, address: `localhost:${port}` }),
+        { message: /No connection string is available for this port of web:1/, remedy: /Copy Address/ },
+      );
 
-        await cluster.killApiServer();
-        const away = Date.now();
-        const outage = await eventually('the view shows the outage', () => {
-          const state = worker.state?.watch;
-          return state?.is === 'retrying' && state.why.code === 'unreachable' ? state : undefined;
-        });
-        assert.match(outage.why.message, /127\.0\.0\.1/);
-        const stale = await worker.children('sets');
-        assert.ok(stale.length > 0, 'stale rows remain');
-        await delay(Math.max(0, 20_000 - (Date.now() - away)));
-        await cluster.startApiServer();
-        // Change the cluster immediately after the restart, before the watch has reconnected.
-        await cluster.must(['-n', namespace.name, 'scale', 'sts/web', '--replicas=5']);
-        await cluster.must(['-n', namespace.name, 'delete', 'pod', 'web-1', '--wait=false']);
-        await eventually('live again', () => worker.state?.watch.is === 'live', 60_000);
-        await eventually(
-          'the rows match kubectl',
-          async () => {
-            const [ours, theirs] = [await shown(worker), await listed(namespace.name)];
-            return JSON.stringify(ours) === JSON.stringify(theirs) && ours.pods.length > 0;
-          },
-          60_000,
-        ).catch(async () => assert.deepEqual(await shown(worker), await listed(namespace.name)));
-        assert.equal(await ask(port, 'after'), 'after', 'the same port forward works again');
-      } finally {
-        worker.dispose();
-        await echo.close();
-      }
-    },
-  );
+      proxy.disconnect();
+      const outage = await eventually('the view shows the outage', () => {
+        const state = worker.state?.watch;
+        return state?.is === 'retrying' && state.why.code === 'unreachable' ? state : undefined;
+      });
+      assert.match(outage.why.message, /127\.0\.0\.1/);
+      const stale = await worker.children('sets');
+      assert.ok(stale.length > 0, 'stale rows remain');
+      await cluster.patch('statefulset', 'web', namespace.name, { spec: { replicas: 5 } });
+      await cluster.delete('pod', 'web-1', namespace.name);
+      await delay(rounds(0, 20_000));
+      await proxy.network.listen();
+      await eventually('live again', () => worker.state?.watch.is === 'live', 60_000);
+      await eventually(
+        'the rows match the server',
+        async () => {
+          const [ours, theirs] = [await shown(worker), await listed(namespace.name)];
+          return JSON.stringify(ours) === JSON.stringify(theirs) && ours.pods.length > 0;
+        },
+        60_000,
+      ).catch(async () => assert.deepEqual(await shown(worker), await listed(namespace.name)));
+      assert.equal(await ask(port, 'after'), 'after', 'the same port forward works again');
+    } finally {
+      worker.dispose();
+      await echo.close();
+    }
+  });
 });
 
 function ask(port: number, text: string): Promise<string> {

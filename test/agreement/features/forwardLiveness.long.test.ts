@@ -63,7 +63,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     await once(server, 'listening');
     const targetPort = (server.address() as AddressInfo).port;
     await cluster.mapPort({ namespace: space.name, port: PORT, targetPort });
-    await cluster.must(['-n', space.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
+    await cluster.create(space.name, set);
   });
 
   after(async () => {
@@ -100,7 +100,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     });
     await forward.start();
     const caller = new Caller(forward.localPort);
-    await until('the greeting', 10_000, () => caller.text === 'hello');
+    await until('the greeting', 30_000, () => caller.text === 'hello');
     return {
       caller,
       network,

@@ -19,7 +19,10 @@ export interface RevisionDeps extends ConfirmDeps {
 }
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
-export async function showRevisions(deps: Omit<RevisionDeps, 'settings'>, arg?: unknown): Promise<void> {
+export async function showRevisions(
+  deps: { worker: WorkerClient; differences: DiffDocuments },
+  arg?: unknown,
+): Promise<void> {
   const title = vscode.l10n.t('Show Revisions');
   const { set, revisions } = await read(deps, arg, title);
   const first = await pickRevision(revisions, `${title}: ${set.name}`, vscode.l10n.t('Select a revision'));

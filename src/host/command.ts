@@ -61,7 +61,10 @@ export function entriesOf<Deps = never>(
 
 /** Returns the permissions that the worker must check. */
 export function permissionsOf(commands: Commands): readonly string[] {
-  return [...new Set(Object.values(commands).flatMap(({ needs = [] }) => Object.values(needs).flat()))];
+  const all = Object.values(commands).flatMap(({ needs = [] }) =>
+    'length' in needs ? needs : Object.values(needs).flat(),
+  );
+  return [...new Set(all)];
 }
 
 /** Returns whether the user may run a command. Permissions that haven't been checked count as granted. */

@@ -67,7 +67,7 @@ export const commands = {
     load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showOnlyProblems,
   },
   showAll: { load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showAll },
-  showLog: { load: async () => (await import('./features/output/showOutput.ui.ts')).showOutput },
+  showLog: { load: async () => (await import('./host/showOutput.ts')).showOutput },
   showDetails: {
     load: async () => (await import('./features/details/showDetails.ui.ts')).showDetails,
     rows: (row) => isSetRow(row) || isMember(row) || row.kind === 'node',

@@ -19,7 +19,7 @@ export function podRef(pod: Pod, target: ClusterRef): PodRef {
 export interface ClusterRef {
   readonly context: string;
   /**
-   * A fingerprint of the server and user, from `cluster/targetId.ts`. If undefined, each command looks up the context's current server and
+   * A fingerprint of the server and user, from `clusterIdentity.ts`. If undefined, each command looks up the context's current server and
    * user.
    */
   readonly clusterId?: string;

@@ -42,7 +42,7 @@ export const WORST_FIRST: readonly MemberState[] = [
   'excluded',
 ];
 
-/** Why a pod has its state. `wording/` turns this into text. */
+/** Why a pod has its state. `state/causes` turns this into text. */
 export type Reason =
   | { readonly code: 'waitsForOrdinal'; readonly pod: string; readonly state: MemberState }
   | { readonly code: 'nodeName'; readonly want: string }

@@ -126,18 +126,25 @@ async function tools({ output }: Stage, ...commands: readonly (readonly string[]
   return check(passed);
 }
 
-/** Returns the options that make a tool skip unchanged files, except in CI. The last option takes the path of the cache. */
-const cached = (name: string, ...options: readonly string[]): readonly string[] =>
-  env['CI'] === 'true' ? [] : [...options, join(cache, 'checks', name)];
+/** Returns the path of a cache, with which a tool skips unchanged files. */
+const cacheOf = (name: string): string => join(cache, 'checks', `${name.replaceAll('/', '-')}.json`);
 
+// ESLint's cache misses findings that result from a change in another file, so CI doesn't use it.
 const eslint = (name: string, ...args: readonly string[]): readonly string[] => [
   ...['eslint/bin/eslint.js', ...args],
-  ...cached(`${name}.json`, '--cache', '--cache-strategy=content', '--cache-location'),
+  ...(env['CI'] === 'true'
+    ? []
+    : ['--cache', '--cache-strategy=content', `--cache-location=${cacheOf(name)}`]),
+];
+
+const prettier = [
+  ...['prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'],
+  ...['--cache', '--cache-strategy=content', `--cache-location=${cacheOf('prettier')}`],
 ];
 
 const tsc = (project: string): readonly string[] => [
   ...['typescript-7/bin/tsc', '-p', project],
-  ...cached(`types-${project.replaceAll('/', '-')}.json`, '--incremental', '--tsBuildInfoFile'),
+  ...['--incremental', '--tsBuildInfoFile', cacheOf(`types-${project}`)],
 ];
 
 /** Returns whether a build exists. A build that exceeds the size budget still counts. */
@@ -249,16 +256,7 @@ async function journeys(stage: Stage): Promise<Outcome> {
 }
 
 const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = {
-  lint: (stage) =>
-    tools(
-      stage,
-      eslint('eslint', '.'),
-      [
-        ...['prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'],
-        ...cached('prettier.json', '--cache', '--cache-location'),
-      ],
-      ['knip/bin/knip.js'],
-    ),
+  lint: (stage) => tools(stage, eslint('eslint', '.'), prettier, ['knip/bin/knip.js']),
   expressions: (stage) =>
     tools(stage, eslint('redos', '--config=scripts/redos.config.mjs', '--no-inline-config', 'src')),
   types: (stage) =>

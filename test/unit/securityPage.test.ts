@@ -33,11 +33,14 @@ interface Import {
 const imports: readonly Import[] = globSync('src/**/*.ts', { cwd: root })
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => !/^src\/cli[./]/.test(file))
-  .flatMap((file) =>
-    [...readFileSync(join(root, file), 'utf8').matchAll(/^import (?!type )([^;]*?) from '([^']+)';$/gm)]
+  .flatMap((file) => {
+    const text = readFileSync(join(root, file), 'utf8');
+    const declared = [...text.matchAll(/^(?:im|ex)port (?!type )([^;]*?) from '([^']+)';$/gm)]
       .map(([, names = '', from = '']) => ({ file, names, from }))
-      .filter(({ names }) => !/^\{(?:\s*type \w+,?)+\s*\}$/.test(names)),
-  );
+      .filter(({ names }) => !/^\{(?:\s*type \w+,?)+\s*\}$/.test(names));
+    const dynamic = [...text.matchAll(/\bimport\('([^']+)'\)/g)];
+    return [...declared, ...dynamic.map(([, from = '']) => ({ file, names: '*', from }))];
+  });
 
 test('the worker writes only logs', () => {
   const used = imports.filter(

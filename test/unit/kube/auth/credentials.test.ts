@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../../src/base/errors.ts';
 import { Credentials } from '../../../../src/kube/auth/credentials.ts';
-import { runExecPlugin } from '../../../../src/kube/auth/execPlugin.ts';
+import { findCommand, runExecPlugin } from '../../../../src/kube/auth/execPlugin.ts';
 import type { ExecEntry, UserEntry } from '../../../../src/kube/auth/types.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { folder, plugin, posix, prints } from './plugins.ts';
@@ -123,10 +123,15 @@ test(
   },
 );
 
-test('looks up a command without a path only in PATH, not in the current folder', posix, async () => {
+test('looks up a command without a path only in PATH, not in the current folder', posix, async (t) => {
   const entry = await plugin(prints({ token: 'T' }));
   const bare = { ...entry, command: entry.command.slice(folder.length + 1) };
+  const previous = process.cwd();
+  process.chdir(folder);
+  t.after(() => process.chdir(previous));
   assert.ok((await failure(bare)).message.includes('not found'));
+  for (const PATH of ['.', '', ':/usr/bin'])
+    assert.equal(await findCommand(bare.command, { PATH }), undefined, PATH);
   assert.deepEqual(await run({ ...bare, env: { PATH: `${folder}:${process.env['PATH']}` } }), { token: 'T' });
 });
 

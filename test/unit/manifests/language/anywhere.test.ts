@@ -34,6 +34,9 @@ function broken(text: string, before: Manifest): readonly string[] {
   ]);
 }
 
+/** Selects every third position, or all of them in a long run. */
+const isSampled = (position: number): boolean => position % 3 < rounds(1, 3);
+
 /** Returns no more than `most` items. The seed determines which ones. */
 function some<T>(items: readonly T[], seed: number, most = 3): readonly T[] {
   return items.length <= most
@@ -42,12 +45,12 @@ function some<T>(items: readonly T[], seed: number, most = 3): readonly T[] {
 }
 
 for (const { id, text } of all) {
-  test(`${id}: completions at every offset result in valid YAML`, async () => {
+  test(`${id}: completions at any offset result in valid YAML`, async () => {
     const manifest = parse(text);
     for (let offset = 0; offset <= text.length; offset++) {
       const inWord = /\w/.test(text.charAt(offset - 1)) && /\w/.test(text.charAt(offset));
       // All offsets in a word have the same completions.
-      if (inWord && offset % 4 > 0) continue;
+      if ((inWord && offset % 4 > 0) || !isSampled(offset)) continue;
       const completions = await completeAt(text, offset);
       checkRanges(text, offset, completions);
       const hover = hoverAt(manifest, offset, docs);
@@ -66,11 +69,12 @@ for (const { id, text } of all) {
   });
 }
 
-test('completions at every column of a new line result in valid YAML', async () => {
+test('completions at any column of a new line result in valid YAML', async () => {
   for (const { text } of all) {
     const was = parse(text);
     const ends = [...text.matchAll(/\n/g)].map((match) => match.index + 1);
     for (const [n, end] of ends.entries()) {
+      if (!isSampled(n)) continue;
       const column = (n * 2) % 14;
       const longer = `${text.slice(0, end)}${' '.repeat(column)}\n${text.slice(end)}`;
       const manifest = parse(longer, was);

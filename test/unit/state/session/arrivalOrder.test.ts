@@ -91,9 +91,8 @@ class FakeWindow {
     const sources = { ...this.#service.sources, isUnused: () => true };
     const retained = RETAINED.map((key) => childRows(key, sources));
     const all = { rows: Object.fromEntries(this.#children), retained, maps, picks: allSets(this.#session) };
-    return JSON.parse(
-      JSON.stringify(all, (key, value: unknown) => (key === 'recreatedIn' ? undefined : value)),
-    );
+    const text = JSON.stringify(all, (key, value: unknown) => (key === 'recreatedIn' ? undefined : value));
+    return JSON.parse(text) as unknown;
   }
 }
 

@@ -1,13 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
 import { until } from '../../base/waiting.ts';
-import type { PodSources } from '../causes/podReasons.ts';
 import { compareNames, parseOrdinal, parsePodName, podName } from '../objects/names.ts';
 import type { Pod, StatefulSet } from '../objects/objects.ts';
 import type { PodRef } from '../objects/refs.ts';
 import type { SetKind } from '../objects/setKinds.ts';
-import type { StoreView } from '../rows/storeView.ts';
-import type { StateFacts } from './podState.ts';
 
 /**
  * The identity that a pod passes on when it is re-created: an ordinal of a StatefulSet, or a node of a DaemonSet. A pod of neither has only
@@ -18,17 +15,10 @@ export type Member =
   | { readonly kind: 'node'; readonly set: string; readonly node: string }
   | { readonly kind: 'pod'; readonly name: string };
 
-/** The state of a member, with its current pod if it has one. */
-export interface MemberStatus extends StateFacts {
-  readonly pod?: Pod;
-}
-
-/** The objects that determine the state of a set's members. */
-export interface MemberSources extends PodSources {
-  /** The pods that the set owns. Like its controller, rows count a pod only after the set has adopted it. */
-  readonly pods: readonly Pod[];
-  /** The reason why `pods` is incomplete, if it is. In that case, no pod is reported as missing. */
-  readonly unlisted?: 'loading' | 'unknown' | undefined;
+/** The store's indexes of pods. */
+interface PodIndex {
+  podNamed(namespace: string, name: string): Pod | undefined;
+  podsOn(node: string): readonly Pod[];
 }
 
 export function memberOf({ meta: { name, owner }, revision, targetNode }: Pod): Member {
@@ -67,7 +57,7 @@ function nameOf(member: Exclude<Member, { kind: 'node' }>): string {
  * Returns the pods of a member, starting with its current pod. A node can have several, for example during an update with maxSurge.
  * Doesn't read the other pods of the set.
  */
-export function podsAt(view: StoreView, namespace: string, member: Member): readonly Pod[] {
+export function podsAt(view: PodIndex, namespace: string, member: Member): readonly Pod[] {
   const pods = member.kind === 'node' ? view.podsOn(member.node) : [view.podNamed(namespace, nameOf(member))];
   const isAtMember = (pod: Pod | undefined): pod is Pod => {
     if (pod?.meta.namespace !== namespace) return false;
@@ -111,7 +101,7 @@ function currentFirst(a: Pod, b: Pod): number {
 
 /** Resolves with the pod that replaces `previous` at its member. Rejects when the signal aborts. */
 export function successor(
-  store: StoreView & { readonly onDidChange: Event<unknown> },
+  store: PodIndex & { readonly onDidChange: Event<unknown> },
   previous: PodRef,
   member: Member,
   signal: AbortSignal,

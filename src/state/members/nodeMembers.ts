@@ -1,6 +1,7 @@
 import { compareNames } from '../objects/names.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
-import { podsByNode, type MemberSources, type MemberStatus } from './member.ts';
+import { podsByNode } from './member.ts';
+import type { MemberSources, MemberStatus } from './memberStatus.ts';
 import { isOutage, placementOn } from './placement.ts';
 import { explainPod } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';

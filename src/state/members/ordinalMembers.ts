@@ -1,7 +1,8 @@
 import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
 import type { Claim, StatefulSet } from '../objects/objects.ts';
 import { explainPod } from '../causes/podReasons.ts';
-import { podsByOrdinal, type MemberSources, type MemberStatus } from './member.ts';
+import { podsByOrdinal } from './member.ts';
+import type { MemberSources, MemberStatus } from './memberStatus.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
 import type { Reason } from '../rows/rows.ts';
 import { creationFailure } from '../causes/warnings.ts';

@@ -1,6 +1,6 @@
 import { terminatingClaim } from '../causes/podReasons.ts';
 import { isResolved } from '../causes/warnings.ts';
-import type { MemberStatus } from '../members/member.ts';
+import type { MemberStatus } from '../members/memberStatus.ts';
 import type { NodeMember } from '../members/nodeMembers.ts';
 import type { OrdinalMember } from '../members/ordinalMembers.ts';
 import { podFacts } from '../members/podState.ts';

@@ -1,5 +1,5 @@
 import { isProblem, terminatingClaim, type PodSources } from '../causes/podReasons.ts';
-import type { MemberSources, MemberStatus } from '../members/member.ts';
+import type { MemberSources, MemberStatus } from '../members/memberStatus.ts';
 import { nodeMembers, type NodeMembers } from '../members/nodeMembers.ts';
 import { isInRange, ordinalMembers, type OrdinalMembers } from '../members/ordinalMembers.ts';
 import { isNodeReady, type StateFacts } from '../members/podState.ts';

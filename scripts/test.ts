@@ -231,16 +231,8 @@ async function integration(stage: Stage): Promise<Outcome> {
   const found = await host();
   if (found.is === 'missing') return skip(found.why, found.remedy);
   if (!(await built(stage))) return check(false);
-  const { executable, restricts } = found.value;
   const say = (text: string): void => stage.output.write(text);
-  const run = (restricted: boolean) => stage.job(() => runIntegration({ executable, restricted, grep, say }));
-  const trusted = await run(false);
-  if (!restricts) {
-    say('Skipped Restricted Mode: test-electron trusts every folder.\n');
-    return { is: 'ran', counts: sum([trusted, { passed: 0, failed: 0, skipped: 1 }]) };
-  }
-  const restricted = await run(true);
-  return { is: 'ran', counts: sum([trusted, restricted]) };
+  return { is: 'ran', counts: await stage.job(() => runIntegration({ executable: found.value, grep, say })) };
 }
 
 async function journeys(stage: Stage): Promise<Outcome> {
@@ -248,11 +240,8 @@ async function journeys(stage: Stage): Promise<Outcome> {
     if (need.is === 'missing') return skip(need.why, need.remedy);
   await databases();
   if (!(await built(stage))) return check(false);
-  // Windows don't share a cluster, because other tests would move the rows under the mouse.
-  return nodeTests(testFiles('test/journeys/**/*.journey.ts', isRandom), {
-    lanes: [noCluster, noCluster],
-    ...stage,
-  });
+  // One process runs all journeys, and starts their window and their cluster.
+  return nodeTests(['test/journeys/main.ts'], { lanes: [noCluster], limit: 20 * 60_000, ...stage });
 }
 
 const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = {

@@ -151,6 +151,13 @@ export async function linkExtension(extension: string, extensionsDir: string): P
   await symlink(extension, link, 'junction');
 }
 
+/** Creates a folder with links to some of the built-in extensions. Returns its path. */
+export async function linkBuiltIns(names: readonly string[], target: string): Promise<string> {
+  await mkdir(target);
+  for (const name of names) await symlink(join(vscode, 'extensions', name), join(target, name));
+  return target;
+}
+
 /** Creates `userDataDir` with the default test settings and the given ones. Returns its path. */
 export async function profile(userDataDir: string, settings: Record<string, unknown> = {}): Promise<string> {
   await mkdir(join(userDataDir, 'User'), { recursive: true });

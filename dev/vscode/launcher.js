@@ -30,7 +30,8 @@ try {
     suite: all('extensionTestsPath')[0],
     userDataDir: all('user-data-dir')[0],
     extensionsDir: all('extensions-dir')[0],
-    restricted: process.env.VSCODE_TEST_RESTRICTED === '1' || !argv.includes('--disable-workspace-trust'),
+    lean: true,
+    restricted: !argv.includes('--disable-workspace-trust'),
     onLog: (type, line) => (type === 'error' ? process.stderr : process.stdout).write(`${line}\n`),
   });
 } catch (error) {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { format } from 'node:util';
 import { chromium, type Browser, type Page } from 'playwright-core';
-import { linkExtension, profile, startServer, type Server } from './host.ts';
+import { linkBuiltIns, linkExtension, profile, startServer, type Server } from './host.ts';
 
 export interface WindowOptions {
   /** The folder or .code-workspace file to open. By default, an empty window. */
@@ -18,7 +18,8 @@ export interface WindowOptions {
   readonly settings?: Record<string, unknown>;
   readonly env?: NodeJS.ProcessEnv;
   readonly restricted?: boolean;
-  readonly extraArgs?: readonly string[];
+  /** Saves processor time: loads only the built-in extensions that Kube Sets uses, and stops spinning icons. */
+  readonly lean?: boolean;
   readonly onLog?: (type: string, line: string) => void;
 }
 
@@ -37,11 +38,20 @@ const chromiumFlags = [
   ...['--disable-component-update', '--disable-sync', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
 ];
 
-/** Returns the path of Chromium or Chrome: `CHROMIUM`, or the first on PATH. */
+const usedBuiltIns = ['log', 'markdown-basics', 'markdown-language-features', 'theme-defaults', 'yaml'];
+
+/** Without a graphics card, each frame of an animation is drawn by the processor. */
+const stopAnimations = `if (window === top) {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync('.codicon, .codicon::before, .custom-view-tree-node-item-icon::before, .progress-bit { animation: none !important }');
+  document.adoptedStyleSheets.push(sheet);
+}`;
+
+/** Returns the path of Chromium or Chrome: `CHROMIUM`, or the first on PATH. Prefers the headless shell, which needs less processor time. */
 export function browserPath(): string | undefined {
   if (process.env['CHROMIUM']) return process.env['CHROMIUM'];
   const folders = (process.env['PATH'] ?? '').split(delimiter);
-  return ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
+  return ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
     .flatMap((name) => folders.map((folder) => join(folder, name)))
     .find((path) => existsSync(path));
 }
@@ -83,7 +93,9 @@ async function prepare(options: WindowOptions, temp: string): Promise<string[]> 
     ...['--user-data-dir', userDataDir, '--extensions-dir', extensionsDir, '--reconnection-grace-time', '5'],
     ...(options.restricted ? [] : ['--disable-workspace-trust']),
     ...(options.suite ? ['--enable-smoke-test-driver'] : []),
-    ...(options.extraArgs ?? []),
+    ...(options.lean
+      ? ['--builtin-extensions-dir', await linkBuiltIns(usedBuiltIns, join(temp, 'built-in'))]
+      : []),
   ];
 }
 
@@ -109,6 +121,7 @@ export async function openWindow(options: WindowOptions): Promise<Window> {
     const origin = `http://${server.authority}`;
     await context.grantPermissions(['clipboard-read', 'clipboard-write'], { origin });
     const page = await context.newPage();
+    if (options.lean) await page.addInitScript(stopAnimations);
     page.on('crash', () => exit.resolve(3));
     await page.exposeFunction('codeAutomationLog', (type: string, args: unknown[]) =>
       options.onLog?.(type, format(...args)),

@@ -19,6 +19,8 @@ export interface NodeTestOptions {
   readonly lanes: readonly (() => Promise<NodeJS.ProcessEnv>)[];
   /** If true, each lane runs a fixed share of the files in one process, which is faster for short tests. */
   readonly shareProcess?: boolean;
+  /** The time limit for a process in ms, if the usual one is too short. */
+  readonly limit?: number;
   /** Runs a process when the machine has room for it. */
   readonly job: <T>(run: () => Promise<T>) => Promise<T>;
   readonly output: Output;
@@ -81,7 +83,7 @@ async function runProcess(
       ...(options.grep ? [`--test-name-pattern=${options.grep}`] : []),
       ...what,
     ],
-    { cwd: root, env, limit, output: options.output },
+    { cwd: root, env, limit: options.limit ?? limit, output: options.output },
   );
   const text = await readFile(counts, 'utf8').catch(() => '');
   await rm(temp, { recursive: true, force: true });

@@ -74,7 +74,9 @@ export async function startTestCluster(
 
 /** Finds a browser, or tries to install Chromium. The installation works only as root on Debian or Ubuntu. */
 async function ensureBrowser(): Promise<Need<string>> {
-  if (!browserPath() && process.platform === 'linux') await ensurePackages(['chromium']);
+  // The headless shell is smaller and faster, but not every distribution has it.
+  for (const name of ['chromium-headless-shell', 'chromium'])
+    if (!browserPath() && process.platform === 'linux') await ensurePackages([name]);
   const value = browserPath();
   if (value) return { is: 'there', value };
   const remedy = `Install Chromium or Chrome (on Debian: ${aptCommand(['chromium'])}), or set CHROMIUM to one.`;
@@ -91,15 +93,12 @@ export async function prepareWindow(log: (line: string) => void): Promise<Need<'
   return { is: 'there', value: 'window' };
 }
 
-/** Finds VS Code for the integration tests. `restricts` is true if it can open an untrusted folder. */
-export async function prepareHost(
-  log: (line: string) => void,
-): Promise<Need<{ readonly executable: string; readonly restricts: boolean }>> {
+/** Returns the executable of VS Code for the integration tests. */
+export async function prepareHost(log: (line: string) => void): Promise<Need<string>> {
   if (hostSupport().ok) await ensureBrowser();
   const host = await findHost();
   if (host.is === 'none') return { is: 'missing', why: host.why, remedy: host.remedy };
   log(`Using ${host.what}.`);
-  const restricts = host.executable.endsWith('launcher.js');
-  if (restricts) await installHost(log);
-  return { is: 'there', value: { executable: host.executable, restricts } };
+  if (host.executable.endsWith('launcher.js')) await installHost(log);
+  return { is: 'there', value: host.executable };
 }

@@ -18,18 +18,18 @@ const originalPaths: Plugin = {
   },
 };
 
-/** Bundles the runner and a folder's suites as CommonJS, because not every extension host runs TypeScript. Returns the runner's path. */
-export async function bundleSuites(folder: 'suite' | 'restricted'): Promise<string> {
-  const outdir = join(root, '.cache/integration', folder);
+/** Bundles the runner and the suites as CommonJS, because not every extension host runs TypeScript. Returns the runner's path. */
+export async function bundleSuites(): Promise<string> {
+  const outdir = join(root, '.cache/integration');
   await rm(outdir, { recursive: true, force: true });
   const here = join(root, 'test/integration');
-  const suites = (await readdir(join(here, folder))).filter((file) => file.endsWith('.test.ts'));
-  if (suites.length === 0) throw new Error(`test/integration/${folder} contains no tests`);
+  const suites = (await readdir(join(here, 'suite'))).filter((file) => file.endsWith('.test.ts'));
+  if (suites.length === 0) throw new Error('test/integration/suite contains no tests');
   await build({
     absWorkingDir: root,
     entryPoints: [
       { in: join(here, 'index.ts'), out: 'index' },
-      ...suites.map((file) => ({ in: join(here, folder, file), out: `suite/${file.replace(/\.ts$/, '')}` })),
+      ...suites.map((file) => ({ in: join(here, 'suite', file), out: `suite/${file.replace(/\.ts$/, '')}` })),
     ],
     outdir,
     outExtension: { '.js': '.cjs' },

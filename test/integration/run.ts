@@ -70,23 +70,18 @@ function follow(file: string, say: (text: string) => void): () => Promise<void> 
   };
 }
 
-/**
- * Runs the integration tests in test/integration/suite. If `restricted` is set, runs test/integration/restricted in Restricted Mode
- * instead. Streams the report to `say`. Ignores VS Code's exit code.
- */
+/** Runs the integration tests in test/integration/suite. Streams the report to `say`. Ignores VS Code's exit code. */
 export async function runIntegration(options: {
   readonly executable: string;
-  readonly restricted: boolean;
   readonly grep?: string | undefined;
   readonly say?: (text: string) => void;
 }): Promise<Counts> {
   const { say = (text) => void process.stdout.write(text) } = options;
-  const suites = options.restricted ? 'restricted' : 'suite';
-  const runner = await bundleSuites(suites);
+  const runner = await bundleSuites();
   const temp = await mkdtemp(join(tmpdir(), 'kube-sets-integration-'));
   const artifacts = join(root, 'test/artifacts/integration');
   await mkdir(artifacts, { recursive: true });
-  const log = createWriteStream(join(artifacts, `${suites}.vscode.log`));
+  const log = createWriteStream(join(artifacts, 'vscode.log'));
   const report = join(temp, 'report.txt');
   await writeFile(report, '');
   const folder = join(temp, 'folder');
@@ -108,7 +103,6 @@ export async function runIntegration(options: {
         KUBECONFIG: join(temp, 'no-kubeconfig'),
         KUBESETS_SUITE_REPORT: report,
         ...(options.grep ? { KUBESETS_SUITE_GREP: options.grep } : {}),
-        ...(options.restricted ? { VSCODE_TEST_RESTRICTED: '1' } : {}),
       },
       stdout: log,
       stderr: log,
@@ -134,7 +128,7 @@ export async function runIntegration(options: {
       failures,
     };
   }
-  const why = `${ending} before the tests completed. See test/artifacts/integration/${suites}.vscode.log.`;
+  const why = `${ending} before the tests completed. See test/artifacts/integration/vscode.log.`;
   say(`${why}\n`);
   return { passed: 0, failed: 1, skipped: 0, failures: [why] };
 }

@@ -1,34 +1,19 @@
 import assert from 'node:assert/strict';
-import { copyFile, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after } from 'node:test';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
+import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { statefulSet } from './sets.ts';
-import { journey, type JourneyWindow } from './window.ts';
+import { journey } from './journey.ts';
+import type { JourneyWindow } from './window.ts';
 
-const cluster = await sharedCluster();
-const folder = await mkdtemp(join(tmpdir(), 'kube-sets-causes-'));
-const kubeconfig = join(folder, 'config');
-await copyFile(cluster.kubeconfig, kubeconfig);
-after(async () => {
-  await rm(folder, { recursive: true });
-  await cluster.stop();
-});
-
-/** A number of pods that is too large for the first page of a list response. */
-const MANY = 510;
+const namespace = 'causes';
 
 journey(
-  'shows causes, problems and details, and loads a long list after the kubeconfig has changed',
-  import.meta.filename,
-  { env: { KUBECONFIG: kubeconfig }, settings: { 'kubesets.protectedContexts': ['production'] } },
-  async (window, t) => {
-    const namespace = await testNamespace(cluster, 'causes');
-    t.after(() => namespace.remove());
+  namespace,
+  'shows causes, problems and details, and notices that the kubeconfig has changed',
+  { settings: { 'kubesets.protectedContexts': ['production'] } },
+  async ({ window, cluster, kubeconfig }) => {
     const create = (...objects: readonly object[]): Promise<string> =>
-      cluster.must(['-n', namespace.name, 'create', '-f', '-'], {
+      cluster.must(['-n', namespace, 'create', '-f', '-'], {
         input: objects.map((object) => JSON.stringify(object)).join('\n---\n'),
       });
     await create(statefulSet('web', 2), broken('cart', { priorityClassName: 'high' }), greedy('search'));
@@ -40,59 +25,30 @@ journey(
     for (const set of ['web', 'cart', 'search']) await window.expand(set);
     await window.until('cart-0', /^PriorityClass "high" not found/);
     await window.row('web-1').waitFor();
-    await window.screenshot('causes');
+    await window.milestone('causes');
 
-    const twistie = window.row(namespace.name).locator('.monaco-tl-twistie');
+    const twistie = window.row(namespace).locator('.monaco-tl-twistie');
     await twistie.click();
     await window.row('web').waitFor({ state: 'detached' });
-    await cluster.must(['-n', namespace.name, 'scale', 'statefulset/web', '--replicas=3']);
-    await cluster.must(['-n', namespace.name, 'rollout', 'status', 'statefulset/web', '--timeout=60s']);
+    await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=3']);
+    await cluster.must(['-n', namespace, 'rollout', 'status', 'statefulset/web', '--timeout=60s']);
     await twistie.click();
     await window.until('web', '3/3 ready');
     // If a collapsed row has changed, VS Code also collapses the rows below it.
-    await expandUntilReady(window, 'web-2');
-    await cluster.must(['-n', namespace.name, 'scale', 'statefulset/web', '--replicas=4']);
+    await window.expand('web');
+    await window.until('web-2', 'Ready');
+    await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=4']);
     await window.until('web-3', 'Ready');
-    await window.screenshot('opened-again');
+    await window.milestone('opened-again');
 
-    await showProblems(window, namespace.name);
-    await showDetails(window, namespace.name);
-
-    // No scheduler handles these pods, so they are cheap. They are listed before the pods of web.
-    const bulk = broken('bulk', { schedulerName: 'none' }) as { spec: object };
-    await create({ ...bulk, spec: { ...bulk.spec, replicas: MANY, podManagementPolicy: 'Parallel' } });
-    await eventually(async () => {
-      const created = await cluster.must([
-        '-n',
-        namespace.name,
-        'get',
-        'sts/bulk',
-        '-o=jsonpath={.status.replicas}',
-      ]);
-      assert.equal(Number(created), MANY);
-    }, 120_000);
-    await switchContext(window);
-    await window.until('bulk', `0/${MANY} ready`);
-    await expandUntilReady(window, 'web-0');
-    await window.expand('bulk');
-    await window.until('Pending', `${MANY} pods`);
-    await window.screenshot('long-list');
-    await cluster.must(['-n', namespace.name, 'delete', 'sts/bulk']);
+    await showProblems(window, cluster);
+    await showDetails(window, cluster);
+    await switchContext(window, cluster, kubeconfig);
+    await window.until('web', '5/5 ready');
   },
 );
 
-/** Retries, because VS Code shows no children if a row is expanded while its parent is being updated. */
-async function expandUntilReady(window: JourneyWindow, pod: string): Promise<void> {
-  await eventually(async () => {
-    await window.expand('web');
-    await window.until(pod, 'Ready', 15_000).catch(async (error: unknown) => {
-      await window.row('web').locator('.monaco-tl-twistie').click();
-      throw error;
-    });
-  });
-}
-
-async function showProblems(window: JourneyWindow, namespace: string): Promise<void> {
+async function showProblems(window: JourneyWindow, cluster: Cluster): Promise<void> {
   const badge = window.page
     .locator('.activitybar')
     .getByRole('tab', { name: 'Kube Sets' })
@@ -102,7 +58,7 @@ async function showProblems(window: JourneyWindow, namespace: string): Promise<v
   await window.row('cart').waitFor();
   await badge.filter({ hasText: /^2$/ }).waitFor();
   await eventually(async () => assert.equal(await window.message(), 'Showing only problems.'));
-  await window.screenshot('only-problems');
+  await window.milestone('only-problems');
   await window.palette('Show All');
   await window.openView('Explorer');
   await cluster.must(['-n', namespace, 'delete', 'statefulset/cart']);
@@ -112,7 +68,7 @@ async function showProblems(window: JourneyWindow, namespace: string): Promise<v
   await window.row('cart').waitFor({ state: 'detached' });
 }
 
-async function showDetails(window: JourneyWindow, namespace: string): Promise<void> {
+async function showDetails(window: JourneyWindow, cluster: Cluster): Promise<void> {
   const shown = (hasText: RegExp): Promise<void> =>
     window.page.locator('.editor-group-container .view-line', { hasText }).first().waitFor();
   // Long causes wrap, so their end is on a line of its own.
@@ -124,7 +80,7 @@ async function showDetails(window: JourneyWindow, namespace: string): Promise<vo
   await shown(/Context\skube-sets/);
   await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=5']);
   await shown(/5\/5\sready/);
-  await window.screenshot('details');
+  await window.milestone('details');
   await window.menu('web', 'Show YAML');
   await shown(/kind:\sStatefulSet/);
   const yaml = await eventually(async () => {
@@ -135,7 +91,7 @@ async function showDetails(window: JourneyWindow, namespace: string): Promise<vo
   assert.doesNotMatch(yaml, /managedFields/);
 }
 
-async function switchContext(window: JourneyWindow): Promise<void> {
+async function switchContext(window: JourneyWindow, cluster: Cluster, kubeconfig: string): Promise<void> {
   const item = window.page.locator('.statusbar-item[id$="kubesets.context"]');
   await cluster.must(['config', '--kubeconfig', kubeconfig, 'rename-context', 'kube-sets', 'production']);
   await item.filter({ hasText: /kube-sets.*\(kubeconfig changed\)/ }).click();

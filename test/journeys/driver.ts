@@ -1,37 +1,50 @@
 import assert from 'node:assert/strict';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright-core';
+import type { Bridge } from './bridge.ts';
 
-/** The time in ms to wait before clicking an item of a new menu. VS Code ignores clicks in the first 100 ms. */
-const menuSettles = 250;
-
-const whole = (text: string): RegExp =>
-  new RegExp(`^\\s*${text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}\\s*$`);
+const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+const whole = (text: string): RegExp => new RegExp(`^\\s*${escaped(text)}\\s*$`);
 
 /** Repeats `look` until it no longer throws. Throws its last error after `timeout` ms. */
 export async function eventually<T>(look: () => Promise<T>, timeout = 60_000): Promise<T> {
   const end = performance.now() + timeout;
-  for (;;) {
+  // Pauses grow, because many checks start kubectl.
+  for (let pause = 50; ; pause = Math.min(pause * 1.5, 500)) {
     try {
       return await look();
     } catch (error) {
       if (performance.now() > end) throw error;
-      await delay(100);
+      await delay(pause);
     }
   }
 }
 
-/** Drives a VS Code window like a user. Each action waits for the elements it needs, up to the page's default timeout. */
+/**
+ * Drives a VS Code window like a user. Each action waits for the elements it needs, up to the page's default timeout. Steps that only
+ * involve VS Code, such as opening a file, use its API.
+ */
 export class Driver {
   readonly page: Page;
-  readonly #artifacts: string;
-  #shots = 0;
+  readonly bridge: Bridge;
 
-  constructor(page: Page, artifacts: string) {
+  constructor(page: Page, bridge: Bridge) {
     this.page = page;
-    this.#artifacts = artifacts;
+    this.bridge = bridge;
+  }
+
+  /** Runs a command by its ID, and waits for its end. For commands of Kube Sets, prefer {@link palette}. */
+  async command(id: string, ...args: readonly unknown[]): Promise<void> {
+    await this.bridge.run(
+      async ({ commands }, name, values) => void (await commands.executeCommand(name, ...values)),
+      id,
+      args,
+    );
+  }
+
+  /** Waits until the timers of up to `ms` that VS Code has already started have fired, however busy the machine is. */
+  async #afterTimers(ms: number): Promise<void> {
+    await this.page.evaluate(`new Promise((resolve) => setTimeout(resolve, ${ms}))`);
   }
 
   /** The text field of the command palette, a quick pick or an input box. */
@@ -45,8 +58,7 @@ export class Driver {
 
   /**
    * Runs a command by its title. Use `Title` for commands of Kube Sets, `Category: Title` for others, and `>Title` for commands
-   * without a category. Retries, because the palette closes if an editor takes the focus at the same time, and a busy machine can
-   * lose the first characters.
+   * without a category.
    */
   async palette(title: string): Promise<void> {
     const full = title.startsWith('>')
@@ -54,23 +66,16 @@ export class Driver {
       : title.includes(': ')
         ? title
         : `Kube Sets: ${title}`;
-    const entry = this.choices.filter({ has: this.page.getByText(full, { exact: true }) }).first();
-    for (let again = 3; ; again--) {
-      await this.page.keyboard.press('F1');
-      try {
-        // `fill` focuses and types in two steps. If an editor takes the focus in between, the text ends up in its document.
-        await this.input.evaluate(
-          (input: EventTarget, value) => Object.assign(input, { value }).dispatchEvent(new Event('input')),
-          `>${full}`,
-          { timeout: 5_000 },
-        );
-        await entry.click({ timeout: 10_000 });
-        return;
-      } catch (error) {
-        if (again === 0) throw error;
-        if (await this.input.isVisible()) await this.page.keyboard.press('Escape');
-      }
-    }
+    await this.command('workbench.action.quickOpen', `>${full}`);
+    await this.choices
+      .filter({ has: this.page.locator('.label-name', { hasText: whole(full) }) })
+      .first()
+      .click();
+  }
+
+  /** Returns the title of step `n` of a quick pick or input box with several steps. */
+  question(n: number): Locator {
+    return this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: `(${n}/` });
   }
 
   /** Selects the item with the label `text` in the open quick pick. If there is none, selects the first item that contains the text. */
@@ -134,7 +139,12 @@ export class Driver {
     if ((await header.getAttribute('aria-expanded')) === 'false') await header.click();
   }
 
-  /** Returns the row with exactly this label. Only visible rows are found: see {@link scrollTo}. */
+  async fold(title: string): Promise<void> {
+    const header = this.view(title).locator('.pane-header');
+    if ((await header.getAttribute('aria-expanded')) === 'true') await header.locator('.title').click();
+  }
+
+  /** Returns the row with exactly this label. Only visible rows are found. */
   row(label: string, view = 'Sets'): Locator {
     const name = this.page.locator('.label-name', { hasText: whole(label) });
     return this.view(view).locator('.monaco-list-row[role=treeitem]').filter({ has: name }).first();
@@ -161,76 +171,41 @@ export class Driver {
     return found;
   }
 
-  async scrollTo(label: string, view = 'Sets'): Promise<Locator> {
-    const row = this.row(label, view);
-    const body = this.view(view).locator('.monaco-list');
-    await body.waitFor();
-    await body.hover();
-    await this.page.mouse.wheel(0, -100_000);
-    for (let pages = 0; pages < 100 && !(await row.isVisible()); pages++) {
-      await this.page.mouse.wheel(0, 200);
-      await this.page.waitForTimeout(60);
-    }
-    await row.waitFor();
-    return row;
-  }
-
   /** Expands a collapsed row. Its children may still be loading: use {@link eventually}. */
   async expand(label: string, level?: number): Promise<void> {
-    const row = this.view('Sets')
-      .locator(`.monaco-list-row${level === undefined ? '' : `[aria-level="${level}"]`}`)
-      .filter({ has: this.page.locator('.label-name', { hasText: whole(label) }) })
-      .first();
-    await row.waitFor();
-    const isExpanded = async (): Promise<boolean> => (await row.getAttribute('aria-expanded')) === 'true';
-    // If the row expands automatically at the same moment, the click collapses it, so click again.
-    await eventually(async () => {
-      if (!(await isExpanded())) {
-        await row.locator('.monaco-tl-twistie').click();
-        // On a slow machine, the click takes effect late. A second click would collapse the row again.
-        for (let i = 0; i < 30 && !(await isExpanded()); i++) await this.page.waitForTimeout(100);
-      }
-      await this.page.waitForTimeout(menuSettles);
-      assert.ok(await isExpanded(), `${label} is expanded`);
-    });
-  }
-
-  /** Opens a row's context menu. Clicks again if no menu opens, because the row may have been re-rendered under the mouse. */
-  async #openMenu(label: string, view: string): Promise<Locator> {
-    const items = this.page.locator('.monaco-menu [role=menuitem]');
-    await eventually(async () => {
-      // Another row's tooltip can cover this row until the mouse moves away.
-      if ((await this.page.locator('.monaco-hover:visible').count()) > 0) await this.page.mouse.move(0, 0);
-      await this.row(label, view).click({ button: 'right', timeout: 10_000 });
-      await items.first().waitFor({ timeout: 10_000 });
-    });
-    return items;
+    const rows = `.pane .monaco-list-row[aria-expanded]${level === undefined ? '' : `[aria-level="${level}"]`}`;
+    // Checks and clicks in one step. Otherwise, the click would collapse a row that the extension has just expanded.
+    await this.page.waitForFunction(
+      `(() => {
+      const row = [...document.querySelectorAll(${JSON.stringify(rows)})]
+        .find((row) => row.querySelector('.label-name')?.textContent === ${JSON.stringify(label)});
+      if (row?.ariaExpanded === 'false')
+        row.querySelector('.monaco-tl-twistie').dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 1 }));
+      return row !== undefined;
+    })()`,
+      undefined,
+      { polling: 100 },
+    );
   }
 
   /** Finds an item in the open menu by its label. The accessible name won't do, because it includes the keyboard shortcut. */
   menuItem(label: string): Locator {
-    const text = this.page.getByText(label, { exact: true }).and(this.page.locator('.action-label'));
-    return this.page.getByRole('menuitem').filter({ has: text });
+    const text = this.page.locator('.action-label', { hasText: whole(label) });
+    return this.page.locator('.monaco-menu [role=menuitem]').filter({ has: text });
   }
 
-  /** Selects an item of a row's context menu. For a submenu, use `Submenu > Item`. */
+  /** Clicks an item of the open menu. */
+  async clickMenuItem(label: string): Promise<void> {
+    await this.menuItem(label).waitFor();
+    // VS Code ignores clicks in the first 100 ms.
+    await this.#afterTimers(100);
+    await this.menuItem(label).click();
+  }
+
+  /** Selects an item of a row's context menu. An open menu doesn't change, so first wait for the state of the row that the item needs. */
   async menu(label: string, item: string, view = 'Sets'): Promise<void> {
-    await this.#openMenu(label, view);
-    for (const part of item.split(' > ')) {
-      const entry = this.menuItem(part);
-      await entry.waitFor();
-      await this.page.waitForTimeout(menuSettles);
-      await entry.click();
-    }
-  }
-
-  /** Returns the items of a row's context menu, and closes it. */
-  async menuItems(label: string, view = 'Sets'): Promise<string[]> {
-    const items = await this.#openMenu(label, view);
-    const texts = await items.locator('.action-label').allInnerTexts();
-    await this.page.waitForTimeout(menuSettles);
-    await this.page.keyboard.press('Escape');
-    return texts.map((text) => text.trim()).filter((text) => text !== '');
+    await this.row(label, view).click({ button: 'right' });
+    await this.clickMenuItem(item);
   }
 
   /** Clicks an inline button of a row by its title. */
@@ -263,34 +238,43 @@ export class Driver {
     return message;
   }
 
-  /** Returns the visible notifications without waiting. */
-  async toasts(): Promise<string[]> {
-    return this.page.locator('.notification-toast .notification-list-item-message').allInnerTexts();
+  /** Fails if there is a notification. Progress has a few seconds to disappear, which is less than VS Code shows a message. */
+  async noToasts(): Promise<void> {
+    const toasts = this.page.locator('.notification-toast:not(:has(.monaco-progress-container.active))');
+    await eventually(async () => assert.deepEqual(await toasts.allInnerTexts(), []), 5_000);
   }
 
+  /** Opens a file of the workspace folder by its relative path. */
   async openFile(name: string): Promise<void> {
-    await this.page.keyboard.press('Control+P');
-    await this.input.fill(name);
-    await this.choose(name);
-    await this.page.locator('.tabs-container .tab.active', { hasText: name }).waitFor();
-    await this.focusEditor();
+    await this.bridge.run(async ({ Uri, window, workspace }, path) => {
+      const uri = Uri.joinPath(workspace.workspaceFolders![0]!.uri, path);
+      await window.showTextDocument(uri, { preview: false });
+    }, name);
   }
 
-  /** Returns the whole text of the active editor, through the clipboard. */
-  async editorText(): Promise<string> {
-    await this.focusEditor();
-    await this.page.keyboard.press('Control+A');
-    await this.page.keyboard.press('Control+C');
-    await this.page.waitForTimeout(100);
-    const text = await this.page.evaluate<string>('navigator.clipboard.readText()');
-    await this.page.keyboard.press('Control+Home');
-    return text;
+  /** Closes all editors, and discards their changes. */
+  async closeEditors(): Promise<void> {
+    await this.bridge.run(async ({ commands, window }) => {
+      for (const { isDirty, input } of window.tabGroups.all.flatMap(({ tabs }) => tabs)) {
+        if (!isDirty) continue;
+        await commands.executeCommand('vscode.open', (input as { uri: unknown }).uri);
+        await commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
+      }
+      await commands.executeCommand('workbench.action.closeAllGroups');
+    });
   }
 
-  async focusEditor(): Promise<void> {
-    await this.page.locator('.editor-group-container.active .monaco-editor .view-lines').first().waitFor();
-    await this.palette('View: Focus Active Editor Group');
-    await this.#keyboardInEditor();
+  hidePanel(): Promise<void> {
+    return this.command('workbench.action.closePanel');
+  }
+
+  /** Returns the whole text of the active editor, or '' if there is none. */
+  editorText(): Promise<string> {
+    return this.bridge.run(({ window }) => window.activeTextEditor?.document.getText() ?? '');
+  }
+
+  focusEditor(): Promise<void> {
+    return this.command('workbench.action.focusActiveEditorGroup');
   }
 
   /** Moves the cursor to the first occurrence of `text` in the active editor. */
@@ -302,43 +286,44 @@ export class Driver {
     await this.goTo(before.length, (before.at(-1)?.length ?? 0) + 1);
   }
 
-  /** Moves the cursor. Lines and columns start at 1. */
+  /** Focuses the active editor, and moves its cursor. Lines and columns start at 1. */
   async goTo(line: number, column = 1): Promise<void> {
-    await this.page.keyboard.press('F1');
-    await this.input.fill(`:${line}:${column}`);
-    await this.input.press('Enter');
-    await this.#keyboardInEditor();
-  }
-
-  /** Waits until the focus has moved from the palette back to the editor. Keystrokes sent before then would be lost. */
-  async #keyboardInEditor(): Promise<void> {
-    await this.page.locator('.quick-input-widget').first().waitFor({ state: 'hidden' });
-    await this.page.waitForFunction(
-      "document.activeElement?.closest('.editor-group-container.active .monaco-editor') != null",
+    await this.bridge.run(
+      ({ Selection, TextEditorRevealType, window }, y, x) => {
+        const editor = window.activeTextEditor!;
+        editor.selection = new Selection(y, x, y, x);
+        editor.revealRange(editor.selection, TextEditorRevealType.InCenterIfOutsideViewport);
+      },
+      line - 1,
+      column - 1,
     );
+    await this.focusEditor();
   }
 
-  /** Opens the lightbulb menu at the cursor and returns its titles. The menu stays open. */
-  async lightbulb(): Promise<string[]> {
-    const entries = this.page.locator('.action-widget .monaco-list-row.action');
-    // The menu closes if the findings change while it opens, so press the key again.
+  /** Waits until the cursor has a code action with a matching title, and opens the lightbulb menu. Returns the titles in the menu. */
+  async lightbulb(title: string | RegExp): Promise<string[]> {
     await eventually(async () => {
-      await this.page.keyboard.press('Control+.');
-      await entries.first().waitFor({ timeout: 5000 });
+      const titles = await this.bridge.run(async ({ commands, window }) => {
+        const { document, selection } = window.activeTextEditor!;
+        const provider = 'vscode.executeCodeActionProvider';
+        const actions = await commands.executeCommand<{ title: string }[]>(provider, document.uri, selection);
+        return actions.map((action) => action.title);
+      });
+      assert.match(titles.join('\n'), typeof title === 'string' ? new RegExp(escaped(title)) : title);
     });
-    return (await entries.locator('.title').allInnerTexts()).map((text) =>
-      text.replaceAll('\u00a0', ' ').trim(),
-    );
+    // 250 ms after the cursor or the findings have changed, VS Code asks for code actions again, and cancels a menu that is opening.
+    await this.#afterTimers(250);
+    await this.page.keyboard.press('Control+.');
+    const entries = this.page.locator('.action-widget .monaco-list-row.action .title');
+    await entries.first().waitFor();
+    return (await entries.allInnerTexts()).map((text) => text.replaceAll('\u00a0', ' ').trim());
   }
 
   async quickFix(title: string | RegExp): Promise<void> {
-    await this.lightbulb();
-    await this.page.waitForTimeout(menuSettles);
-    await this.page
-      .locator('.action-widget .monaco-list-row.action')
-      .filter({ hasText: title })
-      .first()
-      .click();
+    await this.lightbulb(title);
+    // The menu ignores the mouse until it moves.
+    await this.page.mouse.move(0, 0);
+    await this.page.locator('.action-widget .monaco-list-row.action', { hasText: title }).first().click();
   }
 
   /** Returns the titles of the open editors, starting with the active one. */
@@ -348,12 +333,11 @@ export class Driver {
     return [...active, ...others];
   }
 
-  /** Returns the entries of the Problems view, which stays open. */
+  /** Returns the entries of the Problems view, which stays open. They appear with a delay: use {@link eventually}. */
   async problems(): Promise<string[]> {
     const panel = this.page.locator('.markers-panel');
-    if (!(await panel.isVisible())) await this.palette('Problems: Focus on Problems View');
+    if (!(await panel.isVisible())) await this.command('workbench.panel.markers.view.focus');
     await panel.waitFor();
-    await this.page.waitForTimeout(menuSettles);
     const rows = panel.locator('.monaco-list-row[aria-level="2"]');
     return (await rows.allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());
   }
@@ -365,14 +349,9 @@ export class Driver {
   }
 
   async terminal(line: string): Promise<void> {
-    await this.page.locator('.terminal-wrapper.active .xterm-helper-textarea').pressSequentially(`${line}\n`);
-  }
-
-  /** Takes a screenshot, numbered in order. Returns its path. */
-  async screenshot(name: string): Promise<string> {
-    await mkdir(this.#artifacts, { recursive: true });
-    const path = join(this.#artifacts, `${String(++this.#shots).padStart(2, '0')}-${name}.png`);
-    await this.page.screenshot({ path });
-    return path;
+    const input = this.page.locator('.terminal-wrapper.active .xterm-helper-textarea');
+    await input.focus();
+    await this.page.keyboard.insertText(line);
+    await input.press('Enter');
   }
 }

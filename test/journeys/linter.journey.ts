@@ -1,18 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { after } from 'node:test';
 import { eventually } from './driver.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
 // Writes a manifest without a cluster. Findings appear while typing. One is fixed by keyboard, and the others on save.
-const folder = await mkdtemp(join(tmpdir(), 'kube-sets-linter-'));
-after(() => rm(folder, { recursive: true, force: true }));
-const file = join(folder, 'mongodb.yaml');
-await writeFile(
-  file,
-  `apiVersion: apps/v1
+const namespace = 'linter';
+const manifest = `apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: mongodb
@@ -52,21 +46,20 @@ spec:
     app: mongodb
   ports:
     - port: 27017
-`,
-);
+`;
 
 journey(
+  namespace,
   'shows findings while typing, and fixes them by keyboard and on save',
-  import.meta.filename,
   {
-    folder,
-    env: { KUBECONFIG: join(folder, 'none') },
+    files: { 'mongodb.yaml': manifest },
+    noKubeconfig: true,
     settings: {
       'editor.autoClosingBrackets': 'never',
       '[yaml]': { 'editor.codeActionsOnSave': { 'source.fixAll.kubesets': 'explicit' } },
     },
   },
-  async (window) => {
+  async ({ window }) => {
     const { page } = window;
     const status = page.locator('[id="status.languageStatus"]');
     const details = page.locator('.hover-language-status', { hasText: /Kube Sets: / }).first();
@@ -83,37 +76,35 @@ journey(
     await window.openFile('mongodb.yaml');
     await page.locator('.monaco-editor .squiggly-error').first().waitFor();
     await listed(/replica\b/, /\bdat\b/, /remove the quotes/);
-    await window.screenshot('findings');
+    await window.milestone('findings');
 
     // A finding's rule code links to the rendered documentation for that rule.
     await page.locator('.markers-panel a', { hasText: 'unknown-field' }).click();
     const rulePage = page.frameLocator('iframe.webview').frameLocator('#active-frame');
     await rulePage.getByRole('heading', { name: 'unknown-field' }).waitFor();
-    await window.screenshot('rule');
+    await window.milestone('rule');
     await window.openFile('mongodb.yaml');
 
     // The language status shows the number of findings.
     await status.click();
-    await details.waitFor();
-    assert.match(await details.innerText(), /Kube Sets: 3 errors/);
-    await window.screenshot('status');
+    await details.filter({ hasText: 'Kube Sets: 3 errors' }).waitFor();
+    await window.milestone('status');
     await page.keyboard.press('Escape');
 
     // Moves to the misspelled field and fixes it, using only the keyboard.
-    await window.focusEditor();
     await window.goTo(7, 4);
-    assert.ok((await window.lightbulb()).some((title) => title.includes('replicas')));
-    await window.screenshot('fixes');
+    assert.match((await window.lightbulb('replicas'))[0] ?? '', /replicas/);
+    await window.milestone('fixes');
     await page.keyboard.press('Enter');
     await eventually(async () => assert.match(await window.editorText(), /replicas: 3 # three members/));
-    await window.screenshot('fixed-one');
+    await window.milestone('fixed-one');
 
     // While a line is incomplete, findings in other lines remain.
     await window.goTo(7, 31);
     await page.keyboard.type('\nminReadySeconds: [');
     await listed(/Invalid YAML/, /\bdat\b/);
     await status.locator('.codicon-loading').waitFor({ state: 'detached' });
-    await window.screenshot('half-typed');
+    await window.milestone('half-typed');
     await window.focusEditor();
     await page.keyboard.press('Control+Shift+K');
     await eventually(async () => {
@@ -121,22 +112,19 @@ journey(
     });
     await window.focusEditor();
 
+    await page.keyboard.press('Control+s');
     await eventually(async () => {
-      // On a busy machine, VS Code may save without the fixes because they take too long.
-      await page.keyboard.press('Control+s');
-      await eventually(async () => {
-        const saved = await readFile(file, 'utf8');
-        assert.match(saved, /replicas: 3 # three members\n {2}selector/);
-        assert.match(saved, /containerPort: 27017\n/);
-        assert.match(saved, /- name: data\n {14}mountPath/);
-      }, 5_000);
+      const saved = await readFile(join(window.folder, 'mongodb.yaml'), 'utf8');
+      assert.match(saved, /replicas: 3 # three members\n {2}selector/);
+      assert.match(saved, /containerPort: 27017\n/);
+      assert.match(saved, /- name: data\n {14}mountPath/);
     });
     await page.locator('.monaco-editor .squiggly-error').first().waitFor({ state: 'detached' });
-    await window.screenshot('saved');
+    await window.milestone('saved');
     await status.click();
-    await details.waitFor();
-    assert.doesNotMatch(await details.innerText(), /error/);
-    await window.screenshot('status-after');
-    assert.deepEqual(await window.toasts(), []);
+    await eventually(async () => assert.doesNotMatch(await details.innerText(), /error/));
+    await window.milestone('status-after');
+    await page.keyboard.press('Escape');
+    await window.noToasts();
   },
 );

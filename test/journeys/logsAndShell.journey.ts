@@ -2,40 +2,35 @@ import assert from 'node:assert/strict';
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after } from 'node:test';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { statefulSet } from './sets.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
 // Logs come from a file and the shell runs on this machine, but both go through the real API server and the kubelet's streaming code.
-const cluster = await sharedCluster();
-const folder = await mkdtemp(join(tmpdir(), 'kube-sets-logs-'));
-after(() => rm(folder, { recursive: true, force: true }));
-const fileOf = (pod: string): string => join(folder, `${pod}.log`);
-
-async function write(pod: string, ...texts: readonly string[]): Promise<void> {
-  const time = new Date().toISOString().replace('Z', '000000Z');
-  await appendFile(fileOf(pod), texts.map((text) => `${time} stdout F ${text}\n`).join(''));
-}
-
-let lines = 0;
-const log = (count: number): Promise<void> =>
-  write('web-0', ...Array.from({ length: count }, () => `line ${++lines}`));
+const namespace = 'logs';
 
 journey(
+  namespace,
   'follows, merges, filters and saves logs, and runs a shell',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window) => {
-    await using namespace = await testNamespace(cluster, 'logs');
+  {},
+  async ({ window, cluster, t }) => {
+    const folder = await mkdtemp(join(tmpdir(), 'kube-sets-logs-'));
+    t.after(() => rm(folder, { recursive: true }));
+    const fileOf = (pod: string): string => join(folder, `${pod}.log`);
+    async function write(pod: string, ...texts: readonly string[]): Promise<void> {
+      const time = new Date().toISOString().replace('Z', '000000Z');
+      await appendFile(fileOf(pod), texts.map((text) => `${time} stdout F ${text}\n`).join(''));
+    }
+    let lines = 0;
+    const log = (count: number): Promise<void> =>
+      write('web-0', ...Array.from({ length: count }, () => `line ${++lines}`));
     for (const name of ['web-0', 'web-1']) {
       await writeFile(fileOf(name), '');
-      await cluster.mapLogs({ namespace: namespace.name, name, file: fileOf(name) });
+      await cluster.mapLogs({ namespace, name, file: fileOf(name) });
     }
     await log(3);
     const input = JSON.stringify(statefulSet('web', 2));
-    await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input });
+    await cluster.must(['-n', namespace, 'create', '-f', '-'], { input });
 
     await window.openView('Kube Sets');
     await window.expand('web');
@@ -48,43 +43,44 @@ journey(
     await window.page.locator('.tabs-container .tab.active', { hasText: 'web-0.log' }).waitFor();
     await log(2);
     await eventually(async () => assert.match(await text(), /line 5/));
-    await window.screenshot('log');
+    await window.milestone('log');
 
     await window.menu('web-0', 'Delete Pod');
     await window.dialog('Delete');
     await eventually(async () => assert.match(await text(), /Pod web-0 was re-created/));
     await log(1);
     await eventually(async () => assert.match(await text(), /line 6/));
-    await window.screenshot('log-of-the-successor');
+    await window.milestone('log-of-the-successor');
     await window.until('web-0', /^Ready/);
 
     const isFollowed = async (): Promise<void> => {
       await log(1);
-      await eventually(async () => assert.match(await text(), new RegExp(`^line ${lines}$`, 'm')), 20_000);
+      await eventually(async () => assert.match(await text(), new RegExp(`^line ${lines}$`, 'm')));
     };
     // Writes more lines than fit on the screen. The last one stays visible.
     await log(80);
     await isFollowed();
-    await window.screenshot('follows');
-    await window.palette('View: Toggle Panel Visibility');
+    await window.milestone('follows');
+    await window.command('workbench.action.togglePanel');
     await isFollowed();
-    await window.screenshot('follows-beside-a-panel');
+    await window.milestone('follows-beside-a-panel');
     await window.page.setViewportSize({ width: 900, height: 400 });
     await isFollowed();
     await window.page.setViewportSize({ width: 1280, height: 800 });
     await isFollowed();
-    await window.palette('View: Toggle Panel Visibility');
-    await window.palette('>Change Language Mode');
-    await window.input.fill('Plain Text');
-    await window.choose('Plain Text');
+    await window.command('workbench.action.togglePanel');
+    await window.bridge.run(async ({ languages, window: { activeTextEditor } }) => {
+      await languages.setTextDocumentLanguage(activeTextEditor!.document, 'plaintext');
+    });
     await isFollowed();
-    await window.palette('View: Move Editor into Next Group');
+    await window.command('workbench.action.moveEditorToNextGroup');
     await isFollowed();
     // If the user scrolls up, the log doesn't scroll until they return to the end.
+    await window.focusEditor();
     await window.page.keyboard.press('Control+Home');
     await eventually(async () => assert.match(await text(), /^line 1$/m));
     await log(10);
-    await window.page.waitForTimeout(1_000);
+    await eventually(async () => assert.match(await window.editorText(), new RegExp(`^line ${lines}$`, 'm')));
     assert.match(await text(), /^line 1$/m);
     await window.page.keyboard.press('Control+End');
     await isFollowed();
@@ -93,7 +89,7 @@ journey(
     await isFollowed();
     await window.page.keyboard.press('Control+Home');
     await eventually(async () => assert.match(await text(), /^\[Earlier lines omitted\. /m));
-    await window.screenshot('burst');
+    await window.milestone('burst');
 
     await window.menu('web', 'Show Pod Logs');
     await window.page.locator('.tabs-container .tab.active', { hasText: 'web.pods.log' }).waitFor();
@@ -109,7 +105,7 @@ journey(
     await eventually(async () =>
       assert.equal(new Set(await Promise.all(['web-0', 'web-1', 'request'].map(colorOf))).size, 3),
     );
-    await window.screenshot('merged');
+    await window.milestone('merged');
     const action = (title: string): Promise<void> =>
       window.page.locator('.editor-group-container.active .editor-actions').getByLabel(title).first().click();
     await action('Filter Log');
@@ -126,11 +122,12 @@ journey(
     );
     await window.palette('Toggle Log Timestamps');
     await eventually(async () => assert.match(await text(), /^web-1 \d{4}-.*Z another error$/m));
-    await window.screenshot('filtered');
+    await window.milestone('filtered');
     await window.palette('Toggle Log Timestamps');
     await action('Pause Log');
     await window.page.locator('.editor-actions').getByLabel('Resume Log').first().waitFor();
     await add('while paused');
+    // Nothing must happen. A log that isn't paused is updated every 500 ms.
     await window.page.waitForTimeout(1_000);
     assert.doesNotMatch(await text(), /while paused/);
     await action('Resume Log');
@@ -151,10 +148,10 @@ journey(
     await eventually(async () => assert.notEqual((await window.terminalText()).trim(), ''));
     await window.terminal('echo $((6 * 7)) is the answer');
     await eventually(async () => assert.match(await window.terminalText(), /^42 is the answer/m));
-    await window.screenshot('shell');
+    await window.milestone('shell');
     await window.terminal('exit');
     await eventually(async () => assert.match(await window.terminalText(), /The shell ended\./));
-    await window.screenshot('shell-ended');
-    assert.deepEqual(await window.toasts(), []);
+    await window.milestone('shell-ended');
+    await window.noToasts();
   },
 );

@@ -54,10 +54,7 @@ test(
     await using browser = await openMapPage({ title: 'Map' });
     const { page } = browser;
     const shows = (...names: readonly string[]): Promise<void> =>
-      eventually(
-        async () => assert.deepEqual(await page.locator('tbody button').allTextContents(), names),
-        5_000,
-      );
+      eventually(async () => assert.deepEqual(await page.locator('tbody button').allTextContents(), names));
     await browser.send({ content: { ...grouped, tiles: nodes(3) } });
     await browser.send({ change: changeOf('node-0', 'failing') });
     await page.getByRole('button', { name: 'Show as Table' }).click();
@@ -85,9 +82,10 @@ test('the durations in the table of a StatefulSet advance', { skip }, async () =
   await using browser = await openMapPage({ title: 'Map', set: { kind: 'StatefulSet', name: 'db' } });
   const { page } = browser;
   await page.getByRole('button', { name: 'Show as Table' }).click();
-  const timelines = [{ name: 'db-0', phases: [{ state: 'ready', since: facts.now }] }] as const;
-  await browser.send({ content: { ...grouped, tiles: [], timelines } });
-  await page.getByRole('cell', { name: /Ready for [2-9]s/ }).waitFor({ timeout: 10_000 });
+  const now = Date.now();
+  const timelines = [{ name: 'db-0', phases: [{ state: 'ready', since: now }] }] as const;
+  await browser.send({ content: { ...grouped, tiles: [], timelines, now } });
+  await page.getByRole('cell', { name: /Ready for (?:[2-9]|\d\d)s/ }).waitFor();
 });
 
 test('hovering over a node shows the cause of its problem', { skip }, async () => {

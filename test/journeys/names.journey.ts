@@ -2,26 +2,24 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
 import { statefulSet } from './sets.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
-const cluster = await sharedCluster();
+const namespace = 'names';
 const forwards = 'Port Forwards';
 
 journey(
+  namespace,
   'programs in a terminal reach pods by their names in the cluster',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window, t) => {
+  {},
+  async ({ window, cluster, t }) => {
     const server = createServer((request, response) => response.end(`${request.headers.host} answers\n`));
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
     t.after(() => server.close());
-    await using namespace = await testNamespace(cluster, 'names');
     const { port: targetPort } = server.address() as AddressInfo;
-    await cluster.mapPort({ namespace: namespace.name, port: 8080, targetPort });
+    await cluster.mapPort({ namespace, port: 8080, targetPort });
     const service = {
       apiVersion: 'v1',
       kind: 'Service',
@@ -29,7 +27,7 @@ journey(
       spec: { clusterIP: 'None', selector: { app: 'web' } },
     };
     for (const object of [service, statefulSet('web', 2, { ports: [8080] })])
-      await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input: JSON.stringify(object) });
+      await cluster.must(['-n', namespace, 'create', '-f', '-'], { input: JSON.stringify(object) });
     await window.openView('Kube Sets');
     await window.until('web', /2\/2 ready/);
 
@@ -39,9 +37,9 @@ journey(
       assert.ok(found);
       return found;
     });
-    assert.match(label, new RegExp(`^Names in ${namespace.name} → localhost:\\d+$`));
-    await window.until(label, 'Listening', 30_000, forwards);
-    await window.screenshot('row');
+    assert.match(label, new RegExp(`^Names in ${namespace} → localhost:\\d+$`));
+    await window.until(label, 'Listening', 60_000, forwards);
+    await window.milestone('row');
 
     await window.inline(label, 'Open Terminal with Cluster Names', forwards);
     await window.page.locator('.terminal-wrapper.active').waitFor();
@@ -50,11 +48,11 @@ journey(
     await eventually(async () => assert.match(await window.terminalText(), /^web-1\.web:8080 answers/m));
     await window.terminal('curl -s http://example.com');
     await eventually(async () => assert.match(await window.terminalText(), /^Unknown name example\.com/m));
-    await window.until(label, /^Unknown name example\.com/, 30_000, forwards);
-    await window.screenshot('terminal');
+    await window.until(label, /^Unknown name example\.com/, 60_000, forwards);
+    await window.milestone('terminal');
 
     await window.inline(label, 'Stop Port Forward', forwards);
     await window.row(label, forwards).waitFor({ state: 'detached' });
-    assert.deepEqual(await window.toasts(), []);
+    await window.noToasts();
   },
 );

@@ -1,28 +1,26 @@
 import assert from 'node:assert/strict';
 import { statefulSet } from '../agreement/operations/deleteSupport.ts';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
-const cluster = await sharedCluster();
+const namespace = 'operate';
 
 journey(
+  namespace,
   'scales, restarts and rolls back a StatefulSet from its row',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window) => {
-    await using namespace = await testNamespace(cluster, 'operate');
+  {},
+  async ({ window, cluster }) => {
     const pods = async (): Promise<readonly string[]> => {
       const path = 'jsonpath={range .items[*]}{.metadata.name}/{.metadata.uid} {end}';
-      return (await cluster.must(['-n', namespace.name, 'get', 'pods', '-o', path])).trim().split(' ');
+      return (await cluster.must(['-n', namespace, 'get', 'pods', '-o', path])).trim().split(' ');
     };
-    await cluster.apply(statefulSet('db', { namespace: namespace.name }));
+    await cluster.apply(statefulSet('db', { namespace }));
     await window.openView('Kube Sets');
-    await window.expand(namespace.name);
+    await window.expand(namespace);
     await window.until('db', /1\/1 ready/);
 
     await window.menu('db', 'Scale');
-    await window.screenshot('scale');
+    await window.milestone('scale');
     await window.type('3');
     assert.match((await window.dialog('Scale')).detail, /2 more pods will be created/);
     await window.until('db', /3\/3 ready/, 60_000);
@@ -30,7 +28,7 @@ journey(
     await window.menu('db', 'Scale');
     await window.type('1');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('scale-down');
+    await window.milestone('scale-down');
     const { message, detail } = await window.dialog('Scale');
     assert.equal(message, 'Scale StatefulSet db from 3 to 1?');
     assert.match(detail, /db-2, db-1\./);
@@ -41,7 +39,7 @@ journey(
     const before = await pods();
     await window.menu('db', 'Restart');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('restart');
+    await window.milestone('restart');
     assert.match((await window.dialog('Restart')).message, /^Restart the pods of StatefulSet db\?$/);
     await eventually(async () => {
       const now = await pods();
@@ -50,6 +48,7 @@ journey(
     });
 
     await window.until('db', /1\/1 ready/);
+    await cluster.must(['-n', namespace, 'rollout', 'status', 'statefulset/db']);
     await window.menu('db', 'Show Revisions');
     await window.choose('Revision 2');
     await window.choose('Revision 1');
@@ -58,23 +57,23 @@ journey(
       .waitFor();
     // The diff takes the focus when it has loaded, which would close a menu.
     await window.page.locator('.monaco-diff-editor .line-insert').first().waitFor();
-    await window.screenshot('compare');
+    await window.milestone('compare');
 
     await window.openView('Kube Sets');
     await window.menu('db', 'Roll Back');
     await window.choices.first().waitFor();
-    await window.screenshot('revisions');
+    await window.milestone('revisions');
     await window.accept();
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('roll-back');
+    await window.milestone('roll-back');
     await window.dialog('Show Diff');
-    await window.screenshot('roll-back-diff');
+    await window.milestone('roll-back-diff');
     await window.toast('Roll back StatefulSet db', 'Continue');
     assert.match((await window.dialog('Roll Back')).message, /^Roll back StatefulSet db to revision 1\?$/);
     await eventually(async () => {
       const path = 'jsonpath={.spec.template.metadata.annotations}';
-      assert.equal(await cluster.must(['-n', namespace.name, 'get', 'statefulset/db', '-o', path]), '');
+      assert.equal(await cluster.must(['-n', namespace, 'get', 'statefulset/db', '-o', path]), '');
     });
-    assert.deepEqual(await window.toasts(), []);
+    await window.noToasts();
   },
 );

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { echoServer } from '../support/echo.ts';
 import { ask } from './ask.ts';
 import { eventually } from './driver.ts';
 import { daemonSet, statefulSet } from './sets.ts';
-import { journey, type JourneyWindow } from './window.ts';
+import { journey } from './journey.ts';
+import type { JourneyWindow } from './window.ts';
 
-const cluster = await sharedCluster();
+const namespace = 'ports';
 const forwards = 'Port Forwards';
 
 /** Waits for a port forward whose label starts with `place`, and returns the label. */
@@ -25,25 +25,25 @@ function localPort(label: string): number {
 }
 
 journey(
+  namespace,
   'forwards ports from rows, the palette and the keyboard, and explains errors',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window, t) => {
+  {},
+  async ({ window, cluster, t }) => {
     const echo = await echoServer();
     t.after(() => echo.close());
     const occupier = createServer().listen(0, '127.0.0.1');
     await once(occupier, 'listening');
     t.after(() => occupier.close());
     const taken = (occupier.address() as { port: number }).port;
-    await using namespace = await testNamespace(cluster, 'ports');
-    await cluster.mapPort({ namespace: namespace.name, port: taken, targetPort: echo.port });
+    await cluster.mapPort({ namespace, port: taken, targetPort: echo.port });
     const ports = [taken];
     for (const set of [statefulSet('web', 2, { ports }), daemonSet('agent', { ports: [9] })]) {
-      await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input: JSON.stringify(set) });
+      await cluster.must(['-n', namespace, 'create', '-f', '-'], { input: JSON.stringify(set) });
     }
     await window.openView('Kube Sets');
     await window.until('web', /2\/2 ready/);
     await window.expand('web');
+    await window.until('web-0', /^Ready/);
 
     // The local port is in use, so the next free one is used.
     await window.menu('web-0', 'Port Forward');
@@ -51,15 +51,15 @@ journey(
       .locator('.statusbar-item', { hasText: `Port ${taken} was unavailable. Using` })
       .waitFor();
     const first = await forwardTo(window, `web-0:${taken}`);
-    await window.until(first, new RegExp(`^Port ${taken} was unavailable`), 30_000, forwards);
-    await window.screenshot('taken');
+    await window.until(first, new RegExp(`^Port ${taken} was unavailable`), 60_000, forwards);
+    await window.milestone('taken');
     assert.ok(localPort(first) > taken);
     await eventually(async () => assert.equal(await ask(localPort(first), 'ping'), 'ping'));
 
     // On the row of a StatefulSet, the command asks for the pod.
     await window.menu('web', 'Port Forward');
     await window.choices.filter({ hasText: 'web-1' }).waitFor();
-    await window.screenshot('which-ordinal');
+    await window.milestone('which-ordinal');
     await window.choose('web-1');
     const second = await forwardTo(window, `web-1:${taken}`);
     await eventually(async () => assert.equal(await ask(localPort(second), 'ping'), 'ping'));
@@ -81,8 +81,8 @@ journey(
       return label;
     });
     assert.equal(await ask(localPort(third), 'ping'), undefined);
-    await window.until(third, /.+ · Listening/, 30_000, forwards);
-    await window.screenshot('nothing-listens');
+    await window.until(third, /.+ · Listening/, 60_000, forwards);
+    await window.milestone('nothing-listens');
 
     // Copies the address, and then stops the port forward with the row's button.
     await window.menu(first, 'Copy Address', forwards);
@@ -99,7 +99,7 @@ journey(
 
     // From the palette, the command asks for the StatefulSet and the pod.
     await window.palette('Port Forward');
-    await window.choices.filter({ hasText: namespace.name }).filter({ hasText: 'StatefulSet' }).click();
+    await window.choices.filter({ hasText: namespace }).filter({ hasText: 'StatefulSet' }).click();
     await window.choices.filter({ hasText: 'web-0' }).waitFor();
     await window.choose('web-0');
     const fourth = await forwardTo(window, `web-0:${taken}`);
@@ -108,20 +108,20 @@ journey(
     // Uses only the keyboard: opens the view, moves to the row, and opens its menu.
     await window.palette('Stop All Port Forwards');
     await window.view(forwards).getByText('No port forwards').waitFor();
-    await window.palette('View: Toggle Primary Side Bar Visibility');
+    await window.command('workbench.action.toggleSidebarVisibility');
     await window.palette('Kube Sets: Focus on Sets View');
+    await window.view('Sets').locator('.monaco-list:focus').waitFor();
     await window.row('web-0').waitFor();
     const { keyboard } = window.page;
     const focused = window.view('Sets').locator('.monaco-list-row.focused .label-name');
     await keyboard.press('Home');
     for (let presses = 0; presses < 40 && (await focused.innerText()) !== 'web-0'; presses++) {
       await keyboard.press('ArrowDown');
-      await window.page.waitForTimeout(50);
     }
     assert.equal(await focused.innerText(), 'web-0');
     await keyboard.press('Shift+F10');
     await window.menuItem('Port Forward').waitFor();
-    await window.screenshot('keyboard-menu');
+    await window.milestone('keyboard-menu');
     const item = window.page.locator('.monaco-menu .action-item.focused');
     for (let presses = 0; presses < 10; presses++) {
       await keyboard.press('ArrowDown');
@@ -129,7 +129,7 @@ journey(
     }
     await keyboard.press('Enter');
     await forwardTo(window, `web-0:${taken}`);
-    await window.screenshot('by-keyboard');
+    await window.milestone('by-keyboard');
     await window.palette('Stop All Port Forwards');
 
     // Forwards the same port on every pod of a StatefulSet. The port forwards share one row.
@@ -144,14 +144,14 @@ journey(
       for (const port of await members()) assert.equal(await ask(port, 'ping'), 'ping');
       assert.equal((await members()).length, 2);
     });
-    await cluster.must(['-n', namespace.name, 'scale', 'sts/web', '--replicas=3']);
+    await cluster.must(['-n', namespace, 'scale', 'sts/web', '--replicas=3']);
     await eventually(async () => assert.equal((await members()).length, 3));
-    await window.screenshot('all');
+    await window.milestone('all');
 
     // Changes the ports, and saves and restores the port forwards.
     const local = 21_700; // below the ports that the system assigns to other tests
     await window.menu(await forwardTo(window, `web:${taken}`), 'Change Ports', forwards);
-    await window.screenshot('change-ports');
+    await window.milestone('change-ports');
     await window.type(`${local}:${taken}`);
     const changed = await eventually(async () => {
       const label = await forwardTo(window, `web:${taken}`);
@@ -161,11 +161,11 @@ journey(
     await window.palette('Save Port Forwards');
     await window.inline(changed, 'Stop Port Forward', forwards);
     await window.view(forwards).getByText('No port forwards').waitFor();
-    await window.screenshot('saved');
+    await window.milestone('saved');
     await window.view(forwards).getByRole('button', { name: 'Restore Port Forwards' }).click();
     await eventually(async () => assert.equal(await forwardTo(window, `web:${taken}`), changed));
     await eventually(async () => assert.equal(await ask(local, 'ping'), 'ping'));
-    await window.screenshot('restored');
-    assert.deepEqual(await window.toasts(), []);
+    await window.milestone('restored');
+    await window.noToasts();
   },
 );

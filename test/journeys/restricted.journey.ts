@@ -1,28 +1,17 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after } from 'node:test';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { eventually } from './driver.ts';
+import { finishScaffold } from './scaffold.ts';
 import { statefulSet } from './sets.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
-const cluster = await sharedCluster();
-const folder = await mkdtemp(join(tmpdir(), 'kube-sets-restricted-'));
-after(() => rm(folder, { recursive: true, force: true }));
-const namespace = await testNamespace(cluster, 'restricted');
-after(() => namespace.remove());
-await cluster.must(['-n', namespace.name, 'create', '-f', '-'], {
-  input: JSON.stringify(statefulSet('web', 1, { ports: [8080] })),
-});
+const namespace = 'restricted';
 
 // The API server would reject this, because the template's labels don't match the selector.
 const manifest = `apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: web
-  namespace: ${namespace.name}
+  namespace: ${namespace}
 spec:
   selector:
     matchLabels:
@@ -38,37 +27,33 @@ spec:
         ports:
         - containerPort: 8080
 `;
-await writeFile(join(folder, 'web.yaml'), manifest);
 
 journey(
+  namespace,
   'supports writing manifests in Restricted Mode, and connects after the workspace is trusted',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig }, restricted: true, folder },
-  async (window) => {
+  { newWindow: 'restricted', files: { 'web.yaml': manifest } },
+  async ({ window, cluster }) => {
+    await cluster.must(['-n', namespace, 'create', '-f', '-'], {
+      input: JSON.stringify(statefulSet('web', 1, { ports: [8080] })),
+    });
     await window.openView('Kube Sets');
     await eventually(async () =>
       assert.match(await window.welcome(), /Restricted Mode.*Manage Workspace Trust/s),
     );
-    await window.screenshot('no-cluster');
+    await window.milestone('no-cluster');
 
     // Scaffolds, findings and quick fixes are available.
     await window.view('Sets').getByRole('button', { name: 'Scaffold StatefulSet' }).click();
     await window.choose('MongoDB');
-    for (const n of [2, 3, 4, 5, 6, 7]) {
-      await window.page.locator('.quick-input-title', { hasText: `(${n}/` }).waitFor();
-      await window.accept();
-    }
-    await window.page.locator('.view-line', { hasText: 'kind: Namespace' }).waitFor();
-    await window.page.waitForTimeout(1000);
-    assert.match(await window.editorText(), /kind: StatefulSet/);
+    assert.match(await finishScaffold(window), /kind: StatefulSet/);
 
     await window.openFile('web.yaml');
     await eventually(async () =>
       assert.match((await window.problems()).join('\n'), /selector requires app=web/),
     );
-    await window.palette('View: Hide Panel');
+    await window.hidePanel();
     await window.cursorAt('wbe');
-    await window.screenshot('finding');
+    await window.milestone('finding');
     await window.quickFix(/Change the template's labels/);
     await eventually(async () => assert.doesNotMatch(await window.editorText(), /wbe/));
 
@@ -79,19 +64,19 @@ journey(
       await window.toast(/Restricted Mode/),
       /aren't available in Restricted Mode.*Trust the workspace/,
     );
-    await window.screenshot('port-forward-refused');
+    await window.milestone('port-forward-refused');
     assert.deepEqual(await window.labels(), []);
-    await window.palette('Notifications: Clear All Notifications');
+    await window.command('notifications.clearAll');
 
     // After the workspace is trusted, the rows appear automatically.
     await window.view('Sets').getByRole('button', { name: 'Manage Workspace Trust' }).click();
     const trust = window.page.getByRole('button', { name: 'Trust', exact: true });
     await trust.waitFor();
-    await window.screenshot('trust');
+    await window.milestone('trust');
     await trust.click();
     await window.openView('Kube Sets');
     await window.until('web', /1\/1 ready/);
     assert.equal(await window.welcome(), '');
-    await window.screenshot('trusted');
+    await window.milestone('trusted');
   },
 );

@@ -1,29 +1,30 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
-import { after } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
-import { startCluster } from '../../dev/cluster/cluster.ts';
+import { type Cluster, startCluster } from '../../dev/cluster/cluster.ts';
 import { findInstaller } from '../../dev/cluster/condaForge.ts';
 import { hasMongo } from '../../dev/cluster/mongo.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { eventually } from './driver.ts';
-import { journey, type JourneyWindow } from './window.ts';
+import { journey } from './journey.ts';
+import { finishScaffold } from './scaffold.ts';
+import type { JourneyWindow } from './window.ts';
 
 // Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run a real node, the database's
 // pods are real. Otherwise, the database runs as a local process that uses the claim's folder.
-const real = await realNodeSupport();
-const realNode = real.ok && (await findInstaller()) !== undefined;
-const databases = !realNode && (await hasMongo(console.error));
-const cluster = await startCluster({ nodes: 6, realNode, databases });
-after(() => cluster.stop());
+async function startDatabaseCluster(): Promise<Cluster> {
+  const real = await realNodeSupport();
+  if (!real.ok) console.error(`The database's pods are simulated: ${real.why} ${real.remedy}`);
+  const realNode = real.ok && (await findInstaller()) !== undefined;
+  return startCluster({ nodes: 6, realNode, databases: !realNode && (await hasMongo(console.error)) });
+}
 
 interface Identity {
   readonly uid: string;
   readonly claim: string;
 }
 
-async function identity(pod: string, namespace: string): Promise<Identity> {
+async function identity(cluster: Cluster, pod: string, namespace: string): Promise<Identity> {
   const claim = `data-${pod}`;
   const found = await cluster.get<{ metadata: { uid: string } }>('pod', pod, namespace);
   const volume = await cluster.get<{ metadata: { uid: string } }>('pvc', claim, namespace);
@@ -31,7 +32,7 @@ async function identity(pod: string, namespace: string): Promise<Identity> {
 }
 
 /** Returns the names of all objects. They must be the same before the first step and after the clean-up. */
-async function inventory(): Promise<readonly string[]> {
+async function inventory(cluster: Cluster): Promise<readonly string[]> {
   const kinds =
     'namespaces,statefulsets,daemonsets,services,pods,pvc,pv,secrets,clusterroles,clusterrolebindings';
   const names = await cluster.must(['get', kinds, '--all-namespaces', '-o', 'name']);
@@ -58,62 +59,48 @@ async function localPort(window: JourneyWindow, member: string): Promise<number>
   return Number(/localhost:(\d+)$/.exec(label)?.[1]);
 }
 
-/** Waits for the given step of a scaffold. */
-async function question(window: JourneyWindow, n: number): Promise<void> {
-  await window.page.locator('.quick-input-title', { hasText: `(${n}/` }).waitFor();
-}
-
-/** Waits until the scaffold is open in the editor. It is already saved. */
-async function scaffolded(window: JourneyWindow, file: string): Promise<void> {
-  await window.page.locator('.tabs-container .tab.active', { hasText: file }).waitFor();
-  await window.page.locator('.editor-group-container.active .view-line', { hasText: ': ' }).first().waitFor();
-  // The editor takes the focus again after the text is inserted, which would close the palette.
-  await window.page.waitForTimeout(1000);
-  await window.focusEditor();
+/** Checks that the linter finds nothing in the active editor. */
+async function assertNoFindings(window: JourneyWindow): Promise<void> {
+  const status = window.page.locator('[id="status.languageStatus"]');
+  await status.click();
+  await window.page.locator('.hover-language-status', { hasText: 'Kube Sets: no findings' }).waitFor();
   await window.page.keyboard.press('Escape');
 }
 
 journey(
+  'tutorial',
   'completes the tutorial, from an empty folder to a clean cluster',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window, t) => {
-    if (!realNode && !databases) return t.skip('MongoDB is required');
-    if (!real.ok) t.diagnostic(`The database's pods are simulated: ${real.why} ${real.remedy}`);
-    const before = await inventory();
+  { ownCluster: startDatabaseCluster },
+  async ({ window, cluster, t }) => {
+    if (!(await hasMongo(console.error))) return t.skip('MongoDB is required');
+    const before = await inventory(cluster);
     await window.openView('Kube Sets');
     await window.view('Sets').getByText('No StatefulSets or DaemonSets in the selected namespaces').waitFor();
-    await window.screenshot('empty');
+    await window.milestone('empty');
 
     // Scaffold MongoDB.
     const began = performance.now();
     await window.palette('Scaffold StatefulSet');
     await window.choose('MongoDB');
-    await question(window, 2);
-    await window.screenshot('scaffold-name');
+    await window.question(2).waitFor();
+    await window.milestone('scaffold-name');
     await window.accept();
-    await question(window, 3);
+    await window.question(3).waitFor();
     await window.accept();
-    await question(window, 4);
+    await window.question(4).waitFor();
     await window.choose('3 independent databases');
     // Accept the defaults for size, password and files.
-    for (const n of [5, 6, 7]) {
-      await question(window, n);
-      await window.accept();
-    }
-    await scaffolded(window, 'mongodb.yaml');
-    await window.screenshot('scaffold');
-    const text = await window.editorText();
+    const text = await finishScaffold(window, 5);
+    await window.milestone('scaffold');
     assert.match(text, /kind: StatefulSet/);
     const password = /^ *password: "?([^"\s]+)/m.exec(text)?.[1];
     assert.ok(password, 'a generated password');
-    assert.deepEqual(await window.problems(), []);
-    await window.palette('View: Hide Panel');
+    await assertNoFindings(window);
 
     // Apply: the server validates the manifest before the confirmation.
     await window.palette('Apply Manifest');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('apply');
+    await window.milestone('apply');
     const asked = await window.dialog('Apply');
     assert.match(asked.message, /Apply 4 objects to kube-sets\?/);
     assert.match(asked.detail, /StatefulSet mongodb\/mongodb/);
@@ -122,11 +109,11 @@ journey(
     await window.expand('mongodb', 1);
     await window.expand('mongodb', 2);
     await window.row('mongodb-2').waitFor();
-    await window.screenshot('slots');
+    await window.milestone('slots');
     const ordinals = (await window.labels()).filter((l) => /^mongodb-\d$/.test(l));
     assert.deepEqual(ordinals, ['mongodb-0', 'mongodb-1', 'mongodb-2']);
     for (const member of ordinals) await window.until(member, /^Ready/, 60_000);
-    await window.screenshot('ready');
+    await window.milestone('ready');
     const created = await Promise.all(
       ordinals.map(async (member) => {
         const pod = await cluster.get<{ metadata: { creationTimestamp: string } }>('pod', member, 'mongodb');
@@ -137,7 +124,7 @@ journey(
 
     await window.menu('mongodb-0', 'Port Forward');
     const port = await localPort(window, 'mongodb-0');
-    await window.screenshot('forward');
+    await window.milestone('forward');
     const forwards = 'Port Forwards';
     const row = (await window.labels(forwards)).find((label) => label.startsWith('mongodb-0:'));
     await window.menu(row ?? 'mongodb-0', 'Copy Connection String', forwards);
@@ -152,18 +139,18 @@ journey(
     assert.equal(await orders.countDocuments(), 100);
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
     t.diagnostic(`From the first command to the first data, without typing: ${seconds} s`);
-    const first = await identity('mongodb-0', 'mongodb');
+    const first = await identity(cluster, 'mongodb-0', 'mongodb');
 
     // Delete the pod. It is re-created with a new UID and the same claim, so the data is still readable through the same port forward.
     await window.menu('mongodb-0', 'Delete Pod');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('delete-pod');
+    await window.milestone('delete-pod');
     const warned = await window.dialog('Delete');
     assert.match(warned.message, /Delete pod mongodb-0\?/);
     assert.match(warned.detail, /re-create it with the same name and volumes/);
     await window.until('mongodb-0', /re-created in/, 60_000);
-    await window.screenshot('back');
-    const second = await identity('mongodb-0', 'mongodb');
+    await window.milestone('back');
+    const second = await identity(cluster, 'mongodb-0', 'mongodb');
     assert.notEqual(second.uid, first.uid, 'a new pod');
     assert.equal(second.claim, first.claim, 'the same claim');
     assert.equal(await eventually(() => orders.countDocuments(), 30_000), 100, 'the data is still there');
@@ -171,47 +158,37 @@ journey(
     // Fluentd runs on all eligible nodes. Excluded nodes show their taint.
     await window.palette('Scaffold DaemonSet');
     await window.choose('Fluentd');
-    const { length } = catalogue('DaemonSet').find(({ title }) => title === 'Fluentd')?.questions ?? [];
-    for (let n = 2; n <= Number(length) + 1; n++) {
-      await question(window, n);
-      await window.accept();
-    }
-    await scaffolded(window, 'fluentd.yaml');
-    assert.deepEqual(await window.problems(), []);
-    await window.palette('View: Hide Panel');
+    assert.match(await finishScaffold(window), /kind: DaemonSet/);
+    await assertNoFindings(window);
     await window.palette('Apply Manifest');
     await window.dialog('Apply');
     await window.until('fluentd', /^(\d+)\/\1 ready · 2 excluded/, 60_000);
     await window.expand('fluentd');
     await window.expand('Excluded');
     await window.until('database-1', /Taint dedicated=database:NoSchedule not tolerated/);
-    await window.screenshot('fluentd');
+    await window.milestone('fluentd');
 
     // Add a node. Its row appears, and then its pod.
     await cluster.addNode('worker-9');
     await window.until('worker-9', /^Ready/, 30_000);
-    await window.screenshot('node-added');
+    await window.milestone('node-added');
 
     // Forward the port again and delete another pod, this time with the lightbulb menu in the manifest.
-    await window.page.locator('.tabs-container .tab', { hasText: 'mongodb.yaml' }).click();
+    await window.openFile('mongodb.yaml');
     await window.cursorAt('kind: StatefulSet');
     await window.quickFix(/Port Forward to mongodb-0/);
-    await window.page.waitForTimeout(500);
-    assert.equal((await window.labels('Port Forwards')).length, 1, 'the same port forward');
     await window.cursorAt('kind: StatefulSet');
-    await window.lightbulb();
-    await window.screenshot('lightbulb');
-    await window.page.keyboard.press('Escape');
     await window.quickFix(/Delete Pod of mongodb/);
     await window.choose('mongodb-1');
     await window.dialog('Delete');
     await window.until('mongodb-1', /re-created in/, 60_000);
+    assert.equal((await window.labels('Port Forwards')).length, 1, 'the same port forward');
 
     for (const file of ['mongodb.yaml', 'fluentd.yaml']) {
-      await window.page.locator('.tabs-container .tab', { hasText: file }).click();
+      await window.openFile(file);
       await window.palette('Delete Manifest Objects in Order');
       await window.page.locator('.monaco-dialog-box').waitFor();
-      await window.screenshot(`delete-${file.replace('.yaml', '')}`);
+      await window.milestone(`delete-${file.replace('.yaml', '')}`);
       await window.dialog(file === 'mongodb.yaml' ? 'Delete with Claims and Data' : 'Delete');
       const name = file.replace('.yaml', '');
       await window.row(name).waitFor({ state: 'detached', timeout: 90_000 });
@@ -221,9 +198,8 @@ journey(
     await window.view('Port Forwards').getByText('No port forwards').waitFor();
     assert.ok(await refused(port), 'the port is closed');
     await cluster.removeNode('worker-9');
-    await eventually(async () => assert.deepEqual(await inventory(), before), 60_000);
-    // The progress notification disappears a few seconds after the last object is deleted.
-    await eventually(async () => assert.deepEqual(await window.toasts(), []));
-    await window.screenshot('clean');
+    await eventually(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
+    await window.noToasts();
+    await window.milestone('clean');
   },
 );

@@ -1,9 +1,14 @@
 import { cp, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { join } from 'node:path';
 import { hostSupport } from '../../dev/vscode/host.ts';
-import { browserPath, openWindow as openVsCode } from '../../dev/vscode/window.ts';
+import {
+  browserPath,
+  openWindow as openVsCode,
+  type Window,
+  type WindowOptions,
+} from '../../dev/vscode/window.ts';
+import { Bridge, bridgeExtension } from './bridge.ts';
 import { Driver } from './driver.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -11,36 +16,70 @@ const root = join(import.meta.dirname, '../..');
 /** How long each driver action waits for the elements it needs, in ms. */
 const patience = 60_000;
 
-export interface JourneyOptions {
-  /** The folder to open. By default, an empty temporary folder. */
-  readonly folder?: string;
-  readonly settings?: Record<string, unknown>;
-  /** Additional environment variables for the extension, such as KUBECONFIG. */
-  readonly env?: NodeJS.ProcessEnv;
-  readonly restricted?: boolean;
-  readonly extraArgs?: readonly string[];
+/** How long VS Code may take to start, in ms. */
+const startup = 120_000;
+
+interface Parts {
+  readonly window: Window;
+  readonly bridge: Bridge;
+  readonly folder: string;
+  readonly kubeconfig: string;
+  readonly close: () => Promise<void>;
 }
 
 export class JourneyWindow extends Driver {
   readonly folder: string;
-  readonly #artifacts: string;
+  /** The path in KUBECONFIG, unless the window was opened with another one. At first, the file doesn't exist. */
+  readonly kubeconfig: string;
+  /** Closes the window and removes its temporary folders. */
+  readonly close: () => Promise<void>;
   readonly #temp: string;
-  readonly #console: readonly string[];
-  readonly #close: () => Promise<void>;
+  readonly #console: string[] = [];
+  #artifacts = '';
+  #shots = 0;
 
-  constructor(parts: {
-    driver: ConstructorParameters<typeof Driver>;
-    folder: string;
-    temp: string;
-    console: readonly string[];
-    close: () => Promise<void>;
-  }) {
-    super(...parts.driver);
-    this.#artifacts = parts.driver[1];
-    this.folder = parts.folder;
-    this.#temp = parts.temp;
-    this.#console = parts.console;
-    this.#close = parts.close;
+  constructor({ window: { page, temp }, bridge, folder, kubeconfig, close }: Parts) {
+    super(page, bridge);
+    this.folder = folder;
+    this.kubeconfig = kubeconfig;
+    this.close = close;
+    this.#temp = temp;
+    page.setDefaultTimeout(patience);
+    page.on('console', (message) => this.#console.push(`[${message.type()}] ${message.text()}`));
+    page.on('pageerror', (error) => this.#console.push(`[error] ${error.stack ?? error.message}`));
+  }
+
+  /** Saves further screenshots and logs in test/artifacts/<name>, and empties this folder. */
+  async saveArtifactsAs(name: string): Promise<void> {
+    this.#artifacts = join(root, 'test/artifacts', name);
+    this.#shots = 0;
+    await rm(this.#artifacts, { recursive: true, force: true });
+  }
+
+  /** Takes a screenshot, numbered in order. Returns its path. */
+  async screenshot(name: string): Promise<string> {
+    await mkdir(this.#artifacts, { recursive: true });
+    const path = join(this.#artifacts, `${String(++this.#shots).padStart(2, '0')}-${name}.png`);
+    await this.page.screenshot({ path });
+    return path;
+  }
+
+  /** Takes a screenshot if `KUBESETS_SCREENSHOTS` is set. */
+  async milestone(name: string): Promise<void> {
+    if (process.env['KUBESETS_SCREENSHOTS']) await this.screenshot(name);
+  }
+
+  /** Like {@link milestone}, but in several color themes. */
+  async milestoneInThemes(name: string): Promise<void> {
+    if (!process.env['KUBESETS_SCREENSHOTS']) return;
+    for (const theme of ['Light Modern', 'Dark High Contrast', 'Light High Contrast', 'Dark Modern']) {
+      await this.theme(theme);
+      await this.screenshot(`${name}-${theme.toLowerCase().replaceAll(' ', '-')}`);
+    }
+  }
+
+  async reload(): Promise<void> {
+    await Promise.all([this.bridge.nextConnection(startup), this.page.reload()]);
   }
 
   /** Saves diagnostics after a failure: a screenshot, the browser's console, and the logs of VS Code and the extension. */
@@ -84,44 +123,45 @@ export class JourneyWindow extends Driver {
     await tooltip.waitFor({ state: 'hidden' });
     await this.row(label, view).hover();
     await tooltip.waitFor();
-    await this.page.waitForTimeout(300);
     return tooltip.innerText();
-  }
-
-  /** Closes the window and removes its temporary folders. */
-  close(): Promise<void> {
-    return this.#close();
   }
 }
 
 /**
- * Opens VS Code in a window with the extension from `dist`. `name` is the folder for its screenshots and logs in test/artifacts. The caller
- * closes the window.
+ * Opens VS Code in a window with the extension from `dist`. `name` is the folder for its screenshots and logs in test/artifacts. Without
+ * `folder`, it opens an empty one. The caller closes the window.
  */
 export async function openWindow(
-  options: JourneyOptions & { readonly name: string },
+  options: Pick<WindowOptions, 'folder' | 'settings' | 'env' | 'restricted' | 'lean'> & {
+    readonly name: string;
+  },
 ): Promise<JourneyWindow> {
-  const artifacts = join(root, 'test/artifacts', options.name);
-  await rm(artifacts, { recursive: true, force: true });
-  const folder = options.folder ?? (await mkdtemp(join(tmpdir(), 'kube-sets-folder-')));
-  const removeOwn = async (): Promise<void> => {
-    if (options.folder === undefined) await rm(folder, { recursive: true, force: true });
+  const own = await mkdtemp(join(tmpdir(), 'kube-sets-window-'));
+  const { folder = join(own, 'folder') } = options;
+  const [socket, kubeconfig] = [join(own, 'bridge'), join(own, 'config')];
+  const bridge = new Bridge(socket);
+  let window: Window | undefined;
+  const close = async (): Promise<void> => {
+    await window?.close();
+    bridge.close();
+    await rm(own, { recursive: true, force: true });
   };
-  const console: string[] = [];
   try {
-    const window = await openVsCode({ ...options, folder, extensions: [root] });
-    const { page, temp } = window;
-    page.setDefaultTimeout(patience);
-    page.on('console', (message) => console.push(`[${message.type()}] ${message.text()}`));
-    page.on('pageerror', (error) => console.push(`[error] ${error.stack ?? error.message}`));
-    await page.locator('.monaco-workbench .part.statusbar').waitFor({ timeout: 120_000 });
-    const end = async (): Promise<void> => {
-      await window.close();
-      await removeOwn();
-    };
-    return new JourneyWindow({ driver: [page, artifacts], folder, temp, console, close: end });
+    await mkdir(folder, { recursive: true });
+    window = await openVsCode({
+      ...options,
+      folder,
+      extensions: [root, bridgeExtension],
+      env: { KUBECONFIG: kubeconfig, KUBESETS_BRIDGE: socket, ...options.env },
+      // Otherwise, an editor that takes the focus late closes the palette.
+      settings: { 'workbench.quickOpen.closeOnFocusLost': false, ...options.settings },
+    });
+    const opened = new JourneyWindow({ window, bridge, folder, kubeconfig, close });
+    if (!bridge.isConnected) await bridge.nextConnection(startup);
+    await opened.saveArtifactsAs(options.name);
+    return opened;
   } catch (error) {
-    await removeOwn();
+    await close();
     throw error;
   }
 }
@@ -131,30 +171,4 @@ export function noWindow(): string | undefined {
   const support = hostSupport();
   if (!support.ok) return `${support.why} ${support.remedy}`;
   return browserPath() ? undefined : 'No Chromium: install the package "chromium", or set CHROMIUM.';
-}
-
-/**
- * Defines a test with its own window. Closes the window even if the test fails. Screenshots go to test/artifacts/<file>/, together with the
- * logs if the test fails.
- */
-export function journey(
-  title: string,
-  file: string,
-  options: JourneyOptions | (() => Promise<JourneyOptions>),
-  walk: (window: JourneyWindow, t: TestContext) => Promise<void>,
-): void {
-  const why = noWindow();
-  test(title, { skip: why ?? false, timeout: 600_000 }, async (t) => {
-    const resolved = typeof options === 'function' ? await options() : options;
-    const name = basename(file).replace(/\.journey\.ts$/, '');
-    const window = await openWindow({ ...resolved, name });
-    try {
-      await walk(window, t);
-    } catch (error) {
-      t.diagnostic(`Pictures and logs: ${await window.capture()}`);
-      throw error;
-    } finally {
-      await window.close();
-    }
-  });
 }

@@ -32,8 +32,9 @@ describe('activation', () => {
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
     assert.ok(extension().isActive, 'a YAML file activates it');
-    // Wait long enough for the linter to load. If a worker were started by mistake, it would be running by then, too.
-    await new Promise((resolve) => setTimeout(resolve, 1000));
+    // If a worker were started by mistake, it would be running by the time of the first findings.
+    while (vscode.languages.getDiagnostics(document.uri).length === 0)
+      await new Promise((resolve) => setTimeout(resolve, 50));
     assert.equal(extension().exports.lintLoaded(), true, 'the first manifest loads the linter');
     const lenses = await vscode.commands.executeCommand<unknown[]>(
       'vscode.executeCodeLensProvider',

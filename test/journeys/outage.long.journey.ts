@@ -1,28 +1,23 @@
 import assert from 'node:assert/strict';
-import { after } from 'node:test';
-import { startCluster, testNamespace } from '../../dev/cluster/cluster.ts';
+import { startCluster } from '../../dev/cluster/cluster.ts';
 import { echoServer } from '../support/echo.ts';
 import { ask } from './ask.ts';
 import { eventually } from './driver.ts';
 import { statefulSet } from './sets.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
-const cluster = await startCluster({ nodes: 2 });
-after(() => cluster.stop());
+const namespace = 'outage';
 
 journey(
+  namespace,
   'shows stale rows during an outage of the API server, and then reconnects',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window, t) => {
+  { ownCluster: () => startCluster({ nodes: 2 }) },
+  async ({ window, cluster, t }) => {
     const echo = await echoServer();
     t.after(() => echo.close());
-    // Don't remove the namespace. The cluster is deleted anyway, and an error while the server is down would hide the cause of a
-    // failure.
-    const namespace = await testNamespace(cluster, 'outage');
-    await cluster.mapPort({ namespace: namespace.name, port: 7007, targetPort: echo.port });
+    await cluster.mapPort({ namespace, port: 7007, targetPort: echo.port });
     const input = JSON.stringify(statefulSet('web', 2, { ports: [7007] }));
-    await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input });
+    await cluster.must(['-n', namespace, 'create', '-f', '-'], { input });
 
     await window.openView('Kube Sets');
     await window.until('web', /2\/2 ready/);
@@ -51,11 +46,11 @@ journey(
       counts.add(/in (\d+) s/.exec(await window.message())?.[1] ?? '');
       assert.ok(counts.size >= 3, [...counts].join(' '));
     });
-    await window.screenshot('not-live');
+    await window.milestone('not-live');
     await window.page.waitForTimeout(Math.max(0, 20_000 - (performance.now() - down)));
-    await window.screenshot('still-not-live');
+    await window.milestone('still-not-live');
     await cluster.startApiServer();
-    await cluster.must(['-n', namespace.name, 'scale', 'statefulset/web', '--replicas=3']);
+    await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=3']);
 
     await window.row('web-2').waitFor();
     await eventually(async () => {
@@ -64,10 +59,10 @@ journey(
     });
     // The controllers take time to recover, so compare the rows with the cluster's current state.
     await eventually(async () => {
-      const listed = await cluster.must(['-n', namespace.name, 'get', 'statefulset/web', '--no-headers']);
+      const listed = await cluster.must(['-n', namespace, 'get', 'statefulset/web', '--no-headers']);
       const ready = listed.split(/\s+/)[1] ?? '';
       assert.equal((await window.description('web')).split(' ')[0], ready);
-      const pods = await cluster.must(['-n', namespace.name, 'get', 'pods', '--no-headers']);
+      const pods = await cluster.must(['-n', namespace, 'get', 'pods', '--no-headers']);
       const running = pods.split('\n').filter((line) => / Running /.test(line));
       const states = await Promise.all(
         ['web-0', 'web-1', 'web-2'].map((member) => window.description(member)),
@@ -78,7 +73,7 @@ journey(
     await eventually(async () => {
       assert.equal(await window.description(forward, 'Port Forwards'), 'Listening');
     });
-    await window.screenshot('live-again');
-    assert.deepEqual(await window.toasts(), []);
+    await window.milestone('live-again');
+    await window.noToasts();
   },
 );

@@ -1,22 +1,17 @@
 import assert from 'node:assert/strict';
-import { after } from 'node:test';
 import type { FrameLocator } from 'playwright-core';
-import { startCluster, testNamespace } from '../../dev/cluster/cluster.ts';
+import { startCluster } from '../../dev/cluster/cluster.ts';
 import { delays } from '../../dev/cluster/kwok.ts';
 import { nodeObject } from '../../dev/cluster/nodes.ts';
 import { eventually } from './driver.ts';
 import { daemonSet, statefulSet } from './sets.ts';
-import { journey, type JourneyWindow } from './window.ts';
+import { journey } from './journey.ts';
+import type { JourneyWindow } from './window.ts';
 
-// Uses a separate cluster, because the test shuts down a zone.
-const cluster = await startCluster({ nodes: 0 });
-after(() => cluster.stop());
+const namespace = 'map';
 
 const ZONES = ['west-a', 'west-b', 'west-c'];
 const nodes = ZONES.flatMap((zone, i) => [1, 2, 3, 4].map((n) => ({ zone, name: `worker-${i * 4 + n}` })));
-await cluster.apply(
-  ...nodes.map(({ zone, name }) => nodeObject(name, { labels: { 'topology.kubernetes.io/zone': zone } })),
-);
 
 function page(window: JourneyWindow): FrameLocator {
   return window.page.frameLocator('iframe.webview.ready:visible').frameLocator('#active-frame');
@@ -27,25 +22,17 @@ async function table(map: FrameLocator): Promise<string[]> {
   return Promise.all(rows.map(async (row) => (await row.locator('td').allTextContents()).join(' | ')));
 }
 
-async function screenshotThemes(window: JourneyWindow, name: string): Promise<void> {
-  for (const theme of ['Dark Modern', 'Light Modern', 'Dark High Contrast']) {
-    await window.theme(theme);
-    // Selecting a theme leaves the mouse over a tab, which then shows a tooltip.
-    await window.page.mouse.move(24, 500);
-    await window.page.locator('.monaco-hover:visible').waitFor({ state: 'hidden' });
-    await window.screenshot(`${name}-${theme.toLowerCase().replaceAll(' ', '-')}`);
-  }
-}
-
 journey(
+  namespace,
   'a map shows an outage of a zone and the rollout of a StatefulSet',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window) => {
-    await using namespace = await testNamespace(cluster, 'map');
+  { ownCluster: () => startCluster({ nodes: 0 }) },
+  async ({ window, cluster }) => {
+    await cluster.apply(
+      ...nodes.map(({ zone, name }) => nodeObject(name, { labels: { 'topology.kubernetes.io/zone': zone } })),
+    );
     const create = async (...objects: readonly object[]): Promise<void> => {
       const input = objects.map((object) => JSON.stringify(object)).join('\n---\n');
-      await cluster.must(['-n', namespace.name, 'create', '-f', '-'], { input });
+      await cluster.must(['-n', namespace, 'create', '-f', '-'], { input });
     };
     await create(daemonSet('agent'), statefulSet('web', 4));
     await window.openView('Kube Sets');
@@ -55,7 +42,7 @@ journey(
     await window.menu('agent', 'Show Map');
     const map = page(window);
     await map.getByRole('button', { name: 'Ready 12' }).waitFor();
-    await window.screenshot('daemonset');
+    await window.milestone('daemonset');
 
     // A click reveals the row of the node.
     await map.locator('#canvas').click({ position: { x: 30, y: 72 } });
@@ -77,7 +64,7 @@ journey(
       .getByRole('tab', { name: 'Kube Sets' })
       .locator('.badge-content', { hasText: /^2$/ })
       .waitFor();
-    await screenshotThemes(window, 'zone');
+    await window.milestoneInThemes('zone');
     await map.getByRole('button', { name: 'Show as Table' }).click();
     await map.getByRole('button', { name: 'Node not ready 4' }).click();
     await eventually(async () => {
@@ -88,21 +75,21 @@ journey(
         /^worker-5 \| west-b \| Node not ready \| \d.+ \| container runtime network not ready/,
       );
     });
-    await window.screenshot('table');
+    await window.milestone('table');
 
     await window.menu('web', 'Show Map');
     await map.getByRole('button', { name: /^Ready \d/ }).waitFor();
     await map.getByRole('button', { name: /^Not ready [12]/ }).waitFor();
-    await window.screenshot('timeline-outage');
+    await window.milestone('timeline-outage');
     const annotations = { [delays.ready]: '3s' };
     const patch = JSON.stringify({ spec: { template: { metadata: { annotations } } } });
-    await cluster.must(['-n', namespace.name, 'patch', 'statefulset/web', '-p', patch]);
-    await window.page.waitForTimeout(11_000);
-    await screenshotThemes(window, 'rollout');
+    await cluster.must(['-n', namespace, 'patch', 'statefulset/web', '-p', patch]);
     await map.getByRole('button', { name: 'Show as Table' }).click();
     await eventually(async () =>
       assert.match((await table(map)).at(-1) ?? '', /^web-3 \|.*Missing for.*Ready for/),
     );
-    assert.deepEqual(await window.toasts(), []);
+    await map.getByRole('button', { name: 'Show as Map' }).click();
+    await window.milestoneInThemes('rollout');
+    await window.noToasts();
   },
 );

@@ -1,24 +1,20 @@
 import assert from 'node:assert/strict';
-import { after } from 'node:test';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { startMetricsServer } from '../../dev/cluster/metricsServer.ts';
 import { measuredSet } from '../../dev/cluster/simulatedUsage.ts';
 import { eventually } from './driver.ts';
-import { journey } from './window.ts';
-
-// Uses a separate cluster, because metrics-server affects all clients.
-const cluster = await startCluster({ nodes: 2 });
-after(() => cluster.stop());
-await cluster.apply(
-  measuredSet('StatefulSet', 'db', { cpu: '120m', memory: '250Mi' }),
-  measuredSet('DaemonSet', 'agent', { cpu: '300m', memory: '64Mi' }),
-);
+import { journey } from './journey.ts';
 
 journey(
+  'usage',
   'shows the CPU and memory that pods use next to their requests and limits',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window, t) => {
+  // metrics-server affects all clients of a cluster.
+  { ownCluster: () => startCluster({ nodes: 2 }), settings: { 'workbench.hover.delay': 100 } },
+  async ({ window, cluster, t }) => {
+    await cluster.apply(
+      measuredSet('StatefulSet', 'db', { cpu: '120m', memory: '250Mi' }),
+      measuredSet('DaemonSet', 'agent', { cpu: '300m', memory: '64Mi' }),
+    );
     await window.openView('Kube Sets');
     await window.resizeSidebar(300);
     await window.until('db', /2\/2 ready/);
@@ -31,7 +27,7 @@ journey(
     };
     assert.doesNotMatch(await tooltips(), /CPU|Memory/);
     assert.equal(await window.description('db-0'), 'Ready');
-    await window.screenshot('without-metrics');
+    await window.milestone('without-metrics');
 
     await using _server = await startMetricsServer(cluster, (line) => t.diagnostic(line));
     await window.until('db-0', 'Ready · memory 98% of limit', 180_000);
@@ -42,24 +38,21 @@ journey(
         /CPU \d+m \(request 200m, limit 1\)\s+Memory 500Mi \(request 256Mi, limit 512Mi\)/,
       );
     });
-    const names = ['Dark Modern', 'Light Modern', 'Dark High Contrast', 'Light High Contrast'];
-    for (const name of names) {
-      await window.theme(name);
-      const text = await window.hover('db-0');
-      assert.match(
-        text,
-        /CPU \d+m \(request 100m, limit 500m\)\s+Memory 250Mi \(request 128Mi, limit 256Mi\)/,
-      );
-      await window.screenshot(name.toLowerCase().replaceAll(' ', '-'));
-    }
+    assert.match(
+      await window.hover('db-0'),
+      /CPU \d+m \(request 100m, limit 500m\)\s+Memory 250Mi \(request 128Mi, limit 256Mi\)/,
+    );
+    await window.milestone('pod');
     assert.match(
       await window.hover('worker-1', 'Nodes'),
       /Memory of all DaemonSets: 64Mi of 32Gi \(request 128Mi\)/,
     );
-    await window.screenshot('node');
+    await window.milestone('node');
     await window.resizeSidebar(200);
     await window.hover('db');
-    await window.screenshot('narrow');
-    assert.deepEqual(await window.toasts(), []);
+    await window.milestone('narrow');
+    await window.resizeSidebar(300);
+    await window.milestoneInThemes('rows');
+    await window.noToasts();
   },
 );

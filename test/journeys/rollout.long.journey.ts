@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
 import { eventually } from './driver.ts';
-import { journey } from './window.ts';
+import { journey } from './journey.ts';
 
-const cluster = await sharedCluster();
+const namespace = 'rollout';
 
-function database(namespace: string, version: number, { broken = false, partition = 0 } = {}): object {
+function database(version: number, { broken = false, partition = 0 } = {}): object {
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
   return {
     apiVersion: 'apps/v1',
@@ -30,73 +29,72 @@ function database(namespace: string, version: number, { broken = false, partitio
 }
 
 journey(
+  namespace,
   'holds, continues and unblocks a rollout, grows volumes, tests the failover, and deletes the StatefulSet',
-  import.meta.filename,
-  { env: { KUBECONFIG: cluster.kubeconfig } },
-  async (window) => {
-    await using namespace = await testNamespace(cluster, 'rollout');
-    await using _resizer = fakeResizer(cluster, namespace.name);
+  {},
+  async ({ window, cluster, t }) => {
     const get = (what: string, path: string): Promise<string> =>
-      cluster.must(['-n', namespace.name, 'get', what, '-o', `jsonpath=${path}`]);
+      cluster.must(['-n', namespace, 'get', what, '-o', `jsonpath=${path}`]);
     const images = (): Promise<string> => get('pods', '{.items[*].spec.containers[*].image}');
     await cluster.apply(expandableClass);
-    await cluster.apply(database(namespace.name, 1));
+    await cluster.apply(database(1));
     await window.openView('Kube Sets');
-    await window.expand(namespace.name);
+    await window.expand(namespace);
     await window.until('db', /2\/2 ready/);
     await window.expand('db');
     await window.until('db-1', 'Ready');
 
     await window.menu('db', 'Hold Rollout');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('hold');
+    await window.milestone('hold');
     assert.match(
       (await window.dialog('Hold')).detail,
       /won't affect any pods until you choose Continue Rollout/,
     );
     await window.until('db', /on hold/);
-    await cluster.apply(database(namespace.name, 2, { partition: 2 }));
+    await cluster.apply(database(2, { partition: 2 }));
     await window.until('db-0', /old revision/);
 
     await window.menu('db', 'Continue Rollout');
     await window.choose('Only db-1');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('continue');
+    await window.milestone('continue');
     await window.dialog('Continue');
     await eventually(async () => assert.equal(await images(), 'db:1 db:2'));
+    await window.until('db-1', /^Ready(?!.*old revision)/);
     await window.menu('db', 'Continue Rollout');
     await window.dialog('Continue');
     await eventually(async () => assert.equal(await images(), 'db:2 db:2'));
     await window.until('db', /2\/2 ready/);
 
-    await cluster.apply(database(namespace.name, 3, { broken: true }));
+    await cluster.apply(database(3, { broken: true }));
     await window.until('db', /rollout blocked/i, 90_000);
-    await window.screenshot('blocked');
+    await window.milestone('blocked');
     await window.menu('db', 'Unblock Rollout');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('unblock-template');
+    await window.milestone('unblock-template');
     assert.match((await window.dialog('Cancel')).message, /aren't becoming ready/);
-    await cluster.apply(database(namespace.name, 2));
-    await eventually(async () => {
-      const status = await get('statefulset/db', '{.status.currentRevision} {.status.updateRevision}');
-      assert.equal(new Set(status.split(' ')).size, 1, 'the controller has seen the old template');
-    });
+    await cluster.apply(database(2));
+    await window.until('db-1', /old revision/);
+    await window.until('db', /rollout blocked/i);
     await window.menu('db', 'Unblock Rollout');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('unblock');
+    await window.milestone('unblock');
     const { message } = await window.dialog('Delete');
     assert.match(message, /Delete pods of StatefulSet db that block its rollout/);
     await window.until('db', /2\/2 ready/);
 
+    const resizer = fakeResizer(cluster, namespace);
+    t.after(() => resizer[Symbol.asyncDispose]());
     await window.menu('db', 'Grow Volumes');
     await window.type('2Mi');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('grow');
+    await window.milestone('grow');
     const pods = await get('pods', '{.items[*].metadata.uid}');
     // A finalizer pauses the deletion, so that the window closes before the StatefulSet is created again.
     const setFinalizers = (...finalizers: readonly string[]): Promise<string> => {
       const patch = JSON.stringify({ metadata: { finalizers } });
-      return cluster.must(['-n', namespace.name, 'patch', 'statefulset/db', '--type=merge', '-p', patch]);
+      return cluster.must(['-n', namespace, 'patch', 'statefulset/db', '--type=merge', '-p', patch]);
     };
     await setFinalizers('example.com/pause');
     assert.match((await window.dialog('Grow')).detail, /data-db-0, data-db-1/);
@@ -104,11 +102,11 @@ journey(
       const deletion = await get('statefulset/db', '{.metadata.deletionTimestamp} {.metadata.finalizers[*]}');
       assert.match(deletion, /Z example\.com\/pause$/);
     });
-    await Promise.all([window.page.waitForEvent('load'), window.palette('Developer: Reload Window')]);
+    await window.reload();
     await window.toast(/Interrupted while re-creating/);
     await setFinalizers();
     assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');
-    await window.screenshot('resume');
+    await window.milestone('resume');
     await window.toast(/Interrupted while re-creating/, 'Resume');
     await eventually(async () => {
       const size = '{.spec.volumeClaimTemplates[0].spec.resources.requests.storage}';
@@ -116,6 +114,7 @@ journey(
     });
     assert.equal(await get('pods', '{.items[*].metadata.uid}'), pods);
     await setFinalizers();
+    await resizer[Symbol.asyncDispose]();
 
     // The new StatefulSet has a row of its own.
     await window.until('db', /2\/2 ready/);
@@ -127,14 +126,14 @@ journey(
     await eventually(async () =>
       assert.match(await window.editorText(), /^# Failover drill: StatefulSet db/),
     );
-    await window.screenshot('drill');
+    await window.milestone('drill');
     assert.match(await window.editorText(), /\| db-1 \|.*\n\| db-0 \|/);
 
     await window.openView('Kube Sets');
     await window.until('db', /2\/2 ready/);
     await window.menu('db', 'Delete');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.screenshot('delete');
+    await window.milestone('delete');
     await window.dialog('Delete, Keep Pods');
     await eventually(async () => {
       assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');

@@ -65,6 +65,24 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-floating-promises': 'off', '@typescript-eslint/require-await': 'off' },
   },
   {
+    files: ['test/**/*.ts'],
+    ignores: ['test/support/fastCheck.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { name: 'fast-check', message: 'Use test/support/fastCheck.ts: it sets the seed.' },
+      ],
+      'no-restricted-properties': [
+        'error',
+        {
+          object: 'Math',
+          property: 'random',
+          message: 'Use seeded(seed), so that a failure can be repeated.',
+        },
+      ],
+    },
+  },
+  {
     files: ['src/**/*.ts'],
     plugins: { local: { rules: { boundaries, network } } },
     rules: { 'local/boundaries': 'error', 'local/network': 'error' },

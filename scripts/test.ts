@@ -186,7 +186,7 @@ async function onCluster(
 ): Promise<Outcome> {
   if (!(await built(stage))) return check(false);
   // Coverage is measured on the sources.
-  const worker = coverage ? {} : { KUBESETS_WORKER: pathToFileURL(join(root, 'dist/worker.cjs')).href };
+  const worker = coverage ? {} : { KUBESETS_WORKER: pathToFileURL(join(root, 'dist/worker.js')).href };
   let starting: Promise<Cluster> | undefined;
   let cluster: Cluster | undefined;
   const lane = async (): Promise<NodeJS.ProcessEnv> => {

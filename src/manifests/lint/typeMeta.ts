@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../base/text.ts';
 import { setScalar } from '../yaml/edits.ts';
-import { columnOf, eolOf } from '../yaml/layout.ts';
+import { columnOf, eolOf, markedStart } from '../yaml/layout.ts';
 import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
 import { kinds, knownKind, successorOf } from '../schema/kinds.ts';
@@ -106,7 +106,7 @@ function versionFix(
 function atTop(text: string, root: MapNode, key: string, value: string): readonly TextEdit[] {
   const [first] = root.entries;
   if (!first) return [];
-  const { start } = first.keyRange;
+  const start = markedStart(text, first.keyRange.start);
   const quoted = text.charAt(start) === '"' ? `"${key}": "${value}"` : `${key}: ${value}`;
   const between = root.flow ? ', ' : eolOf(text) + ' '.repeat(columnOf(text, start));
   return [{ range: { start, end: start }, text: quoted + between }];

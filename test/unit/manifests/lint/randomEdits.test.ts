@@ -61,6 +61,13 @@ test('fixes treat a byte order mark inside the text as part of a key', () => {
   assert.equal(applyEdits(text, fix?.edits ?? []), `\napiVersion: apps/v1\n${text.slice(1)}`);
 });
 
+test('inserts apiVersion before the anchor of the first key', () => {
+  const text = '&a kind: StatefulSet\nmetadata: {name: db}\n';
+  const findings = lint({ uri, manifest: parse(text) }, [], {});
+  const [fix] = findings.find(({ code }) => code === 'api-version-missing')?.fixes?.() ?? [];
+  assert.equal(applyEdits(text, fix?.edits ?? []), `apiVersion: apps/v1\n${text}`);
+});
+
 function plain({ fixes, message, ...rest }: Finding): object {
   assert.ok(message.length > 0);
   return { ...rest, message, fixes: fixes !== undefined };

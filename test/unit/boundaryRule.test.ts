@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ESLint, type Linter } from 'eslint';
+import { root } from '../../scripts/lib/paths.ts';
+
+// Uses the project's configuration, so that these tests also fail if the rule is turned off.
+const eslint = new ESLint({
+  cwd: root,
+  overrideConfig: { languageOptions: { parserOptions: { projectService: false } } } satisfies Linter.Config,
+  ruleFilter: ({ ruleId }) => ruleId === 'local/boundaries',
+});
+
+async function messages(file: string, code: string): Promise<string> {
+  const results = await eslint.lintText(code, { filePath: join(root, 'src', file) });
+  return results.flatMap((result) => result.messages.map(({ message }) => message)).join('\n');
+}
+
+test('rejects imports that cross a boundary', async () => {
+  for (const [file, code, expected] of [
+    ['kube/a.ts', "import * as vscode from 'vscode';", /^Only host and \.ui\.ts files/],
+    ['host/a.ts', "import { readFile } from 'node:fs';", /^Only the worker's files/],
+    ['base/a.ts', "await import('fs');", /^Only the worker's files/],
+    ['kube/a.ts', "import type { B } from '../state/b.ts';", /^kube may not import state/],
+    ['base/a.ts', "export { b } from '../extension.ts';", /^base may not import extension\.ts/],
+    ['features/logs/a.ts', "import type { B } from '../map/b.ts';", /^A feature may not/],
+    ['features/logs/a.ts', "import { b } from '../tree/b.ts';", /^A feature may not/],
+    ['host/a.ts', "import { b } from '../kube/b.ts';", /^ui code may import only types from worker/],
+    [
+      'operations/a.worker.ts',
+      "import { b } from './b.ui.ts';",
+      /^worker code may import only types from ui/,
+    ],
+  ] as const)
+    assert.match(await messages(file, code), expected, `${file}: ${code}`);
+});
+
+test('allows imports within the boundaries', async () => {
+  for (const [file, code] of [
+    ['features/logs/a.ui.ts', "import * as vscode from 'vscode';"],
+    ['features/logs/a.worker.ts', "import { readFile } from 'node:fs';"],
+    ['features/logs/a.ts', "import type { B } from '../tree/b.ts';"],
+    ['host/a.ts', "import type { B } from '../kube/b.ts';"],
+    ['kube/a.ts', "import { b } from '../base/b.ts';"],
+  ] as const)
+    assert.equal(await messages(file, code), '', `${file}: ${code}`);
+});

@@ -160,7 +160,7 @@ describe('package.json', () => {
     assert.deepEqual([...restrictedConfigurations].sort(), users.map(([name]) => name).sort());
     for (const [name, { scope }] of settings)
       if (!/^kubesets\.(?:lint|completion|codeLens|kubernetesVersion)\b/.test(name))
-        assert.notEqual(scope, 'resource', name);
+        assert.match(String(scope), /^(?:application|machine)$/, name);
     // A user's machine settings have no effect in remote windows, so a protected context wouldn't be protected there.
     for (const name of ['kubesets.protectedContexts', 'kubesets.readOnlyContexts', 'kubesets.readSecrets'])
       assert.equal(settings.get(name)?.scope, 'application', name);

@@ -23,31 +23,28 @@ test('docs/security.md links each guarantee to an existing test', () => {
   }
 });
 
-interface Import {
-  readonly file: string;
-  readonly names: string;
-  readonly from: string;
-}
-
-/** The extension's runtime imports. Excludes the imports of the command-line linter. */
-const imports: readonly Import[] = globSync('src/**/*.ts', { cwd: root })
+/** The extension's source files with their text. Excludes the command-line linter. */
+const sources = globSync('src/**/*.ts', { cwd: root })
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => !/^src\/cli[./]/.test(file))
-  .flatMap((file) => {
-    const text = readFileSync(join(root, file), 'utf8');
-    const declared = [...text.matchAll(/^(?:im|ex)port (?!type )([^;]*?) from '([^']+)';$/gm)]
-      .map(([, names = '', from = '']) => ({ file, names, from }))
-      .filter(({ names }) => !/^\{(?:\s*type \w+,?)+\s*\}$/.test(names));
-    const dynamic = [...text.matchAll(/\bimport\('([^']+)'\)/g)];
-    return [...declared, ...dynamic.map(([, from = '']) => ({ file, names: '*', from }))];
-  });
+  .map((file) => ({ file, text: readFileSync(join(root, file), 'utf8') }));
 
-test('the worker writes only logs', () => {
-  const used = imports.filter(
-    ({ file, from }) =>
-      /^(?:node:)?fs(?:\/promises)?$/.test(from) && file !== 'src/features/logs/logFile.worker.ts',
-  );
-  assert.ok(used.length > 0);
-  for (const { file, names } of used)
-    assert.match(names, /^\{ (?:(?:readFile|access|constants|stat)(?:, )?)+ \}$/, file);
+/** Returns the files that match `pattern` after removing all matches of `allowed`. */
+const filesWith = (pattern: RegExp, allowed: RegExp): readonly string[] =>
+  sources.filter(({ text }) => pattern.test(text.replace(allowed, ''))).map(({ file }) => file);
+
+test('only logs and scaffolding write files', () => {
+  const readingImports = /^import \{ (?:(?:readFile|access|constants|stat),? )+\} from '[^']+';$/gm;
+  assert.deepEqual(filesWith(/['`](?:node:)?fs(?:\/promises)?['`]/, readingImports), [
+    'src/features/logs/logFile.worker.ts',
+  ]);
+  const readingCalls = /\bworkspace\.fs\.(?:readFile|readDirectory|stat|isWritableFileSystem)\b/g;
+  assert.deepEqual(filesWith(/\bworkspace\.fs\b/, readingCalls), [
+    'src/features/scaffold/scaffoldFolder.ui.ts',
+  ]);
+});
+
+test('enables no command links in Markdown or webviews', () => {
+  assert.ok(sources.some(({ text }) => text.includes('MarkdownString')));
+  assert.deepEqual(filesWith(/\b(?:isTrusted|enableCommandUris)\b/, /\bworkspace\.isTrusted\b/g), []);
 });

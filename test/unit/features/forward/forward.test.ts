@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { createServer } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { afterEach, beforeEach, test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
@@ -7,7 +8,7 @@ import type { ForwardLimits } from '../../../../src/features/forward/connections
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakeMemberWatch, leaving, pod, ready, until } from './support.ts';
+import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready, until } from './support.ts';
 
 const identity: ForwardIdentity = {
   context: 'kind',
@@ -74,6 +75,12 @@ test('listens on the same port of both loopback addresses, and reaches the pod t
     await until(() => client.text === '<mongodb-0.a>', `banner by ${host}`);
     client.socket.destroy();
   }
+});
+
+test('listens only on loopback addresses by default', async () => {
+  const { localPort } = await start();
+  for (const address of otherAddresses())
+    await assert.rejects(once(connect(localPort, address), 'connect'), { code: 'ECONNREFUSED' }, address);
 });
 
 test("connects a waiting client to the pod's successor", async () => {

@@ -1,4 +1,5 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { Occupant, MemberWatch, PresentPod } from '../../../../src/features/forward/types.ts';
 
@@ -87,4 +88,15 @@ export async function socketPair(): Promise<{ socket: Socket; client: Client }> 
   const socket = await accepted;
   server.close();
   return { socket, client };
+}
+
+/** Returns this machine's addresses that reach a listener on all interfaces, but not one on 127.0.0.1. */
+export function otherAddresses(): readonly string[] {
+  const others = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .filter(({ internal, family }) => !internal && family === 'IPv4')
+    .map(({ address }) => address);
+  // On Linux, this address reaches a listener on all interfaces, even without a network.
+  if (process.platform === 'linux') others.push('127.0.0.2');
+  return others;
 }

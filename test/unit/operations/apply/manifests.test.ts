@@ -12,8 +12,11 @@ beforeEach(() => fake.reset());
 
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 
-/** A fake worker that accepts everything, except objects for which `fails` returns true. */
-function deps(fails: (name: string, time: number) => boolean = () => false) {
+/** A fake worker that accepts everything, except objects for which `fails` returns true. `outcomeOf` can replace the outcome. */
+function deps(
+  fails: (name: string, time: number) => boolean = () => false,
+  outcomeOf: (request: ApplyRequest) => object | undefined = () => undefined,
+) {
   const applied: ApplyRequest[] = [];
   const found: [string, number][] = [];
   const revealed: unknown[] = [];
@@ -32,7 +35,7 @@ function deps(fails: (name: string, time: number) => boolean = () => false) {
     const failed = { is: 'failed', error: { code: 'forbidden', message: 'No quota' }, causes: [] };
     return Promise.resolve(
       params.objects.map(({ name }) =>
-        fails(name, applied.length) ? failed : { is: 'created', warnings: [] },
+        fails(name, applied.length) ? failed : (outcomeOf(params) ?? { is: 'created', warnings: [] }),
       ),
     );
   };
@@ -80,6 +83,24 @@ test('applies nothing if a selected file is invalid, and reports that file', asy
     message: /^b\.yaml: No Kubernetes objects/,
   });
   assert.deepEqual(applied, []);
+});
+
+test("takes over another tool's fields only after showing them and asking", async () => {
+  fake.files = { '/a.yaml': configMap('a') };
+  const causes = [{ field: 'data.color', message: 'conflict with "helm"' }];
+  const conflict = { is: 'conflict', error: { code: 'conflict', message: 'Conflict' }, causes };
+  const { applied, deps: all } = deps(undefined, ({ force }) => (force[0] ? undefined : conflict));
+  const changes = () => applied.filter(({ dryRun }) => !dryRun).map(({ force }) => force);
+  await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
+  assert.match(JSON.stringify(fake.shown), /data\.color.*helm/);
+  assert.deepEqual(
+    applied.map(({ dryRun, force }) => [dryRun, force]),
+    [[true, []]],
+  );
+  fake.reset('Take Over These Fields', 'Apply');
+  fake.files = { '/a.yaml': configMap('a') };
+  await applyManifest(all, new Uri('/a.yaml'));
+  assert.deepEqual(changes(), [[true]]);
 });
 
 test('reveals applied sets in their context and namespace', async () => {

@@ -50,7 +50,7 @@ test('reads protected contexts and readSecrets only from user settings', () => {
 
 test('ignores a kubeconfig and a listening address that devcontainer.json may have set', () => {
   fake.settings = {
-    kubeconfig: { globalValue: ['/workspace/evil'], workspaceValue: ['/workspace/evil'] },
+    kubeconfig: { globalValue: ['/workspace/evil'], workspaceValue: ['/workspace/other'] },
     'portForward.address': { globalValue: '0.0.0.0', workspaceValue: '0.0.0.0' },
   };
   for (const remoteName of ['dev-container', 'codespaces']) {

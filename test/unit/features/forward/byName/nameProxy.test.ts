@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { afterEach, beforeEach, test } from 'node:test';
 import { SocksClient } from 'socks';
 import { UserError } from '../../../../../src/base/errors.ts';
@@ -9,7 +8,7 @@ import { systemClock } from '../../../../../src/base/timers.ts';
 import type { ForwardLimits } from '../../../../../src/features/forward/connections.worker.ts';
 import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
 import { FakeKubelet } from '../fakeKubelet.ts';
-import { absent, Client, FakeMemberWatch, ready, until } from '../support.ts';
+import { absent, Client, FakeMemberWatch, otherAddresses, ready, until } from '../support.ts';
 
 let kubelet: FakeKubelet;
 let proxy: NameProxy | undefined;
@@ -239,12 +238,6 @@ test('resets connections when their pod is replaced or the proxy is closed', asy
 
 test('listens only on loopback addresses', async () => {
   const { localPort } = await start();
-  const others = Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .filter(({ internal, family }) => !internal && family === 'IPv4')
-    .map(({ address }) => address);
-  // On Linux, this address reaches a listener on all interfaces, even without a network.
-  if (process.platform === 'linux') others.push('127.0.0.2');
-  for (const address of others)
+  for (const address of otherAddresses())
     await assert.rejects(once(connect(localPort, address), 'connect'), { code: 'ECONNREFUSED' }, address);
 });

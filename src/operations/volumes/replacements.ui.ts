@@ -18,7 +18,12 @@ export class Replacements {
   }
 
   get unfinished(): readonly Replacement[] {
-    return this.#memento.get<Replacement[]>(KEY) ?? [];
+    // Earlier versions saved `clusterId` as `targetId`. Without it, the set could be created in another cluster.
+    const saved = this.#memento.get<(Replacement & { set: { targetId?: string } })[]>(KEY) ?? [];
+    return saved.map(({ set: { targetId, ...set }, manifest }) => ({
+      set: targetId === undefined ? set : { ...set, clusterId: targetId },
+      manifest,
+    }));
   }
 
   async add(replacement: Replacement): Promise<void> {

@@ -11,7 +11,6 @@ import {
   ObjectAutoscalingV2Api,
   ObjectCoreV1Api,
   ObjectPolicyV1Api,
-  ObjectVersionApi,
 } from '@kubernetes/client-node/dist/gen/types/ObjectParamAPI.js';
 import { MERGE_PATCH, type Api, type ApiRequest } from './api.ts';
 import { assertPathSegment } from './paths.ts';
@@ -24,8 +23,7 @@ export function createClients(api: Api, options: RequestOptions) {
   // `createConfiguration` would add the library's own HTTP client to the bundle.
   const configuration: Configuration = {
     baseServer: {
-      makeRequestContext(endpoint, method) {
-        const path = endpoint === '/version/' ? '/version' : endpoint;
+      makeRequestContext(path, method) {
         // Check the names before they become part of a URL, which resolves `..`.
         for (const segment of path.split('/').slice(1)) assertPathSegment(decodeURIComponent(segment));
         // The library gets neither the server's address nor credentials.
@@ -42,7 +40,6 @@ export function createClients(api: Api, options: RequestOptions) {
     autoscaling: new ObjectAutoscalingV2Api(configuration),
     core: new ObjectCoreV1Api(configuration),
     policy: new ObjectPolicyV1Api(configuration),
-    version: new ObjectVersionApi(configuration),
   };
 }
 

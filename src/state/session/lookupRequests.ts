@@ -1,11 +1,12 @@
-import type { V1ConfigMap } from '@kubernetes/client-node';
-import { apiPath } from '../../kube/api/paths.ts';
-import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { V1ConfigMap, VersionInfo } from '@kubernetes/client-node';
+import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
+import { ifExists } from '../../kube/api/typedClients.ts';
 import type { KeyedKind, KindRef, ObjectKeys, Listing } from '../../state/objects/lookups.ts';
 import type { Client } from '../../kube/client.ts';
 import { listNames } from '../../kube/api/list.ts';
 
 // Cluster requests that support code completion and validation while the user edits a manifest.
+// They read raw JSON, because loading the generated clients could take longer than the editor waits for the first completion.
 
 /** The maximum number of names to list. */
 const MAX_NAMES = 1000;
@@ -13,8 +14,7 @@ const MAX_NAMES = 1000;
 const TIMEOUT = 5000;
 
 export async function serverVersion(client: Client): Promise<string> {
-  const { version } = await typedClients(client, { timeout: TIMEOUT });
-  return (await version.getCode()).gitVersion;
+  return (await client.json<VersionInfo>({ path: '/version', timeout: TIMEOUT })).gitVersion;
 }
 
 export async function objectNames(
@@ -33,10 +33,11 @@ export async function keyNames(
   client: Client,
   { kind, ...ref }: { readonly kind: KeyedKind; readonly namespace: string; readonly name: string },
 ): Promise<ObjectKeys> {
-  const { core } = await typedClients(client, { timeout: TIMEOUT });
-  const object = await ifExists<V1ConfigMap>(
-    kind === 'Secret' ? core.readNamespacedSecret(ref) : core.readNamespacedConfigMap(ref),
-  );
+  const read = async (): Promise<V1ConfigMap> => {
+    for (const segment of [ref.namespace, ref.name]) assertPathSegment(segment);
+    return client.json({ path: apiPath('v1', `${kind.toLowerCase()}s`, ref), timeout: TIMEOUT });
+  };
+  const object = await ifExists(read());
   if (!object) return { exists: false };
   const keys = [object.data, object.binaryData].flatMap((part) => Object.keys(part ?? {}));
   return { exists: true, keys: keys.sort() };

@@ -17,7 +17,10 @@ export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[
 export function comesFirst(row: Row, children?: readonly Row[]): boolean {
   switch (row.kind) {
     case 'namespace':
-      return row.notReady > 0 && (children?.some((child) => comesFirst(child)) ?? true);
+      return (
+        row.atRisk !== undefined ||
+        (row.notReady > 0 && (children?.some((child) => comesFirst(child)) ?? true))
+      );
     case 'statefulset':
     case 'daemonset':
       return row.unready?.isProblem === true || row.terminatingClaim !== undefined;
@@ -30,7 +33,7 @@ export function comesFirst(row: Row, children?: readonly Row[]): boolean {
 
 /** Returns a lower number for a worse problem, and undefined for rows without a problem. */
 export function problemRank(row: Row): number | undefined {
-  return 'terminatingClaim' in row ? 0 : readinessRank(row);
+  return 'terminatingClaim' in row || 'atRisk' in row ? 0 : readinessRank(row);
 }
 
 function readinessRank(row: Row): number | undefined {

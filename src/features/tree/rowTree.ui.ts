@@ -186,10 +186,10 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#update(undefined);
   }
 
-  /** The number of sets that have unready pods. */
-  get problems(): number {
+  /** Counts the sets that have unready pods, or the other sets that use a claim that is being deleted. */
+  count(problem: 'notReady' | 'atRisk'): number {
     const roots = (this.#childKeys.get('') ?? []).map((key) => this.#nodes.get(key)?.row);
-    return roots.reduce((sum, row) => sum + (row?.kind === 'namespace' ? row.notReady : 0), 0);
+    return roots.reduce((sum, row) => sum + (row?.kind === 'namespace' ? (row[problem] ?? 0) : 0), 0);
   }
 
   get hasRows(): boolean {

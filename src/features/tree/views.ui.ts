@@ -233,7 +233,7 @@ export class Views implements Disposable {
     if (!entry) return;
     const { tree, view } = entry;
     const isLive = this.#connection?.watch.is === 'live' && !this.#connection.error;
-    view.badge = isLive && tree.problems > 0 ? badge(tree.problems) : undefined;
+    view.badge = isLive ? badge(tree.count('notReady'), tree.count('atRisk')) : undefined;
   }
 
   #setProblem(problem: Problem): void {
@@ -250,15 +250,21 @@ function setMessage(view: vscode.TreeView<TreeNode>, message = ''): void {
   if ((view.message ?? '') !== message) view.message = message;
 }
 
-function filterMessage({ hasRows, problems }: RowTree): string | undefined {
-  if (!hasRows) return undefined;
+function filterMessage(tree: RowTree): string | undefined {
+  if (!tree.hasRows) return undefined;
+  const problems = tree.count('notReady') + tree.count('atRisk');
   return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 
-function badge(problems: number): vscode.ViewBadge {
-  const tooltip =
-    problems === 1
+function badge(notReady: number, atRisk: number): vscode.ViewBadge | undefined {
+  const unready =
+    notReady === 1
       ? vscode.l10n.t("1 workload isn't ready")
-      : vscode.l10n.t("{0} workloads aren't ready", problems);
-  return { value: problems, tooltip };
+      : vscode.l10n.t("{0} workloads aren't ready", notReady);
+  const risk =
+    atRisk === 1
+      ? vscode.l10n.t('1 workload has data at risk')
+      : vscode.l10n.t('{0} workloads have data at risk', atRisk);
+  const texts = [...(notReady > 0 ? [unready] : []), ...(atRisk > 0 ? [risk] : [])];
+  return texts.length > 0 ? { value: notReady + atRisk, tooltip: texts.join(' · ') } : undefined;
 }

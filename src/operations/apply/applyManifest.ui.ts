@@ -190,15 +190,21 @@ async function offerReplacement(
 ): Promise<void> {
   const { spec } = JSON.parse(manifest) as { readonly spec: Record<string, unknown> };
   const patch = specPatch(Object.fromEntries(fields.map((field) => [field, spec[field] ?? null])));
+  const claims = await checkClaims(deps, set, [set]);
   let replaced: Promise<void> | undefined;
   await confirmChange(deps, {
+    claims,
     message: vscode.l10n.t('Re-create StatefulSet {0}? Its pods keep running.', set.name),
     detail: [
       vscode.l10n.t("The manifest changes {0}, which can't be changed in place.", fields.join(', ')),
       ...(changes.length > 0 ? [changes.map((change) => changeText([change]))] : []),
-      vscode.l10n.t(
-        'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. You will be asked to confirm the other changes next.',
-      ),
+      claims.areKept
+        ? vscode.l10n.t(
+            'The StatefulSet will be deleted and re-created with the new values. Its pods and claims are kept. You will be asked to confirm the other changes next.',
+          )
+        : vscode.l10n.t(
+            'The StatefulSet will be deleted and re-created with the new values. You will be asked to confirm the other changes next.',
+          ),
       ...(fields.includes('volumeClaimTemplates')
         ? [vscode.l10n.t('Existing claims keep their size. To change it, use Grow Volumes.')]
         : []),

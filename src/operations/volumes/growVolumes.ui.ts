@@ -9,6 +9,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
 import { confirmChange, confirmName, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { setPermission } from '../plan/setPermission.ts';
@@ -41,8 +42,10 @@ export async function growVolumes(deps: ReplaceDeps, arg?: unknown): Promise<voi
     void notify('information', vscode.l10n.t('The volumes of {0} are already {1}.', set.name, size));
     return;
   }
+  const claims = await checkClaims(deps, set, [set]);
   await confirmChange(deps, {
-    ...question(set, { template, size, plan }),
+    ...question(set, { template, size, plan }, claims),
+    claims,
     action: vscode.l10n.t('Grow'),
     kubectl: growCommands(set, { template, size, plan }),
     run: (dryRun) => (dryRun ? tryGrowth(deps, wanted) : grow(deps, wanted, plan)),
@@ -185,9 +188,13 @@ interface Growth {
 function question(
   set: SetRef,
   { template, size, plan }: Growth,
+  { areKept }: ClaimCheck,
 ): Pick<Change, 'message' | 'detail' | 'name' | 'target' | 'namespace' | 'needs'> {
   const { claims, managers, replaces } = plan;
   const names = claims.map(({ name }) => name);
+  const recreation = areKept
+    ? vscode.l10n.t('The StatefulSet will be re-created with the new size. Its pods and claims are kept.')
+    : vscode.l10n.t('The StatefulSet will be re-created with the new size.');
   return {
     message: vscode.l10n.t(
       'Grow the volumes of StatefulSet {0} from {1} to {2}?',
@@ -198,13 +205,7 @@ function question(
     detail: [
       [
         ...(names.length > 0 ? [vscode.l10n.t('These claims will grow: {0}.', listNames(names))] : []),
-        ...(replaces
-          ? [
-              vscode.l10n.t(
-                'The StatefulSet will be re-created with the new size. Its pods and claims are kept.',
-              ),
-            ]
-          : []),
+        ...(replaces ? [recreation] : []),
       ],
       vscode.l10n.t("Pods keep running. You can't reduce the size later."),
       ...(managers.length > 0

@@ -88,6 +88,7 @@ function namespaceText(row: NamespaceRow): RowText {
   const description = join(
     row.sets === 0 ? '' : row.sets === 1 ? l10n.t('1 set') : l10n.t('{0} sets', row.sets),
     row.notReady > 0 ? l10n.t('{0} not ready', row.notReady) : '',
+    row.atRisk ? l10n.t('{0} with data at risk', row.atRisk) : '',
     retainedText(row.retained ?? 0),
   );
   return {

@@ -128,6 +128,8 @@ export interface NamespaceRow extends RowBase {
   readonly sets: number;
   /** The number of sets that have unready pods. */
   readonly notReady: number;
+  /** The number of other sets that use a claim that is being deleted. Absent if there are none. */
+  readonly atRisk?: number;
   /** The number of claims left behind by deleted StatefulSets. Absent if there are none. */
   readonly retained?: number;
 }

@@ -73,15 +73,17 @@ export function expectStateChange({ reasons }: StateFacts, sources: RowSources):
   }
 }
 
-/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads no pods except those on failed nodes. */
+/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads only pods with failed nodes or terminating claims. */
 export function namespaceRows(sources: RowSources, namespaces?: readonly string[]): readonly NamespaceRow[] {
   const { context } = sources.view;
-  const found = new Map<string, { sets: number; notReady: number; retained?: number }>();
+  const found = new Map<string, { sets: number; notReady: number; atRisk?: number; retained?: number }>();
   const inOutage = setsInOutage(sources.view);
+  const atRisk = setsAtRisk(sources.view);
   for (const set of sources.view.sets(namespaces)) {
     const counts = found.get(set.meta.namespace) ?? { sets: 0, notReady: 0 };
     counts.sets += 1;
     if (!isReady(set) || inOutage.has(set.meta.uid)) counts.notReady += 1;
+    else if (atRisk.has(set.meta.uid)) counts.atRisk = (counts.atRisk ?? 0) + 1;
     found.set(set.meta.namespace, counts);
   }
   for (const { meta } of retainedClaims(sources, namespaces)) {
@@ -138,6 +140,14 @@ function setsInOutage(view: StoreView): ReadonlySet<string> {
     }
   }
   return found;
+}
+
+/** Returns the UIDs of sets that lose data when a pod is re-created. */
+function setsAtRisk(view: StoreView): ReadonlySet<string | undefined> {
+  const pods = view
+    .podsWithTerminatingClaims()
+    .filter((pod) => terminatingClaim([{ pod }], view).terminatingClaim);
+  return new Set(pods.map(({ meta }) => meta.owner?.uid));
 }
 
 export function setRows(sources: RowSources, namespace: string): readonly SetRow[] {

@@ -21,6 +21,8 @@ export interface StoreView extends ClusterRef {
   podsOn(node: string): readonly Pod[];
   node(name: string): Node | undefined;
   claim(namespace: string, name: string): Claim | undefined;
+  /** Returns the pods that use a claim that is being deleted, unsorted and possibly repeated. */
+  podsWithTerminatingClaims(): readonly Pod[];
   /** Returns the claims created from the set's templates, including those whose ordinals are out of range. */
   claimsOf(set: StatefulSet): readonly Claim[];
   /** Returns the claims of deleted StatefulSets, unsorted. Pods may still use them: see {@link RowSources.isUnused}. */

@@ -31,6 +31,7 @@ export class Store implements StoreView, Disposable {
   /** Pods by claim. Omits claims that are named after their pod: see {@link #podsMounting}. */
   readonly #podsByClaim = new MultiMap<Pod>();
   readonly #claims = new Map<string, Claim>();
+  readonly #terminatingClaims = new Set<Claim>();
   readonly #claimsByBase = new MultiMap<Claim>();
   readonly #setsByClaimBase = new MultiMap<string>();
   readonly #kept = new Set<string>();
@@ -165,6 +166,10 @@ export class Store implements StoreView, Disposable {
     return this.#claims.get(`${namespace}/${name}`);
   }
 
+  podsWithTerminatingClaims(): readonly Pod[] {
+    return [...this.#terminatingClaims].flatMap((claim) => this.#podsMounting(claim));
+  }
+
   /** Lists these claims as retained, regardless of their names. The user kept them when deleting their owner. */
   keepClaims(uids: readonly string[]): void {
     for (const uid of uids) this.#kept.add(uid);
@@ -276,6 +281,7 @@ export class Store implements StoreView, Disposable {
       case 'PersistentVolumeClaim':
         this.#claims.set(`${namespace}/${name}`, object);
         this.#claimsByBase.add(claimKey(object), object);
+        if (object.meta.deleting !== undefined) this.#terminatingClaims.add(object);
         break;
       case 'Event':
         this.#warnings.add(object.involved.uid, object);
@@ -306,6 +312,7 @@ export class Store implements StoreView, Disposable {
       case 'PersistentVolumeClaim':
         this.#claims.delete(`${namespace}/${name}`);
         this.#claimsByBase.remove(claimKey(object), object);
+        this.#terminatingClaims.delete(object);
         break;
       case 'Event':
         this.#warnings.remove(object.involved.uid, object);

@@ -157,6 +157,12 @@ const dialogs: readonly (readonly [string, string, ...Parameters<typeof dialogOf
     },
     takeOver,
   ],
+  [
+    'Apply with a re-creation',
+    'data-db-1',
+    applyManifest,
+    set('db', { serviceName: 'other' }, { replicas: 3 }),
+  ],
   ['Delete', 'data-db-1', deleteRows, ['db']],
   ['Delete for a DaemonSet', 'cache', deleteRows, ['agent']],
 ];

@@ -63,7 +63,7 @@ test('reports the current number of problems when the root is loaded', async () 
   };
   const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   const counts: number[] = [];
-  tree.onDidLoadRoot(() => void counts.push(tree.problems));
+  tree.onDidLoadRoot(() => void counts.push(tree.count('notReady')));
   await tree.getChildren();
   await tree.getChildren();
   assert.deepEqual(counts, [2, 0]);

@@ -258,7 +258,8 @@ const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = 
   unit: (stage) =>
     nodeTests(testFiles('test/unit/**/*.test.ts', isRandom), {
       lanes: [noCluster, noCluster, noCluster],
-      shareProcess: true,
+      // Node filters a suite by name before its file has loaded, so --grep needs a process for each file.
+      shareProcess: grep === undefined,
       ...stage,
     }),
   agreement,

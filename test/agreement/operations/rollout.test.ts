@@ -375,7 +375,7 @@ test('a drain preview counts the pods of a node against their budget', async () 
 
 test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
   const version = await shared.must(['get', '--raw', '/version']);
-  if (!/"gitVersion": "v1\.3[56]\./.test(version)) return t.skip('only in Kubernetes 1.35 and 1.36');
+  if (Number(/"v1\.(\d+)\./.exec(version)?.[1]) > 36) return t.skip('only up to Kubernetes 1.36');
   await using cluster = await startCluster({
     apiServerFlags: ['--feature-gates=MaxUnavailableStatefulSet=true'],
   });

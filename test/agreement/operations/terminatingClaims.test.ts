@@ -162,6 +162,7 @@ const dialogs: readonly (readonly [string, string, ...Parameters<typeof dialogOf
     'data-db-1',
     applyManifest,
     set('db', { serviceName: 'other' }, { replicas: 3 }),
+    takeOver,
   ],
   ['Delete', 'data-db-1', deleteRows, ['db']],
   ['Delete for a DaemonSet', 'cache', deleteRows, ['agent']],

@@ -5,7 +5,7 @@ import { serveFollowedSets } from './features/editor/codeLens/followedSets.worke
 import { serveLookups } from './state/session/lookups.ts';
 import { serveForwards } from './features/forward/serve.worker.ts';
 import { serveLogs } from './features/logs/serve.worker.ts';
-import { serveMaps } from './features/map/maps.worker.ts';
+import { serveMaps } from './features/map/mapView.worker.ts';
 import { serveShells } from './features/shell/serve.worker.ts';
 import { serveTree } from './features/tree/serve.worker.ts';
 import type { Env } from './kube/auth/types.ts';

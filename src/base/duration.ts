@@ -32,3 +32,11 @@ export function formatDuration(ms: number): string {
   const left = rest ? Math.floor((ms - whole * unit[0]) / rest[0]) : 0;
   return rest && left > 0 ? `${whole}${unit[1]}${left}${rest[1]}` : `${whole}${unit[1]}`;
 }
+
+/** Formats a time (ms since 1970) for the user's locale. Omits the date if it is today. A `short` time has no seconds. */
+export function timeText(at: number, timeStyle: 'short' | 'medium' = 'medium'): string {
+  const time = new Date(at);
+  if (time.toDateString() === new Date().toDateString())
+    return time.toLocaleTimeString(undefined, { timeStyle });
+  return time.toLocaleString(undefined, { dateStyle: 'medium', timeStyle });
+}

@@ -53,6 +53,21 @@ export class UserError extends Error {
   }
 }
 
+export function hasCode<C extends ErrorCode>(
+  error: unknown,
+  ...codes: C[]
+): error is UserError & { code: C } {
+  return error instanceof UserError && codes.some((code) => code === error.code);
+}
+
+/** Returns a handler for `catch` that replaces a `forbidden` error with `fallback`, and rethrows all others. */
+export function ifForbidden<T>(fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (hasCode(error, 'forbidden')) return fallback;
+    throw error;
+  };
+}
+
 /** Returns the error for cancelled work. It isn't shown to the user. */
 export function cancelled(): UserError {
   return new UserError({ code: 'cancelled', message: 'Cancelled' });

@@ -13,7 +13,6 @@ export interface Options {
   readonly format: Format;
   readonly stdinName: string;
   readonly version: Version | undefined;
-  /** The lowest severity to report. */
   readonly severity: Severity;
   readonly wants: 'help' | 'version' | undefined;
 }

@@ -18,7 +18,6 @@ interface RuleInfo {
   readonly basis: Basis;
 }
 
-/** The package.json fields that describe this tool. */
 interface Tool {
   readonly version: string;
   readonly repository?: { readonly url: string };

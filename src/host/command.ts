@@ -52,7 +52,6 @@ interface Subject {
   readonly updatesOnDelete?: boolean | undefined;
 }
 
-/** Returns the commands in the order of the table. */
 export function entriesOf<Deps = never>(
   commands: Commands<NoInfer<Deps>>,
 ): readonly [CommandName, Command<Deps>][] {

@@ -1,5 +1,5 @@
 import type texts from '../../package.nls.json';
-import type { SetKind } from '../state/objects/setKinds.ts';
+import type { SetKind } from '../state/objects/refs.ts';
 
 // The IDs declared in package.json. A test checks that the two files match.
 

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../base/errors.ts';
+import { hasCode, UserError } from '../base/errors.ts';
 import { sentence } from '../base/text.ts';
 import { notify } from './notify.ts';
 
@@ -8,7 +8,7 @@ import { notify } from './notify.ts';
  * aren't shown.
  */
 export async function showError(error: unknown, log: vscode.LogOutputChannel): Promise<void> {
-  if (error instanceof UserError && error.code === 'cancelled') return;
+  if (hasCode(error, 'cancelled')) return;
   const showOutput = vscode.l10n.t('Show Extension Log');
   let text: string;
   if (error instanceof UserError) {

@@ -14,7 +14,6 @@ import type {
 import { lookups, type ConnectionState, type Lookup, connectionChanged } from '../state/protocol.ts';
 import type { WorkerClient } from './workerClient.ts';
 
-/** The cluster that this window is connected to. */
 export interface LiveContext {
   readonly context: string;
   readonly server: string;

@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import { clusterRef, type SetRef } from '../state/objects/refs.ts';
-import type { SetKind } from '../state/objects/setKinds.ts';
+import { clusterRef, type SetRef, type SetKind } from '../state/objects/refs.ts';
 import { stateRequests } from '../state/protocol.ts';
 import { present } from '../state/rows/present.ts';
 import {

@@ -20,13 +20,12 @@ import { Credentials, type Credential } from './auth/credentials.ts';
 import type { CredentialsDeps } from './auth/pluginCredential.ts';
 import type { Env, ClusterIdentity } from './auth/types.ts';
 import { Agents } from './http/agents.ts';
-import { Dialer } from './http/dialer.ts';
+import { Dialer, destroyWhenDead } from './http/dialer.ts';
 import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { proxyFor } from './http/proxy.ts';
 import { readBody, warningsOf } from './http/response.ts';
 import { ServerClock } from './http/serverClock.ts';
 import { ApiError, fromResponse, fromFailure } from './http/serverErrors.ts';
-import { destroyWhenDead } from './http/silence.ts';
 
 const TIMEOUT = 25_000;
 /** How long (ms) a result of {@link Client.isReachable} is reused. */

@@ -10,7 +10,6 @@ export interface WorkerThread {
   terminate(): void;
 }
 
-/** Starts a worker thread and connects to it. */
 export function startThread(
   script: URL,
   onError: (message: string) => void,

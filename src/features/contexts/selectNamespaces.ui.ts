@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
+import { ifForbidden } from '../../base/errors.ts';
 import type { Choices } from '../../host/choices.ts';
 import { askText, pickSome } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -14,10 +14,7 @@ interface Deps {
 
 /** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
 export async function selectNamespaces({ worker, choices, views }: Deps): Promise<void> {
-  const known = await worker.request(stateRequests.namespaces).catch((error: unknown) => {
-    if (error instanceof UserError && error.code === 'forbidden') return undefined;
-    throw error;
-  });
+  const known = await worker.request(stateRequests.namespaces).catch(ifForbidden(undefined));
   const current = choices.namespaces;
   const names = known ? await choose(known, current) : await typed(current);
   await choices.setNamespaces(names.length > 0 ? names : undefined);

@@ -2,10 +2,9 @@ import type { CoreV1Event, V1Node, V1Pod, V1Service, V1StatefulSet } from '@kube
 import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { ContainerFacts } from '../../state/objects/objects.ts';
-import { time } from '../../state/objects/trimMeta.ts';
+import { time, trimPod, trimWarning } from '../../state/objects/trim.ts';
 import type { NodeRow, Row } from '../../state/rows/rows.ts';
 import type { Usage } from '../../state/objects/usage.ts';
-import { trimPod, trimWarning } from '../../state/objects/trim.ts';
 
 /** Items of one kind. `problem` is set if some or all of them can't be shown. */
 export interface Part<T> {

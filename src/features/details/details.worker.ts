@@ -1,15 +1,14 @@
 import type { KubernetesObject, V1ListMeta } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { dump } from 'js-yaml';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { until, delay } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { getObject } from '../../kube/api/objects.ts';
+import { getObject, typedClients } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ZONE } from '../../state/objects/names.ts';
-import { setResources } from '../../state/objects/setKinds.ts';
+import { setResources } from '../../state/objects/refs.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { formatKey, parseKey } from '../../state/rows/keys.ts';
 import { childRows, rowOf } from '../../state/rows/rowTree.ts';
@@ -239,7 +238,7 @@ async function part<T>(
       ),
     };
   } catch (error) {
-    if (!(error instanceof UserError) || error.code !== 'forbidden') throw error;
+    if (!hasCode(error, 'forbidden')) throw error;
     return { items: [], problem: error.message };
   }
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { timeText } from '../../base/timeText.ts';
+import { timeText } from '../../base/duration.ts';
 
 /** The interval (ms) between updates of a visible document. */
 const INTERVAL = 5_000;

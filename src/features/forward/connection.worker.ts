@@ -9,8 +9,8 @@ import { dialOnce, worthRetrying } from './tunnel/dialing.worker.ts';
 import type { Occupancy } from './occupancy.worker.ts';
 import { endWith, type ProxyRequest } from './byName/proxyRequest.worker.ts';
 import { Pump, type PumpEnd } from './tunnel/pump.worker.ts';
-import { resolvePort } from './remotePort.worker.ts';
 import type { PresentPod } from './types.ts';
+import type { PortFacts } from '../../state/objects/objects.ts';
 
 /** The port forward that a connection belongs to. */
 export interface ConnectionHost {
@@ -25,7 +25,6 @@ export interface ConnectionHost {
   onChange(): void;
   onAnswer(): void;
   onFailure(error: ErrorData): void;
-  /** Logs an unexpected error with its stack. */
   onBug(error: unknown): void;
   onEnd(): void;
 }
@@ -230,4 +229,24 @@ function kubeletError(text: string, pod: string, port: number): ErrorData {
     };
   }
   return { code: 'server', message: l10n.t("Can't connect to port {0} in {1}: {2}", port, pod, message) };
+}
+
+/**
+ * Resolves a pod's port to a number. A port name is looked up among the containers' TCP ports.
+ * @throws UserError (`no-such-member`) with the available ports
+ */
+function resolvePort(remotePort: number | string, pod: string, ports: readonly PortFacts[]): number {
+  if (typeof remotePort === 'number') return remotePort;
+  const tcp = ports.filter((port) => port.protocol === 'TCP');
+  const found = tcp.find((port) => port.name === remotePort);
+  if (found) return found.port;
+  const known = tcp.map((port) => (port.name === undefined ? `${port.port}` : `${port.name} (${port.port})`));
+  throw new UserError({
+    code: 'no-such-member',
+    message: l10n.t('{0} has no port named {1}', pod, remotePort),
+    remedy:
+      known.length === 0
+        ? l10n.t("Its containers don't list any ports. Use a port number.")
+        : l10n.t('Available ports: {0}.', known.join(', ')),
+  });
 }

@@ -1,8 +1,7 @@
 import type { V1Container, V1EnvVar, V1Secret, V1SecretKeySelector } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
-import { readPod } from '../../kube/api/objects.ts';
-import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
+import { readPod, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { readSet } from '../../operations/plan/sets.worker.ts';
 import { podName } from '../../state/objects/names.ts';
@@ -160,7 +159,7 @@ async function values(
           : value;
       if (read !== undefined) env.set(name, read);
     } catch (error) {
-      if (!(error instanceof UserError) || error.code !== 'forbidden') throw error;
+      if (!hasCode(error, 'forbidden')) throw error;
       unread.add((secretKeyRef ?? configMapKeyRef)?.name ?? name);
     }
   }

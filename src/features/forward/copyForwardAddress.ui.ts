@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
-import { reachableAddress } from './external.ui.ts';
-import { singleForwardsOf } from './stopForward.ui.ts';
+import { reachableAddress, singleForwardsOf } from './stopForward.ui.ts';
 
 export async function copyForwardAddress(_: object, ...args: readonly unknown[]): Promise<void> {
   const forwards = singleForwardsOf(args);

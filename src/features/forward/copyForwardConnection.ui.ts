@@ -9,9 +9,8 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import type { NamesRow } from '../../state/rows/rows.ts';
 import { nameRequests } from './byName/protocol.ts';
-import { reachableAddress } from './external.ui.ts';
+import { reachableAddress, singleForwardsOf } from './stopForward.ui.ts';
 import { type ConnectionString, forwardRequests } from './protocol.ts';
-import { singleForwardsOf } from './stopForward.ui.ts';
 
 /**
  * *Copy Connection String* copies URLs for clients on the user's machine. The credentials are taken from the pod's environment

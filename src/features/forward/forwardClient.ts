@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
-import { UserError } from '../../base/errors.ts';
+import { hasCode } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
@@ -117,7 +117,7 @@ export class ForwardClient {
         try {
           await this.#startAgain(id, { ...forward, isExact, reserved });
         } catch (error) {
-          if (isExact && error instanceof UserError && error.code === 'port-taken') taken.push([id, forward]);
+          if (isExact && hasCode(error, 'port-taken')) taken.push([id, forward]);
           // If the worker has ended, the next one tries again.
           else if (crashes === this.#crashes && this.#forwards.delete(id)) lost.push({ forward, error });
         }

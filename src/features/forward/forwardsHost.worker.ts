@@ -1,23 +1,22 @@
 import * as l10n from '@vscode/l10n';
-import { DisposableStore } from '../../base/disposable.ts';
+import { DisposableStore, toDisposable, type Disposable } from '../../base/disposable.ts';
 import { toErrorData, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import { accessReview } from '../../kube/api/objects.ts';
+import { accessReview } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { memberLabel, podsAt } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
-import { clusterChanged } from '../../state/session/sameCluster.ts';
+import { clusterChanged, type Sessions } from '../../state/session/sessions.ts';
 import type { Session } from '../../state/session/session.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
 import type { Store } from '../../state/store/store.ts';
-import { watchMember } from './memberWatch.worker.ts';
 import type { StartForward } from './protocol.ts';
 import { Forwards, isForwardId } from './registry.worker.ts';
 import type { SetForwards } from './setForwards.worker.ts';
 import { podConnector } from './tunnel/podConnector.worker.ts';
-import type { ForwardIdentity, Occupant, PodConnector } from './types.ts';
+import type { ForwardIdentity, Occupant, PodConnector, MemberWatch } from './types.ts';
+import { Emitter, type Event } from '../../base/emitter.ts';
 
 /**
  * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.
@@ -157,4 +156,51 @@ function occupant(pod: Pod, now: number): Occupant {
   return running
     ? { is: 'unready', why: l10n.t("pod {0} isn't ready", name), name, uid, ports: pod.ports }
     : { is: 'absent', why: l10n.t("pod {0} hasn't started", name) };
+}
+
+/**
+ * Watches a port forward's pod, even across a change of session, as long as the target stays the same.
+ * `session` returns undefined if the context now has a different target.
+ * `occupantAt` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
+ */
+export function watchMember(
+  session: () => Session | undefined,
+  replaced: Event<void>,
+  occupantAt: (session: Session | undefined) => Occupant | undefined,
+): MemberWatch {
+  const changed = new Emitter<Occupant>();
+  let bound: Session | undefined;
+  let subscriptions: readonly Disposable[] = [];
+  const unbind = (): void => subscriptions.forEach((subscription) => subscription.dispose());
+  const bind = (): Session | undefined => {
+    const now = session();
+    if (now === bound) return now;
+    unbind();
+    bound = now;
+    subscriptions = now ? [now.store.onDidChange(look), now.onDidChange(look)] : [];
+    return now;
+  };
+  const look = (): void => {
+    const next = occupantAt(bind()) ?? occupant;
+    const text = JSON.stringify(next);
+    if (text === seen) return;
+    seen = text;
+    occupant = next;
+    changed.fire(next);
+  };
+  let occupant = occupantAt(bind()) ?? { is: 'absent', why: l10n.t('the pods are still loading') };
+  let seen = JSON.stringify(occupant);
+  const following = replaced(look);
+  const end = toDisposable(() => {
+    following.dispose();
+    unbind();
+    changed.dispose();
+  });
+  return {
+    get occupant() {
+      return occupant;
+    },
+    onDidChange: changed.event,
+    dispose: () => end.dispose(),
+  };
 }

@@ -1,6 +1,6 @@
 import { createServer, isIPv4, type Server, type Socket } from 'node:net';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 
 export const LOOPBACK = '127.0.0.1';
 const LOOPBACK6 = '::1';
@@ -36,7 +36,7 @@ async function listen(address: string, port: number, ...[accept, onFailure]: Res
       try {
         servers.push(await bind(LOOPBACK6, chosen, accept));
       } catch (error) {
-        const taken = error instanceof UserError && error.code === 'port-taken';
+        const taken = hasCode(error, 'port-taken');
         if (taken) first.close();
         // The system chose the port, so let it choose another one.
         if (taken && port === 0 && attempt < 20) continue;
@@ -76,7 +76,7 @@ export async function listenNear(address: string, wanted: WantedPort, ...rest: R
     try {
       return await listen(address, candidate, ...rest);
     } catch (error) {
-      if (!(error instanceof UserError) || error.code !== 'port-taken') throw error;
+      if (!hasCode(error, 'port-taken')) throw error;
     }
   }
   return listen(address, 0, ...rest);

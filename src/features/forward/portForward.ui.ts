@@ -81,7 +81,6 @@ export async function changeForwardPorts(deps: Deps, ...args: readonly unknown[]
   );
 }
 
-/** Starts a forward for each target and reveals the last one. */
 async function startAll<T>(
   { forwards, views }: Deps,
   targets: readonly T[],

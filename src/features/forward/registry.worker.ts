@@ -6,8 +6,8 @@ import type { Clock } from '../../base/timers.ts';
 import { positionOf, type Member } from '../../state/members/member.ts';
 import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { ForwardLimits } from './connections.worker.ts';
-import { Forward } from './forward.worker.ts';
 import { LOOPBACK, type WantedPort } from './listener.worker.ts';
+import { Forward } from './forward.worker.ts';
 import type { AllMembers, ForwardCounts, ForwardIdentity, MemberWatch, PodConnector } from './types.ts';
 
 export interface ForwardsHost {

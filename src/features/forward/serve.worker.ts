@@ -1,11 +1,14 @@
 import type { Services } from '../../state/session/services.ts';
-import { serveNames } from './byName/nameProxies.worker.ts';
+import { serveNames, type NameProxies } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
-import { ForwardRows } from './forwardRows.worker.ts';
 import { makeForwards, startForward } from './forwardsHost.worker.ts';
 import { forwardRequests } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 import { SetForwards } from './setForwards.worker.ts';
+import type { Disposable } from '../../base/disposable.ts';
+import { Coalescer, type Clock } from '../../base/timers.ts';
+import type { RowChange } from '../../state/protocol.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
 
 export function serveForwards(services: Services): { forwards: Forwards; forwardRows: ForwardRows } {
   const { router, sessions, rows, clock, log, disposables, counters } = services;
@@ -33,4 +36,67 @@ export function serveForwards(services: Services): { forwards: Forwards; forward
   );
   router.on(forwardRequests.forwards, () => forwardRows.all());
   return { forwards, forwardRows };
+}
+
+type TopRow = ForwardRow | ForwardSetRow | NamesRow;
+
+interface Sources {
+  readonly forwards: Forwards;
+  readonly sets: SetForwards;
+  readonly names: NameProxies;
+}
+
+/** Pushes the rows of the Port Forwards view, throttled. */
+class ForwardRows implements Disposable {
+  readonly #sources: Sources;
+  readonly #push: Coalescer;
+  readonly #subscriptions: readonly Disposable[];
+  /** The rows that were last pushed, serialized and indexed by key. */
+  #pushed = new Map<string, string>();
+
+  constructor(sources: Sources, clock: Clock, send: (changes: readonly RowChange[]) => void) {
+    this.#sources = sources;
+    this.#push = new Coalescer(clock, 100, () => {
+      const before = this.#pushed;
+      const rows = this.all();
+      this.#pushed = new Map(rows.map((row) => [row.key, JSON.stringify(row)]));
+      const changes = rows
+        .filter(({ key }) => before.get(key) !== this.#pushed.get(key))
+        .map((row): RowChange => ({ key: row.key, row, children: row.expandable }));
+      const isSame = [...before.keys()].join('\n') === [...this.#pushed.keys()].join('\n');
+      send(isSame ? changes : [...changes, { key: '', children: true }]);
+    });
+    const { forwards, names } = sources;
+    this.#subscriptions = [forwards, names].map(({ onDidChange }) => onDidChange(() => this.update()));
+  }
+
+  update(): void {
+    this.#push.request();
+  }
+
+  all(): readonly TopRow[] {
+    const { forwards, sets, names } = this.#sources;
+    return [
+      ...names.list(),
+      ...sets.list(),
+      ...forwards.list().filter(({ memberOf }) => memberOf === undefined),
+    ];
+  }
+
+  children(key: string): readonly TopRow[] {
+    if (key === '') return this.all();
+    const row = this.all().find((one) => one.key === key);
+    return row?.kind === 'forwardSet' ? row.forwards : [];
+  }
+
+  row(id: string): ForwardRow | ForwardSetRow {
+    const row = this.all().find((r) => r.id === id);
+    if (!row || row.kind === 'names') throw new Error(`No forward ${id}`);
+    return row;
+  }
+
+  dispose(): void {
+    for (const subscription of this.#subscriptions) subscription.dispose();
+    this.#push.dispose();
+  }
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../base/timers.ts';
 import { memberAt, podsByNode, podsByOrdinal, positionOf, type Member } from '../../state/members/member.ts';
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { compareNames } from '../../state/objects/names.ts';
-import { setKinds } from '../../state/objects/setKinds.ts';
+import { setKinds } from '../../state/objects/refs.ts';
 import type { ForwardSetRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';

@@ -2,8 +2,7 @@ import type { WebSocket } from 'ws';
 import type { Event } from '../../base/emitter.ts';
 import type { Member } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
-import type { ClusterRef } from '../../state/objects/refs.ts';
-import type { SetKind } from '../../state/objects/setKinds.ts';
+import type { ClusterRef, SetKind } from '../../state/objects/refs.ts';
 
 export interface AllMembers {
   readonly kind: 'set';

@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
+import type { V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node';
 import type { Event } from '../../base/emitter.ts';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { Backoff, systemClock, type Clock } from '../../base/timers.ts';
 import { visible } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
 import type { Query } from '../../kube/api/api.ts';
 import { LineSplitter } from '../../kube/api/lines.ts';
-import { readPod } from '../../kube/api/objects.ts';
+import { readPod } from '../../kube/api/typedClients.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { podGone } from '../../state/session/stream.ts';
-import { containerRun, type ContainerRun } from './containerRun.worker.ts';
 import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
 import type { LogRange } from './logs.ts';
 
@@ -200,7 +200,7 @@ class LogFollower {
       await this.#resume({ previous: true });
     } catch (error) {
       // The kubelet has already deleted that log.
-      if (!(error instanceof UserError) || error.code !== 'invalid') throw error;
+      if (!hasCode(error, 'invalid')) throw error;
     }
   }
 
@@ -295,4 +295,83 @@ function isTemporary(error: UserError): boolean {
 
 function neverRestarted(): UserError {
   return new UserError({ code: 'invalid', message: l10n.t("The container hasn't been restarted.") });
+}
+
+/** One run of a container, which ends when the container exits or is restarted. */
+interface ContainerRun {
+  /** The number of restarts. Each run has its own log, and the kubelet keeps the latest two. */
+  readonly number: number;
+  readonly running: boolean;
+  readonly hasLog: boolean;
+  /**
+   * True if the previous run has a separate log.
+   * While a crashed container is waiting to restart, its previous and current logs are the same.
+   */
+  readonly hasPrevious: boolean;
+  /** How the previous run ended, for example `exit code 137, OOMKilled`. */
+  readonly lastExit: string | undefined;
+  /** Why the container isn't running, e.g. `ContainerCreating`. */
+  readonly waitingFor: string | undefined;
+  /** True if the pod has finished, so the container won't run again. */
+  readonly isLast: boolean;
+}
+
+/** Returns the current run of a container. Without a name, uses the first container of the pod. */
+function containerRun({ status = {} }: V1Pod, name: string | undefined): ContainerRun {
+  const isLast = status.phase === 'Succeeded' || status.phase === 'Failed';
+  const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+  const container = name === undefined ? all[0] : all.find((c) => c.name === name);
+  if (!container) {
+    const hasLog = status.phase !== 'Pending';
+    return {
+      number: 0,
+      running: !isLast,
+      hasLog,
+      hasPrevious: false,
+      lastExit: undefined,
+      waitingFor: hasLog ? undefined : whyPending(status),
+      isLast,
+    };
+  }
+  const { state, lastState, restartCount } = container;
+  const isWaiting = state?.waiting !== undefined;
+  return {
+    number: restartCount,
+    running: state?.running !== undefined,
+    hasLog: !isWaiting || lastState?.terminated !== undefined,
+    hasPrevious: restartCount > 0 && !isWaiting,
+    lastExit: exitOf(lastState),
+    waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),
+    isLast,
+  };
+}
+
+function whyPending({ conditions = [] }: V1PodStatus): string {
+  return conditions.find((c) => c.type === 'PodScheduled' && c.status === 'False')?.message ?? 'Pending';
+}
+
+function whyWaiting({ state, lastState }: V1ContainerStatus, status: V1PodStatus): string {
+  const reason = state?.waiting?.reason;
+  const init =
+    reason === 'PodInitializing' ? status.initContainerStatuses?.findLast(isInitializing) : undefined;
+  const parts = init
+    ? [
+        l10n.t('init container {0}', init.name),
+        init.state?.waiting?.reason,
+        exitOf(init.state) ?? exitOf(init.lastState),
+      ]
+    : [reason, exitOf(lastState)];
+  return parts.filter(Boolean).join(', ');
+}
+
+/** Returns whether this is the current init container. Later init containers are still waiting, with the reason `PodInitializing`. */
+function isInitializing({ state }: V1ContainerStatus): boolean {
+  return state?.waiting?.reason !== 'PodInitializing' && state?.terminated?.exitCode !== 0;
+}
+
+function exitOf(state: V1ContainerStatus['state']): string | undefined {
+  if (!state?.terminated) return undefined;
+  const { exitCode, reason } = state.terminated;
+  const code = l10n.t('exit code {0}', exitCode);
+  return reason === undefined || reason === 'Error' || reason === 'Completed' ? code : `${code}, ${reason}`;
 }

@@ -4,8 +4,8 @@ import { showStatus, withStatus } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { parseFilter, parseRange, type LogRange } from './logs.ts';
-import type { PodLogs } from './podLogs.ui.ts';
 import { logRequests } from './protocol.ts';
+import type { PodLogs } from './podLogs.ui.ts';
 
 interface Deps {
   readonly podLogs: PodLogs;

@@ -13,7 +13,6 @@ const SCROLL_DELAY_MS = 20;
 const ANCHOR_LINES = 3;
 
 interface View {
-  /** The first visible line. */
   readonly top: number;
   readonly isFollowing: boolean;
 }

@@ -23,7 +23,6 @@ interface Source {
   lines: LogLine[];
   /** The number of characters in `lines`. */
   size: number;
-  /** The time of the last line. */
   latest: number;
   /** Until this time, other sources wait for this one, because it may still send older lines. */
   awaitedUntil: number;

@@ -54,7 +54,6 @@ export function parseFilter(filter: string): LogFilter {
   return { isExcluding, text: text.slice(1, end), flags };
 }
 
-/** Text for the editor. */
 export interface LogPart {
   readonly text: string;
   /**

@@ -2,8 +2,7 @@ import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
-import type { Scaffold } from '../../manifests/scaffold/layout.ts';
-import type { ScaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
+import type { Scaffold, ScaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
 
 /**
  * Returns the folder for new files: the selected folder, or the folder of the selected file. Without a selection, returns the
@@ -73,7 +72,6 @@ async function remove(uris: readonly vscode.Uri[]): Promise<void> {
   await Promise.allSettled(uris.map((uri) => vscode.workspace.fs.delete(uri, { recursive: true })));
 }
 
-/** Opens a saved file and inserts the tab stops. */
 async function openSaved(uri: vscode.Uri, { text, snippet }: Scaffold, name: string): Promise<void> {
   const document = await vscode.workspace.openTextDocument(uri);
   const editor = await vscode.window.showTextDocument(document, { preview: false });
@@ -95,7 +93,6 @@ async function openSaved(uri: vscode.Uri, { text, snippet }: Scaffold, name: str
   );
 }
 
-/** Opens the text with its tab stops in an unsaved editor. */
 export async function openUnsaved({ snippet }: Scaffold, name: string): Promise<void> {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
   const file = (n: number): string => `${name}${n === 0 ? '' : `-${n + 1}`}.yaml`;

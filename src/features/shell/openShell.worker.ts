@@ -4,7 +4,7 @@ import type { RawData, WebSocket } from 'ws';
 import { UserError } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
-import { readPod } from '../../kube/api/objects.ts';
+import { readPod } from '../../kube/api/typedClients.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';

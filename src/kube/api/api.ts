@@ -29,7 +29,6 @@ export interface ApiRequest {
 export interface ApiResponse<T> {
   readonly status: number;
   readonly body: T;
-  /** The messages from the server's `Warning` headers. */
   readonly warnings: readonly string[];
 }
 

@@ -19,7 +19,6 @@ type Type =
 type Value = Record<string, unknown>;
 type Range = readonly [start: number, end: number];
 
-/** A field while one response is being decoded. */
 interface FieldDecoder {
   readonly name: string;
   readonly type: Exclude<Type, Message> | 'message';

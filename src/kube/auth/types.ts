@@ -31,7 +31,6 @@ export interface ExecEntry {
   readonly installHint?: string;
   readonly provideClusterInfo: boolean;
   readonly interactiveMode: string;
-  /** The kubeconfig file's folder. */
   readonly folder: string;
 }
 
@@ -58,7 +57,6 @@ export interface UserEntry {
   readonly as?: Impersonation;
 }
 
-/** An API server and the user who connects to it. */
 export interface ClusterIdentity {
   readonly context: ContextInfo;
   readonly cluster: ClusterEntry;

@@ -1,7 +1,6 @@
 import { Agent } from 'undici';
 import { cancelled } from '../../base/errors.ts';
-import type { Dialer, TlsMaterial } from './dialer.ts';
-import { destroyWhenSilent, PING_INTERVAL } from './silence.ts';
+import { type Dialer, type TlsMaterial, destroyWhenSilent, PING_INTERVAL } from './dialer.ts';
 
 /** The HTTP/2 flow control window. It fits 100 streams of 256 KB each, so an unread stream can't block the others. */
 const CONNECTION_WINDOW = 32 << 20;

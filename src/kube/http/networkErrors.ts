@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 
 /** The error codes that Node and undici use for network failures. Other errors are bugs. */
 const NETWORK = new Map<string, (server: string) => string>([
@@ -123,8 +123,7 @@ const NOT_SENT =
 
 /** Returns the error for a failed attempt to change the cluster. If the change may have been applied anyway, the remedy says so. */
 export function changeError(error: unknown): unknown {
-  if (!(error instanceof UserError) || (error.code !== 'unreachable' && error.code !== 'timeout'))
-    return error;
+  if (!hasCode(error, 'unreachable', 'timeout')) return error;
   if (NOT_SENT.test(error.reason ?? '')) return error;
   const remedy = l10n.t('The change may have been applied anyway. Check the cluster before you try again.');
   return new UserError({ ...error.toData(), remedy }, { cause: error });

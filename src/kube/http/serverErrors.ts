@@ -42,7 +42,6 @@ export function fromResponse(answer: ErrorResponse, server: string): ApiError {
   );
 }
 
-/** Returns the error for a Status object inside a watch stream. */
 export function fromStatus(status: V1Status, server: string): ApiError {
   const retry = status.details?.retryAfterSeconds;
   return fromResponse(

@@ -1,21 +1,20 @@
 import * as l10n from '@vscode/l10n';
-import { eolOf, scalarText, sequencesAtKey } from '../yaml/layout.ts';
+import { eolOf, scalarText, sequencesAtKey } from '../yaml/edits.ts';
 import { documentAt } from '../yaml/locate.ts';
 import { mapAt, stringAt } from '../yaml/nodes.ts';
 import { enums } from '../schema/enums.ts';
-import { fieldsOf } from '../schema/fields.ts';
+import { fieldsOf, type Field } from '../schema/fields.ts';
 import { gapOf } from '../schema/gaps.ts';
-import { objectType, placeAt, type SchemaPlace } from '../schema/places.ts';
+import { objectType, placeAt, type SchemaPlace, isRequired, typeText } from '../schema/places.ts';
 import { newestVersion, type Version } from '../schema/versions.ts';
-import { labelsIn } from '../workspace/selectors.ts';
-import { literal, type Completion } from './completion.ts';
+import { labelsIn } from '../workspace/workloads.ts';
+import { literal, type Completion, type Sources, type Value, type Writing } from './sources.ts';
 import { cursorAt, type Cursor } from './cursor.ts';
-import { fieldKeys, type Layout } from './fieldKeys.ts';
-import { kindValues, versionValues } from './kindValues.ts';
-import { labelPairs, labelPlace, nodeLabels } from './labels.ts';
-import type { Sources, Value, Writing } from './sources.ts';
-import { valuesOf } from './values.ts';
-import { isBegun, wholeObjects } from './wholeObjects.ts';
+import { labelPairs, labelPlace, nodeLabels, valuesOf } from './values.ts';
+import type { TextEdit } from '../../base/text.ts';
+import { kinds } from '../schema/kinds.ts';
+import kubernetes from '../../../snippets/kubernetes.json' with { type: 'json' };
+import parts from '../../../snippets/parts.json' with { type: 'json' };
 
 export interface CompletionRequest extends Sources {
   readonly offset: number;
@@ -243,4 +242,149 @@ function inQuotes({ typed, flow }: Cursor, value: string): string {
 
 function quoted({ typed }: Cursor, value: string): string {
   return (/^["']/.exec(typed)?.[0] ?? '') + value;
+}
+
+const setByServer: ReadonlySet<string> = new Set(
+  `creationTimestamp deletionTimestamp deletionGracePeriodSeconds generation managedFields resourceVersion selfLink uid`.split(
+    ' ',
+  ),
+);
+
+function isSetByServer(type: string, field: Field): boolean {
+  return type === 'ObjectMeta'
+    ? setByServer.has(field.name)
+    : field.name === 'status' && field.type.endsWith('Status');
+}
+
+const scalars: ReadonlySet<string> = new Set(
+  'string bytes boolean int32 int64 double quantity intOrString time any'.split(' '),
+);
+
+interface Layout {
+  readonly eol: string;
+  /** Whether a list's dashes line up with the parent key. */
+  readonly atKey: boolean;
+}
+
+/** Completes fields that the current map doesn't have yet. Required fields come first. */
+function fieldKeys(cursor: Cursor, type: string, layout: Layout, lead = ''): readonly Completion[] {
+  const completions: Completion[] = [];
+  const column = cursor.column + lead.length;
+  for (const field of fieldsOf(type)?.values() ?? []) {
+    if (cursor.keys.has(field.name) || isSetByServer(type, field)) continue;
+    const required = isRequired(type, field);
+    const text = typeText(field);
+    completions.push({
+      label: field.name,
+      kind: 'field',
+      detail: required ? l10n.t('{0}, required', text) : text,
+      docs: `${type}.${field.name}`,
+      snippet: lead + cursor.lead + (cursor.colon ? field.name : body(field, cursor, column, layout)),
+      range: cursor.range,
+      sort: `${required ? 0 : 1}${field.name}`,
+      ...(cursor.colon ? {} : { again: true }),
+    });
+  }
+  return completions;
+}
+
+/** Returns the snippet that inserts a key and places the cursor where the value goes. */
+function body({ name, holds, type }: Field, cursor: Cursor, column: number, { eol, atKey }: Layout): string {
+  const scalar = holds === 'one' && scalars.has(type);
+  if (scalar) return `${name}: $0`;
+  if (cursor.flow) return holds === 'list' ? `${name}: [$0]` : `${name}: {$0}`;
+  if (holds === 'list') return `${name}:${eol}${' '.repeat(atKey ? column : column + 2)}- $0`;
+  return `${name}:${eol}${' '.repeat(column + 2)}$0`;
+}
+
+/** Returns the kinds available in the document's `apiVersion`. If `apiVersion` is missing, each completion inserts that field too. */
+function kindValues(text: string, cursor: Cursor, eol: string): readonly Completion[] {
+  const { apiVersion, range, lead } = cursor;
+  const fitting = kinds.filter((one) => apiVersion === undefined || one.apiVersion === apiVersion);
+  return fitting.map((one) => ({
+    label: one.kind,
+    kind: 'enum' as const,
+    detail: one.apiVersion,
+    snippet: lead + one.kind,
+    range,
+    sort: `0${one.kind}`,
+    ...(cursor.keys.has('apiVersion') || cursor.flow
+      ? {}
+      : { also: [versionAbove(text, cursor, one.apiVersion, eol)] }),
+  }));
+}
+
+function versionAbove(text: string, { range, column }: Cursor, apiVersion: string, eol: string): TextEdit {
+  const line = Math.max(text.lastIndexOf('\n', range.start - 1), text.lastIndexOf('\r', range.start - 1)) + 1;
+  const at = line + column;
+  return { range: { start: at, end: at }, text: `apiVersion: ${apiVersion}${eol}${' '.repeat(column)}` };
+}
+
+/** Returns the API versions of the document's kind. Without a kind, returns all API versions. */
+function versionValues({ kind, range, lead }: Cursor): readonly Completion[] {
+  const fitting = kinds.filter((one) => one.kind === kind);
+  const versions = new Set((fitting.length > 0 ? fitting : kinds).map((one) => one.apiVersion));
+  return [...versions].map((apiVersion) => ({
+    label: apiVersion,
+    kind: 'enum',
+    snippet: lead + apiVersion,
+    range,
+    sort: `0${apiVersion}`,
+  }));
+}
+
+interface Whole {
+  readonly kind: string;
+  readonly description: string;
+  readonly body: string;
+}
+
+/**
+ * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. These snippets have no prefix, because VS
+ * Code would otherwise suggest them everywhere in a YAML file.
+ */
+const wholes: readonly Whole[] = Object.entries({ ...kubernetes, ...parts }).flatMap(
+  ([name, { description, body }]) =>
+    body[0]?.startsWith('apiVersion:')
+      ? [{ kind: name.slice(name.lastIndexOf(' ') + 1), description, body: body.join('\n') }]
+      : [],
+);
+
+/** Matches the first word of a new object: `kind: Stat`, `Stat` or `k8s-stat`. */
+const begun = /^(kind:[ \t]*)?((?:[A-Za-z][\w-]*)?)$/;
+
+/** Returns whether the document is empty or contains only the first word of an object. */
+function isBegun(text: string, { document }: Pick<Cursor, 'document'>): boolean {
+  return begun.test(contentOf(text, document).trimEnd());
+}
+
+function contentOf(text: string, { start, end }: Cursor['document']): string {
+  return text
+    .slice(start, end)
+    .replace(/^\uFEFF?(?:---[^\r\n]*)?/, '')
+    .replace(/^[ \t]*#[^\r\n]*$/gm, '')
+    .trimStart();
+}
+
+/** Returns one completion for each kind. A completion replaces the typed text with a whole object. */
+function wholeObjects(text: string, cursor: Cursor, eol: string): readonly Completion[] {
+  const [, prefix = '', word = ''] = begun.exec(contentOf(text, cursor.document).trimEnd()) ?? [];
+  const start = cursor.range.start - (cursor.expects === 'value' ? lineBefore(text, cursor.range.start) : 0);
+  const range = {
+    start,
+    end: Math.max(cursor.range.end, cursor.range.start + (cursor.typed === '' ? 0 : word.length)),
+  };
+  return wholes.map(({ kind, description, body }) => ({
+    label: kind,
+    kind: 'object' as const,
+    detail: description,
+    snippet: body.replaceAll('\n', eol),
+    range,
+    filter: `${prefix}${kind} k8s-${kind.toLowerCase()}`,
+    sort: `0${kind}`,
+  }));
+}
+
+function lineBefore(text: string, offset: number): number {
+  return offset - (Math.max(text.lastIndexOf('\n', offset - 1), text.lastIndexOf('\r', offset - 1)) + 1);
 }

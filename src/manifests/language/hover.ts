@@ -2,18 +2,199 @@ import * as l10n from '@vscode/l10n';
 import { clusterDomain } from '../../base/clusterDomain.ts';
 import type { TextRange } from '../../base/text.ts';
 import { nodeAt, stepsWithin, type NodeAtOffset } from '../yaml/locate.ts';
-import { at, entryOf, type Path, type YamlNode } from '../yaml/nodes.ts';
-import { setOf } from '../yaml/objects.ts';
+import { at, entryOf, type Path, type YamlNode, scalarAt, stringAt, mapAt } from '../yaml/nodes.ts';
+import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest } from '../yaml/parse.ts';
 import { defaultOf } from '../schema/defaults.ts';
 import { base64Stop, decodedSize } from '../schema/formats/base64.ts';
 import { isRequired, objectType, placeAt, typeText, type SchemaPlace } from '../schema/places.ts';
 import { versionText } from '../schema/versions.ts';
-import { explainDaemonSet, explainToleration } from './explainAgent.ts';
-import { explainStatefulSet } from './explainSet.ts';
-import { prose } from './markdown.ts';
+import { prose, code } from './markdown.ts';
+import type { Toleration } from '../../state/objects/objects.ts';
+import { DEFAULT_TOLERATIONS, tolerates } from '../../state/members/placement.ts';
+import { given, integerIn } from '../schema/given.ts';
+import { claimName, podName } from '../../state/objects/names.ts';
 
-/** The documentation of fields, by type and name. */
+/** The values that determine the names and order of a StatefulSet's pods. */
+interface Numbers {
+  readonly name: string;
+  readonly replicas: number;
+  readonly start: number;
+  readonly parallel: boolean;
+  readonly minReady: number;
+  /** The names of the first and the last pod, formatted as code. */
+  readonly first: string;
+  readonly last: string;
+}
+
+const most = 5;
+
+function numbersOf({ name, spec }: SetView): Numbers | undefined {
+  if (name === undefined || !spec) return undefined;
+  const replicas = integerIn(spec, 'replicas', 1);
+  const start = integerIn(mapAt(spec, 'ordinals'), 'start', 0);
+  const minReady = integerIn(spec, 'minReadySeconds', 0);
+  if (replicas === undefined || start === undefined || minReady === undefined) return undefined;
+  const pod = (ordinal: number): string => code(podName(name, ordinal));
+  const parallel = stringAt(spec, 'podManagementPolicy') === 'Parallel';
+  return { name, replicas, start, parallel, minReady, first: pod(start), last: pod(start + replicas - 1) };
+}
+
+// The effect of each field below `spec`, according to pkg/controller/statefulset/stateful_set_control.go.
+const explanations: Readonly<
+  Record<string, (numbers: Numbers, set: SetView, domain: string) => string | undefined>
+> = {
+  replicas: order,
+  podManagementPolicy: order,
+  minReadySeconds: minReady,
+  'ordinals.start': names,
+  ordinals: names,
+  updateStrategy: update,
+  'updateStrategy.type': update,
+  'updateStrategy.rollingUpdate': update,
+  'updateStrategy.rollingUpdate.partition': update,
+  persistentVolumeClaimRetentionPolicy: (numbers, set) =>
+    both(whenDeleted(numbers, set), whenScaled(numbers, set)),
+  'persistentVolumeClaimRetentionPolicy.whenDeleted': whenDeleted,
+  'persistentVolumeClaimRetentionPolicy.whenScaled': whenScaled,
+  serviceName: dnsNames,
+};
+
+function explainStatefulSet(set: SetView, field: string, domain: string): string | undefined {
+  const explain = Object.hasOwn(explanations, field) ? explanations[field] : undefined;
+  const numbers = explain && numbersOf(set);
+  if (!explain || !numbers) return undefined;
+  if (numbers.replicas <= 0) return l10n.t('No pods run, because replicas is 0.');
+  return explain(numbers, set, domain);
+}
+
+function both(a: string | undefined, b: string | undefined): string | undefined {
+  return [a, b].filter((one) => one !== undefined).join('\n\n') || undefined;
+}
+
+function order({ replicas, parallel, minReady: seconds, first, last }: Numbers): string {
+  if (replicas === 1) return l10n.t('1 pod: {0}.', first);
+  if (parallel) {
+    return l10n.t('{0} pods, {1} to {2}, started and stopped in parallel.', replicas, first, last);
+  }
+  const waits =
+    seconds > 0
+      ? l10n.t('each waits until the previous one has been ready for {0} s', seconds)
+      : l10n.t('each waits until the previous one is ready');
+  return l10n.t(
+    '{0} pods start in order, beginning with {1}: {2}. Scaling down begins with {3}.',
+    replicas,
+    first,
+    waits,
+    last,
+  );
+}
+
+function minReady({ minReady: seconds, replicas, parallel }: Numbers): string {
+  if (seconds === 0) return l10n.t('Pods are available as soon as they are ready.');
+  if (replicas === 1 || parallel) {
+    return l10n.t(
+      'Pods are available after they have been ready for {0} s. Updates wait until each new pod is available.',
+      seconds,
+    );
+  }
+  return l10n.t(
+    'Each pod waits until the previous one has been ready for {0} s. Starting or updating all {1} pods takes at least {2} s.',
+    seconds,
+    replicas,
+    seconds * (replicas - 1),
+  );
+}
+
+function names({ replicas, first, last }: Numbers): string {
+  return replicas === 1
+    ? l10n.t('1 pod: {0}.', first)
+    : l10n.t('{0} pods: {1} to {2}.', replicas, first, last);
+}
+
+function update({ name, replicas, start, first, last }: Numbers, { spec }: SetView): string | undefined {
+  if (stringAt(spec, 'updateStrategy', 'type') === 'OnDelete') {
+    return l10n.t('Pods get a new revision only after you delete them.');
+  }
+  const partition = integerIn(mapAt(spec, 'updateStrategy', 'rollingUpdate'), 'partition', 0);
+  if (partition === undefined) return undefined;
+  const end = start + replicas;
+  if (partition >= end) {
+    return l10n.t(
+      'No pod gets a new revision, because all ordinals are below the partition. The last pod is {0}.',
+      last,
+    );
+  }
+  if (partition <= start) {
+    return replicas === 1
+      ? l10n.t('An update re-creates {0}. No pod is available until the new one is ready.', first)
+      : l10n.t(
+          'Updates replace one pod at a time, from {0} down to {1}. Each new pod must be ready before the next one is replaced.',
+          last,
+          first,
+        );
+  }
+  const from = code(podName(name, partition));
+  return partition === end - 1
+    ? l10n.t('Only {0} gets a new revision. The other pods keep the old one.', from)
+    : l10n.t(
+        'Only the pods from {1} down to {0} get a new revision. The other pods keep the old one.',
+        from,
+        last,
+      );
+}
+
+function claims({ name, start, replicas }: Numbers, { claimTemplates }: SetView): string | undefined {
+  const templates = claimTemplates.flatMap((one) => one.name ?? []);
+  if (templates.length === 0) return undefined;
+  const all = templates.flatMap((template) =>
+    Array.from({ length: Math.min(replicas, most) }, (_, i) => code(claimName(template, name, start + i))),
+  );
+  return listed(all, replicas * templates.length);
+}
+
+function listed(shown: readonly string[], count: number): string {
+  const some = shown.slice(0, most).join(', ');
+  return count > most ? l10n.t('{0} and {1} more', some, count - most) : some;
+}
+
+function whenDeleted(numbers: Numbers, set: SetView): string | undefined {
+  const which = claims(numbers, set);
+  if (which === undefined) return undefined;
+  return stringAt(set.spec, 'persistentVolumeClaimRetentionPolicy', 'whenDeleted') === 'Delete'
+    ? l10n.t('Deleting the StatefulSet also deletes these volume claims and their data: {0}.', which)
+    : l10n.t(
+        'Deleting the StatefulSet keeps these volume claims: {0}. A new StatefulSet with the same name reuses them.',
+        which,
+      );
+}
+
+function whenScaled(numbers: Numbers, set: SetView): string | undefined {
+  if (set.claimTemplates.length === 0) return undefined;
+  return stringAt(set.spec, 'persistentVolumeClaimRetentionPolicy', 'whenScaled') === 'Delete'
+    ? l10n.t(
+        'Scaling down also deletes the volume claims and data of the removed pods, starting with {0}.',
+        numbers.last,
+      )
+    : l10n.t('Scaling down keeps the volume claims of the removed pods. Scaling up reuses them.');
+}
+
+function dnsNames(
+  { name, start, replicas }: Numbers,
+  { serviceName, namespace }: SetView,
+  domain: string,
+): string | undefined {
+  const service = serviceName?.value;
+  if (typeof service !== 'string' || service === '') return undefined;
+  const place = `${service}.${namespace ?? 'NAMESPACE'}.svc.${domain}`;
+  const pods = Array.from(
+    { length: Math.min(replicas, most) },
+    (_, i) => `- ${code(`${podName(name, start + i)}.${place}`)}`,
+  );
+  const more = replicas > most ? `\n- ${l10n.t('and {0} more', replicas - most)}` : '';
+  return `${l10n.t('DNS names of the pods:')}\n\n${pods.join('\n')}${more}`;
+}
+
 export type FieldDocs = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 export interface Hover {
@@ -97,4 +278,91 @@ function secretText(path: Path, node: YamlNode): string | undefined {
         : undefined;
   if (size === undefined) return undefined;
   return size === 1 ? l10n.t('1 byte decoded') : l10n.t('{0} bytes decoded', size);
+}
+
+const controlPlane = { key: 'node-role.kubernetes.io/control-plane', value: '', effect: 'NoSchedule' };
+
+/** Describes the effect of a DaemonSet's update strategy, as Markdown (pkg/controller/daemon/update.go). */
+function explainDaemonSet({ spec }: SetView, field: string): string | undefined {
+  if (!/^updateStrategy(?:\.|$)/.test(field)) return undefined;
+  if (stringAt(spec, 'updateStrategy', 'type') === 'OnDelete') {
+    return l10n.t('Pods get a new revision only after you delete them.');
+  }
+  const amount = (key: string, unset: string): string => {
+    const node = given(spec, 'updateStrategy', 'rollingUpdate', key);
+    return node?.kind === 'scalar' ? node.text : unset;
+  };
+  const surge = amount('maxSurge', '0');
+  if (!/^0%?$/.test(surge)) {
+    return l10n.t(
+      'Updates start new pods before they stop the old ones, at most {0} at a time. An old pod stops when the new one is ready.',
+      code(surge),
+    );
+  }
+  return l10n.t(
+    'Updates replace at most {0} pods at a time. Their nodes have no ready pod in the meantime.',
+    code(amount('maxUnavailable', '1')),
+  );
+}
+
+function explainToleration(node: YamlNode | undefined, kind: string): string | undefined {
+  const toleration: Toleration = {
+    ...part('key', stringAt(node, 'key')),
+    ...part('operator', stringAt(node, 'operator')),
+    ...part('value', stringAt(node, 'value')),
+    ...part('effect', stringAt(node, 'effect')),
+  };
+  if (node?.kind !== 'map' || node.entries.length === 0) return undefined;
+  const sentences = [where(toleration, kind)];
+  const seconds = scalarAt(node, 'tolerationSeconds')?.value;
+  const isDefault = kind === 'DaemonSet' && DEFAULT_TOLERATIONS.some((one) => isSame(one, toleration));
+  if (isDefault) sentences.push(l10n.t('The DaemonSet controller adds this toleration automatically.'));
+  if (toleration.effect === 'NoExecute' && typeof seconds === 'number') {
+    sentences.push(
+      isDefault
+        ? l10n.t('The controller also removes tolerationSeconds, so this value has no effect.')
+        : l10n.t('Pods are evicted {0} s after the taint is added.', seconds),
+    );
+  }
+  return sentences.join(' ');
+}
+
+/**
+ * Returns whether the DaemonSet controller overwrites a toleration (AddOrUpdateTolerationInPodSpec in pkg/apis/core/v1/helper).
+ */
+function isSame(own: Toleration, written: Toleration): boolean {
+  return own.key === written.key && own.effect === written.effect && written.operator === 'Exists';
+}
+
+function part<K extends string>(key: K, value: string | undefined): Partial<Record<K, string>> {
+  return value === undefined ? {} : ({ [key]: value } as Partial<Record<K, string>>);
+}
+
+function where(toleration: Toleration, kind: string): string {
+  const { key, value, effect, operator } = toleration;
+  const agent = kind === 'DaemonSet';
+  if (!key) {
+    if (operator !== 'Exists') return l10n.t('Without a key, the operator must be Exists.');
+    if (!effect) {
+      return agent
+        ? l10n.t(
+            'Tolerates all taints. Pods run on all nodes that match the node selector and affinity, including control-plane nodes.',
+          )
+        : l10n.t('Tolerates all taints. Pods can run on all nodes, including control-plane nodes.');
+    }
+    const all = l10n.t('Tolerates all taints with the effect {0}.', code(effect));
+    return tolerates(toleration, controlPlane) ? `${all} ${onControlPlane(agent)}` : all;
+  }
+  if (tolerates(toleration, controlPlane)) return onControlPlane(agent);
+  const taint = operator === 'Exists' ? key : `${key}=${value ?? ''}`;
+  const shown = code(effect ? `${taint}:${effect}` : taint);
+  return agent
+    ? l10n.t('Pods also run on nodes with the taint {0}.', shown)
+    : l10n.t('Pods can also run on nodes with the taint {0}.', shown);
+}
+
+function onControlPlane(agent: boolean): string {
+  return agent
+    ? l10n.t('Pods also run on control-plane nodes.')
+    : l10n.t('Pods can also run on control-plane nodes.');
 }

@@ -1,5 +1,5 @@
 import type { TextRange } from '../../base/text.ts';
-import { closingQuote } from '../yaml/quotes.ts';
+import { closingQuote } from '../yaml/scalars.ts';
 
 /**
  * A line in YAML's block style. The document can contain syntax errors. Columns start at 0. Offsets count from the start of the
@@ -118,7 +118,6 @@ export function opensBlock(value: string): boolean {
   return /^(?:[&!]\S*(?:\s+|$))*$/.test(value);
 }
 
-/** Returns whether a value starts a block scalar. */
 export function opensText(value: string): boolean {
   return /^(?:[&!]\S*\s+)*[|>][-+\d]*$/.test(value);
 }

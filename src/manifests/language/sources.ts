@@ -3,6 +3,7 @@ import type { KubeObject } from '../yaml/parse.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import { isClusterWide } from '../workspace/occurrence.ts';
 import { mayShareNamespace, type Scope } from '../workspace/scope.ts';
+import type { TextEdit, TextRange } from '../../base/text.ts';
 
 /** Names in a connected cluster. The methods return undefined if the names aren't available. */
 export interface ClusterNames {
@@ -34,7 +35,6 @@ export interface Value {
   readonly from?: string | undefined;
 }
 
-/** Removes duplicates and empty values. */
 export function distinct(values: Iterable<Value>): readonly Value[] {
   const found = new Map<string, Value>();
   for (const one of values) if (one.value !== '' && !found.has(one.value)) found.set(one.value, one);
@@ -64,4 +64,27 @@ export async function named(
   for (const value of (await cluster?.names(kind, namespace)) ?? [])
     values.push({ value, from: fromCluster });
   return distinct(values);
+}
+
+export type CompletionKind = 'field' | 'enum' | 'reference' | 'value' | 'object';
+
+export interface Completion {
+  readonly label: string;
+  readonly kind: CompletionKind;
+  readonly detail?: string;
+  /** The field whose documentation is shown, written as `Type.field`. */
+  readonly docs?: string;
+  /** The inserted text in snippet syntax, with its final indentation. */
+  readonly snippet: string;
+  readonly range: TextRange;
+  /** The text that the editor matches against the text in `range`. Defaults to the label. */
+  readonly filter?: string;
+  readonly sort: string;
+  /** Whether to show suggestions again after the insertion. */
+  readonly again?: boolean;
+  readonly also?: readonly TextEdit[];
+}
+
+export function literal(text: string): string {
+  return text.replace(/[\\$}]/g, '\\$&');
 }

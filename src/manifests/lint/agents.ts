@@ -1,6 +1,7 @@
-import { trimEnd } from '../../base/text.ts';
-import { stringAt } from '../yaml/nodes.ts';
+import { trimEnd, type TextEdit } from '../../base/text.ts';
+import { stringAt, mapAt, seqAt, type Json, type MapNode } from '../yaml/nodes.ts';
 import { imageOf, type ContainerView, type SetView } from '../yaml/objects.ts';
+import { insertItem, putIn } from '../yaml/edits.ts';
 
 /** Facts about a node agent's image. They come from each project's manifests and start scripts, as of 2026-11-23. */
 export interface Agent {
@@ -130,4 +131,26 @@ const network =
 
 export function isNetworkAgent(set: SetView): boolean {
   return set.containers.some(({ image }) => image !== undefined && network.test(imageOf(image).repository));
+}
+
+/** Appends an item to the list at `[...path, key]` in `map`. Creates the list if necessary. */
+export function appendTo(
+  text: string,
+  map: MapNode,
+  path: readonly string[],
+  key: string,
+  item: Json,
+): TextEdit[] {
+  const holder = mapAt(map, ...path);
+  if (!holder) return [];
+  const list = seqAt(holder, key);
+  return list ? insertItem(text, list, item) : putIn(text, holder, [key], [item]);
+}
+
+export function freeVolumeName(name: string, { volumes, claimTemplates }: SetView): string {
+  const taken = new Set([...volumes, ...claimTemplates].map((one) => one.name));
+  for (let i = 1; ; i++) {
+    const free = i === 1 ? name : `${name}-${i}`;
+    if (!taken.has(free)) return free;
+  }
 }

@@ -3,7 +3,7 @@ import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import type { Portion } from '../schema/formats/percent.ts';
 import { mayShareNamespace, type KeysOf, type Located } from '../workspace/scope.ts';
-import { labelsIn, selects } from '../workspace/selectors.ts';
+import { labelsIn, selects } from '../workspace/workloads.ts';
 import { isVoter } from './images.ts';
 import type { RuleContext } from './rule.ts';
 

@@ -1,5 +1,4 @@
-import { movedRange } from '../yaml/moved.ts';
-import type { Manifest } from '../yaml/parse.ts';
+import { movedRange, type Manifest } from '../yaml/parse.ts';
 import type { Version } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { ObjectContext } from './context.ts';

@@ -19,10 +19,8 @@ import { requiredFields } from '../schema/required.ts';
 import { unordered } from '../schema/same.ts';
 import { within, type Typed } from '../schema/typed.ts';
 import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from './fixes.ts';
-import { isPatch } from './patches.ts';
-import { problemAt, problemWithout } from './problem.ts';
+import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from './rule.ts';
 import { missingRequired } from './required.ts';
-import type { Fix, Problem, RuleContext } from './rule.ts';
 
 export type Checker<C extends Constraint> = (
   constraint: C,

@@ -1,4 +1,4 @@
-import type { MapEntry, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
+import { type MapEntry, type MapNode, type ScalarNode, type YamlNode, isNull } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import { fieldsOf, type Field } from '../schema/fields.ts';
 import { isQuantity, jsonNumber } from '../schema/formats/quantity.ts';
@@ -146,10 +146,6 @@ function isWithin(value: unknown, limit: number): boolean {
 function isTime(value: string): boolean {
   const form = /^\d{4}-\d\d-\d\d[T]\d{1,2}:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)$/;
   return form.test(value) && !Number.isNaN(Date.parse(value.replace(/[.,]\d+/, '')));
-}
-
-function isNull(node: YamlNode): boolean {
-  return node.kind === 'scalar' && node.value === null;
 }
 
 /** For an out-of-range integer, returns the minimum and maximum that its type allows. */

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../base/text.ts';
-import { putIn } from '../yaml/edits.ts';
-import { endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../yaml/layout.ts';
+import { putIn, endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../yaml/edits.ts';
 import { entryOf, toJs, type Json, type MapNode, type ScalarNode, type SeqNode } from '../yaml/nodes.ts';
 import { fieldsOf } from '../schema/fields.ts';
 import type { Mismatch } from './decode.ts';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { formatPath, mapAt, stepsOf, type ScalarNode } from '../yaml/nodes.ts';
+import { formatPath, mapAt, stepsOf, type ScalarNode, type MapEntry, type MapNode } from '../yaml/nodes.ts';
 import type { Scalar } from '../yaml/scalars.ts';
 import type { Format } from '../schema/constraints/constraint.ts';
 import { fieldsOf } from '../schema/fields.ts';
@@ -9,11 +9,9 @@ import { jsonNumber } from '../schema/formats/quantity.ts';
 import { given } from '../schema/given.ts';
 import { held, type Typed } from '../schema/typed.ts';
 import { removal, type Checker } from './constraints.ts';
-import { changeMaybe, without, withoutItem } from './fixes.ts';
-import { nearest } from './nearest.ts';
-import { problemAt } from './problem.ts';
-import { renameKey } from './renameKey.ts';
-import type { Problem } from './rule.ts';
+import { changeMaybe, without, withoutItem, nearest } from './fixes.ts';
+import { problemAt, type Problem, type Fix } from './rule.ts';
+import { setKey } from '../yaml/edits.ts';
 
 export const format: Checker<Format> = function* (constraint, part, context) {
   const { text } = context.file.manifest;
@@ -109,4 +107,11 @@ function nearestValid(
   if (check === labelKeyFault) return asLabelKey(text);
   const name = names.find((one) => one === check);
   return name && asName(text, name);
+}
+
+/** Renames a key and keeps its quotes. Returns no fix if the new key exists, or if the key was merged from elsewhere (`<<`). */
+function renameKey(text: string, map: MapNode, entry: MapEntry, name: string | undefined): readonly Fix[] {
+  if (name === undefined || map.byKey.has(name) || !map.entries.includes(entry)) return [];
+  const edits = setKey(text, entry, name);
+  return [{ title: l10n.t('Change to "{0}"', name), edits, preferred: true }];
 }

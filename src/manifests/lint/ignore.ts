@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { LineMap, type TextEdit } from '../../base/text.ts';
-import { columnOf, eolOf, lineEnd, lineStart } from '../yaml/layout.ts';
+import { columnOf, eolOf, lineEnd, lineStart } from '../yaml/edits.ts';
 import { nodeAt } from '../yaml/locate.ts';
 import type { Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { Finding, Fix } from './rule.ts';

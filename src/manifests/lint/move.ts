@@ -1,9 +1,7 @@
 import type { TextEdit } from '../../base/text.ts';
-import { putIn, removeKey } from '../yaml/edits.ts';
-import { scalarText } from '../yaml/layout.ts';
+import { putIn, removeKey, inSteps, scalarText } from '../yaml/edits.ts';
 import { at, stepsOf, toJs, walk, type MapEntry, type MapNode, type Path } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
-import { inSteps } from '../yaml/steps.ts';
 import { given } from '../schema/given.ts';
 
 /**

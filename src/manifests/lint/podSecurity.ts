@@ -1,11 +1,24 @@
-import { mapAt, mapsAt, scalarAt, seqAt, stringAt, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import {
+  mapAt,
+  mapsAt,
+  scalarAt,
+  seqAt,
+  stringAt,
+  type MapNode,
+  type YamlNode,
+  at,
+  stepsOf,
+  type Json,
+} from '../yaml/nodes.ts';
 import { given, isFalse, isTrue } from '../schema/given.ts';
 import type { Version } from '../schema/versions.ts';
+import type { TextEdit } from '../../base/text.ts';
+import { putIn, insertItem, inSteps, type EditStep } from '../yaml/edits.ts';
+import type { RuleContext } from './rule.ts';
 
 /** The Pod Security Standards that restrict pods. */
 export type Profile = 'baseline' | 'restricted';
 
-/** A field of a pod spec that violates a profile. */
 export interface Violation {
   /** The invalid value, or the map in which a field is missing. */
   readonly node: YamlNode;
@@ -165,7 +178,7 @@ export function* notDropped(podSpec: MapNode): Generator<Violation> {
   }
 }
 
-export function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
+function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
   const pod = mapAt(podSpec, 'securityContext');
   for (const context of [pod, ...[...containers(podSpec)].map((one) => mapAt(one, 'securityContext'))]) {
     const user = scalarAt(context, 'runAsUser');
@@ -178,4 +191,39 @@ export function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
     if (given(container, 'securityContext', 'runAsNonRoot')) continue;
     yield { node: container, missing: ['securityContext', 'runAsNonRoot'], text: 'runAsNonRoot: true' };
   }
+}
+
+const values: Readonly<Record<string, Json>> = {
+  allowPrivilegeEscalation: false,
+  drop: ['ALL'],
+  type: 'RuntimeDefault',
+  runAsNonRoot: true,
+};
+
+/** Returns edits that set the missing fields in `found` to secure values. */
+export function hardened(
+  { file, object }: Pick<RuleContext, 'file' | 'object'>,
+  found: readonly Violation[],
+): readonly TextEdit[] {
+  const depth = stepsOf(object.node).length;
+  const steps = found.flatMap(({ node, missing }): EditStep[] => {
+    const last = missing?.at(-1);
+    const value = last === undefined ? undefined : values[last];
+    if (!missing || value === undefined) return [];
+    // Each step changes the text and its nodes, so find the map again by its path.
+    const path = stepsOf(node).slice(depth);
+    return [
+      (text, root) => {
+        const holder = at(root, ...path);
+        return holder?.kind === 'map' ? write(text, holder, missing, value) : [];
+      },
+    ];
+  });
+  return inSteps(file.manifest.text, object, steps);
+}
+
+function write(text: string, holder: MapNode, path: readonly string[], value: Json): readonly TextEdit[] {
+  const list = seqAt(holder, ...path);
+  if (list && list.items.length > 0 && Array.isArray(value)) return insertItem(text, list, value[0] as Json);
+  return putIn(text, holder, path, value, { after: 'image' });
 }

@@ -7,6 +7,7 @@ import type { Version, Versioned } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { Scope } from '../workspace/scope.ts';
 import type { ClusterFacts } from './facts.ts';
+import { mapAt, pathOf, tokenOf, type MapNode, type YamlNode } from '../yaml/nodes.ts';
 
 export type Severity = 'error' | 'warning' | 'info' | 'hint';
 /** A value of the setting `kubesets.lint.severity`. */
@@ -50,7 +51,6 @@ export interface Finding extends Problem {
   readonly code: string;
   readonly severity: Severity;
   readonly basis: Basis;
-  /** The document's index in its file. */
   readonly document: number;
 }
 
@@ -85,4 +85,26 @@ export interface Rule {
   /** The kinds that the rule checks, or `any` for all known kinds. */
   readonly kinds: readonly string[] | 'any';
   check(context: RuleContext): Iterable<Problem>;
+}
+
+type More = Pick<Problem, 'severity' | 'related' | 'tags' | 'fixes' | 'since' | 'until'>;
+
+export function problemAt(node: YamlNode, message: string, more: More = {}): Problem {
+  return { range: tokenOf(node), path: pathOf(node), message, ...more };
+}
+
+/** Reports a missing field. The problem is shown at the innermost existing map on the field's path. */
+export function problemWithout(map: MapNode, field: string, message: string, more: More = {}): Problem {
+  let place = map;
+  for (const key of field.split('.')) place = mapAt(place, key) ?? place;
+  const path = pathOf(map);
+  return { range: tokenOf(place), path: path === '' ? field : `${path}.${field}`, message, ...more };
+}
+
+/**
+ * Returns whether an object is a kustomize patch. Incomplete objects (`context.partial`) always count as patches. So do files that a
+ * kustomization lists as patches, and files in the kustomization's directory that aren't listed as resources.
+ */
+export function isPatch({ file, scope, partial }: Pick<RuleContext, 'file' | 'scope' | 'partial'>): boolean {
+  return partial || scope.kustomizations.isPatch(file.uri);
 }

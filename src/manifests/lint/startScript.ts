@@ -5,8 +5,7 @@ import { at, mapAt, scalarAt, seqAt, stringAt, toJs, type Json } from '../yaml/n
 import type { ContainerView, EnvView, SetView } from '../yaml/objects.ts';
 import type { Scope } from '../workspace/scope.ts';
 import { imageFacts, type ImageFacts } from './images.ts';
-import { problemAt, problemWithout } from './problem.ts';
-import type { Fix, Problem, RuleContext } from './rule.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type RuleContext } from './rule.ts';
 
 export interface Known {
   readonly set: SetView;
@@ -51,7 +50,6 @@ export function knowsVariables({ node }: ContainerView): boolean {
   return from === undefined || (from.kind === 'seq' && from.items.length === 0);
 }
 
-/** The source of a new variable's value. */
 export interface Source {
   readonly title: string;
   readonly from: { readonly [key: string]: Json };

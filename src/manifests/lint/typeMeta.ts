@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../base/text.ts';
-import { setScalar } from '../yaml/edits.ts';
-import { columnOf, eolOf, markedStart } from '../yaml/layout.ts';
+import { setScalar, columnOf, eolOf, markedStart } from '../yaml/edits.ts';
 import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
 import { kinds, knownKind, successorOf } from '../schema/kinds.ts';
 import { isServed, kindLike, type KindLike } from '../schema/served.ts';
-import { nearest } from './nearest.ts';
+import { nearest } from './fixes.ts';
 import type { Fix, Problem, Rule } from './rule.ts';
 import { apiVersionMissing, kindMissing, kindUnknown } from './rules/types.ts';
 

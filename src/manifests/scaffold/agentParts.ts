@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { clusterWideName, namespaceScalar } from './common.ts';
-import { nameScalar } from './names.ts';
-import { metadata, podLabels } from './parts.ts';
 import type { ChoiceQuestion, Destination } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { nameScalar, pieces, stop, type Piece } from './template.ts';
+import { metadata, podLabels } from './parts.ts';
 
 // Parts that most node agents have in common.
 

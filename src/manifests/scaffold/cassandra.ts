@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { destinationQuestions, sizeQuestion } from './common.ts';
-import * as parts from './parts.ts';
 import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
+import * as parts from './parts.ts';
 
 const cql = { name: 'cql', port: 9042 };
 const ports = [{ name: 'intra-node', port: 7000 }, { name: 'jmx', port: 7199 }, cql];

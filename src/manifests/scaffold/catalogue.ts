@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { genericDaemonSet } from './agent.ts';
 import { cassandra } from './cassandra.ts';
 import { layoutQuestion } from './common.ts';
+import type { System } from './system.ts';
 import { elasticsearch } from './elasticsearch.ts';
 import { filebeat } from './filebeat.ts';
 import { fluentBit } from './fluentBit.ts';
@@ -14,9 +15,7 @@ import { nodeExporter } from './nodeExporter.ts';
 import { postgresql } from './postgresql.ts';
 import { redis } from './redis.ts';
 import { zookeeper } from './zookeeper.ts';
-import type { System } from './system.ts';
 
-/** A system and the heading under which it is listed. */
 export interface ListedSystem extends System {
   readonly group: string;
 }

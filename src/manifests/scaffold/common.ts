@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { needsQuotes, validateName, type NameKind } from './names.ts';
+import { needsQuotes, validateName, type NameKind, pieces, type Piece } from './template.ts';
 import type { Objects, Question, TextQuestion } from './system.ts';
-import { pieces, type Piece } from './template.ts';
 
 /**
  * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` reserves room for the longest suffix that the

@@ -1,14 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { mapAt, type MapNode } from '../yaml/nodes.ts';
 import type { Manifest } from '../yaml/parse.ts';
-import { nameOf, type ObjectName } from './layout.ts';
-import { problemOf, scaffold } from './scaffold.ts';
+import { nameOf, type ObjectName, problemOf, scaffold } from './scaffold.ts';
 import type { Answers, SuggestedKind, System } from './system.ts';
 
 export interface ExistingObject extends ObjectName {
   /** The display name of the file or context that contains the object. */
   readonly where: string;
-  /** The keys of a Secret. */
   readonly keys?: readonly string[];
 }
 

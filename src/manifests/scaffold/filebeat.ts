@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as agent from './agentParts.ts';
 import { destinationQuestions } from './common.ts';
-import { nameScalar } from './names.ts';
-import * as parts from './parts.ts';
 import type { System, Destination } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { nameScalar, pieces, stop, type Piece } from './template.ts';
+import * as parts from './parts.ts';
 
 /** Filebeat, based on elastic/beats, deploy/kubernetes/filebeat-kubernetes.yaml. */
 export function filebeat(): System {

@@ -7,10 +7,9 @@ import {
   sizeQuestion,
   textScalar,
 } from './common.ts';
-import { nameScalar } from './names.ts';
-import * as parts from './parts.ts';
 import type { System, Destination } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { nameScalar, pieces, stop, type Piece } from './template.ts';
+import * as parts from './parts.ts';
 
 export function genericStatefulSet(): System {
   return {

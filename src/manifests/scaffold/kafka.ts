@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { destinationQuestions, sizeQuestion } from './common.ts';
-import * as parts from './parts.ts';
-import type { RandomBytes } from './secrets.ts';
 import type { Objects, System, Destination } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { pieces, stop, type Piece, type RandomBytes } from './template.ts';
+import * as parts from './parts.ts';
 
 const broker = { name: 'kafka', port: 9092 };
 const controller = { name: 'controller', port: 9093 };

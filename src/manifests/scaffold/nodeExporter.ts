@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as agent from './agentParts.ts';
 import { destinationQuestions } from './common.ts';
-import * as parts from './parts.ts';
 import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
+import * as parts from './parts.ts';
 
 /** Prometheus node-exporter, based on prometheus-operator/kube-prometheus, manifests/nodeExporter-*. */
 export function nodeExporter(): System {

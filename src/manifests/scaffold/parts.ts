@@ -1,7 +1,6 @@
 import { namespaceScalar } from './common.ts';
-import { nameScalar } from './names.ts';
 import type { Objects, Destination, RenderInput } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { nameScalar, pieces, stop, type Piece } from './template.ts';
 
 // YAML fragments that most manifests share. Each fragment is already indented for the place where it is inserted.
 

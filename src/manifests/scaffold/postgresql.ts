@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import * as parts from './parts.ts';
-import { password } from './secrets.ts';
 import type { Destination, RenderInput, System } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { pieces, stop, type Piece, password } from './template.ts';
+import * as parts from './parts.ts';
 
 const ports = [{ name: 'postgresql', port: 5432 }];
 

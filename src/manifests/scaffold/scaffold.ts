@@ -2,11 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { clusterDomain } from '../../base/clusterDomain.ts';
 import { UserError } from '../../base/errors.ts';
 import { namespaceDocument, namespaceScalar } from './common.ts';
-import type { Scaffold, ScaffoldFile } from './layout.ts';
-import { toFiles } from './layout.ts';
-import type { RandomBytes } from './secrets.ts';
 import type { Answers, Objects, Question, System } from './system.ts';
-import { documents, toSnippet, toText } from './template.ts';
+import { documents, toSnippet, toText, type RandomBytes } from './template.ts';
+import { parse } from '../yaml/parse.ts';
 
 /**
  * Returns the manifest for `system` as a single string. The same answers produce the same output, except for generated passwords and IDs.
@@ -80,4 +78,66 @@ export function problemOf(question: Question, text: string): string | undefined 
   const values = question.options.map(({ value }) => value);
   if (values.includes(text)) return undefined;
   return l10n.t('"{0}" isn\'t one of {1}.', text, values.join(', '));
+}
+
+export interface ScaffoldFile extends Scaffold {
+  /** The file's relative path, such as `mongodb.yaml` or `mongodb/statefulset.yaml`. */
+  readonly path: string;
+  /** True for the file that contains the StatefulSet or DaemonSet. VS Code opens this file. */
+  readonly main: boolean;
+}
+
+export interface Scaffold {
+  readonly text: string;
+  /** The same text with tab stops, in VS Code's snippet syntax. */
+  readonly snippet: string;
+}
+
+export interface ObjectName {
+  readonly kind: string;
+  readonly name: string;
+  /** The object's namespace. Undefined for cluster-wide objects. */
+  readonly namespace: string | undefined;
+}
+
+export function nameOf(text: string): ObjectName {
+  const object = parse(text).documents[0]?.objects[0];
+  return { kind: object?.kind ?? '', name: object?.name ?? '', namespace: object?.namespace };
+}
+
+/**
+ * Returns the files to create in `folder`. Each object gets its own file, and `kustomization.yaml` lists the files in apply order.
+ * `namespace` must already be formatted as a YAML scalar.
+ */
+function toFiles(objects: Objects, main: string, folder: string, namespace: string): readonly ScaffoldFile[] {
+  const texts = objects.map((template) => ({
+    template,
+    text: toText(template),
+    ...nameOf(toText(template)),
+  }));
+  const first = texts.findIndex(({ kind }) => kind === main);
+  const files = texts.map(({ template, text, kind, name }, index): ScaffoldFile => {
+    const several = texts.filter((other) => other.kind === kind).length > 1;
+    const file = `${kind.toLowerCase()}${several ? `-${name}` : ''}.yaml`;
+    return { path: `${folder}/${file}`, main: index === first, text, snippet: toSnippet(template) };
+  });
+  const lines = files.map(({ path }) => `  - ${path.slice(folder.length + 1)}\n`).join('');
+  const kustomization = `# Apply all files: kubectl apply -k .
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: ${namespace}
+# Keeps the order of the resources.
+sortOptions:
+  order: fifo
+resources:
+${lines}`;
+  return [
+    ...files,
+    {
+      path: `${folder}/kustomization.yaml`,
+      main: false,
+      text: kustomization,
+      snippet: toSnippet([kustomization]),
+    },
+  ];
 }

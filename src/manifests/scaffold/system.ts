@@ -1,5 +1,4 @@
-import type { RandomBytes } from './secrets.ts';
-import type { Piece } from './template.ts';
+import type { RandomBytes, Piece } from './template.ts';
 
 export interface Destination {
   readonly name: string;

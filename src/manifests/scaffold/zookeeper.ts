@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { destinationQuestions, sizeQuestion } from './common.ts';
-import * as parts from './parts.ts';
 import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
+import * as parts from './parts.ts';
 
 const client = { name: 'client', port: 2181 };
 const ports = [

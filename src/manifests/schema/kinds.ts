@@ -1,4 +1,3 @@
-/** A kind whose fields are in the schema. */
 export interface KnownKind {
   readonly apiVersion: string;
   readonly kind: string;

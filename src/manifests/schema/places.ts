@@ -3,7 +3,6 @@ import { fieldsOf, type Field } from './fields.ts';
 import { knownKind, kinds } from './kinds.ts';
 import { requiredFields } from './required.ts';
 
-/** The schema of a value in an object. */
 export interface SchemaPlace {
   readonly type: string;
   readonly holds: Field['holds'];

@@ -1,4 +1,4 @@
-import { addTo } from '../../base/maps.ts';
+import { addTo } from '../../base/multiMap.ts';
 import { isKustomization, kustomizationNames } from '../yaml/kustomization.ts';
 import { seqAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
 

@@ -8,7 +8,6 @@ import type { ManifestFile } from './file.ts';
 export type NameKind =
   'SecretKey' | 'ConfigMapKey' | 'volume' | 'container' | 'port' | 'labelKey' | 'labelValue' | (string & {});
 
-/** The pods that a selector applies to. */
 export interface Selecting {
   /** The labels that every selected pod has. */
   readonly pairs: ReadonlyMap<string, string>;

@@ -2,12 +2,10 @@ import { at, mapAt, mapsAt, stringAt, type MapNode } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import { isBuiltIn, kindOf, references, type Reference } from '../schema/references.ts';
 import type { Typed } from '../schema/typed.ts';
-import { templateOfClaim } from './claims.ts';
+import { templateOfClaim, type KeysOf, type Scope } from './scope.ts';
 import { isClusterWide } from './occurrence.ts';
-import type { KeysOf, Scope } from './scope.ts';
 
 export interface NamedObject {
-  /** The object that contains the reference. */
   readonly object: KubeObject;
   readonly reference: Reference;
   readonly kind: string;

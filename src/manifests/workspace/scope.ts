@@ -1,12 +1,11 @@
-import { addTo } from '../../base/maps.ts';
+import { addTo } from '../../base/multiMap.ts';
 import { isKustomization } from '../yaml/kustomization.ts';
 import { mapAt, stringAt, walk, type MapNode, type YamlNode } from '../yaml/nodes.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
 import { Kustomizations, type WrittenKustomization } from './kustomizations.ts';
-import { hasAll, labelsIn, selects } from './selectors.ts';
-import { identityOf, workloadOf, type Workload } from './workloads.ts';
+import { hasAll, labelsIn, selects, identityOf, workloadOf, type Workload } from './workloads.ts';
 
 export interface Located {
   readonly object: KubeObject;
@@ -24,7 +23,6 @@ export interface LocatedSet {
 
 interface Contents {
   readonly objects: readonly KubeObject[];
-  /** The names of all mounted claims. */
   readonly claimNames: ReadonlySet<string>;
 }
 
@@ -326,7 +324,6 @@ export class Scope {
     return this.#both(({ byService }) => byService.get(service));
   }
 
-  /** Returns whether a pod or workload mounts the claim by its name. */
   mountsClaim(name: string): boolean {
     return this.#both(({ claimNames }) => claimNames.get(name)).length > 0;
   }
@@ -365,4 +362,27 @@ export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations
 
 export function folderOf(uri: string): string {
   return uri.slice(0, uri.lastIndexOf('/'));
+}
+
+export interface ClaimTemplate extends LocatedSet {
+  readonly name: string;
+  readonly spec: MapNode | undefined;
+}
+
+/** Finds the claim template for a claim with the name `<template>-<set>-<ordinal>`. */
+export function templateOfClaim(
+  scope: Scope,
+  { name = '', namespace }: Pick<KubeObject, 'name' | 'namespace'>,
+): ClaimTemplate | undefined {
+  const [, stem = ''] = /^(.*)-\d+$/.exec(name) ?? [];
+  // Both names can contain dashes.
+  for (let dash = stem.indexOf('-'); dash > 0; dash = stem.indexOf('-', dash + 1)) {
+    const template = stem.slice(0, dash);
+    for (const { object, file } of scope.named('StatefulSet', namespace, stem.slice(dash + 1))) {
+      const set = setOf(object);
+      const found = set?.claimTemplates.find((one) => one.name === template);
+      if (set && found) return { set, file, name: template, spec: mapAt(found.node, 'spec') };
+    }
+  }
+  return undefined;
 }

@@ -1,6 +1,5 @@
-import { at, mapAt, toJs, type MapNode, type Path } from '../yaml/nodes.ts';
+import { at, mapAt, toJs, type MapNode, type Path, mapsAt, seqAt, stringAt } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
-import { labelsIn } from './selectors.ts';
 
 /** A pod, or an object that creates pods. */
 export interface Workload {
@@ -24,7 +23,6 @@ const templates: Readonly<Record<string, Path>> = {
 
 const computed = new WeakMap<KubeObject, Workload>();
 
-/** Returns the object as a workload if its kind is a built-in workload kind. */
 export function workloadOf(object: KubeObject): Workload | undefined {
   const path = Object.hasOwn(templates, object.kind) ? templates[object.kind] : undefined;
   if (!path) return undefined;
@@ -55,4 +53,51 @@ export function identityOf(workload: Workload): string {
     identities.set(workload, identity);
   }
   return identity;
+}
+
+/** Returns the labels in a map. Treats null as an empty value, like the API server. Skips values that aren't strings. */
+export function labelsIn(map: MapNode | undefined): ReadonlyMap<string, string> {
+  const labels = new Map<string, string>();
+  for (const [key, { value }] of map?.byKey ?? []) {
+    if (value.kind !== 'scalar') continue;
+    if (value.value === null) labels.set(key, '');
+    else if (typeof value.value === 'string') labels.set(key, value.value);
+  }
+  return labels;
+}
+
+export function hasAll(labels: ReadonlyMap<string, string>, wanted: ReadonlyMap<string, string>): boolean {
+  for (const [key, value] of wanted) if (labels.get(key) !== value) return false;
+  return true;
+}
+
+/**
+ * Returns whether a selector matches, like `metav1.LabelSelectorAsSelector`. An empty selector matches everything, and a missing one
+ * matches nothing.
+ */
+export function selects(selector: MapNode | undefined, labels: ReadonlyMap<string, string>): boolean {
+  if (!selector) return false;
+  if (!hasAll(labels, labelsIn(mapAt(selector, 'matchLabels')))) return false;
+  return mapsAt(selector, 'matchExpressions').every(({ map }) => meets(map, labels));
+}
+
+function meets(requirement: MapNode, labels: ReadonlyMap<string, string>): boolean {
+  const key = stringAt(requirement, 'key');
+  if (key === undefined) return true; // Another rule reports the missing key.
+  const value = labels.get(key);
+  const values = (seqAt(requirement, 'values')?.items ?? []).map(({ value: item }) =>
+    item.kind === 'scalar' ? item.text : undefined,
+  );
+  switch (stringAt(requirement, 'operator')) {
+    case 'In':
+      return values.length === 0 || (value !== undefined && values.includes(value));
+    case 'NotIn':
+      return value === undefined || !values.includes(value);
+    case 'Exists':
+      return value !== undefined;
+    case 'DoesNotExist':
+      return value === undefined;
+    default:
+      return true; // Another rule reports the unknown operator.
+  }
 }

@@ -1,18 +1,5 @@
-import type { TextEdit } from '../../base/text.ts';
-import {
-  blockText,
-  columnOf,
-  keyColumn,
-  markedStart,
-  endOf,
-  eolOf,
-  flowText,
-  inFlow,
-  lineEnd,
-  lineStart,
-  nextLine,
-} from './layout.ts';
-import { scalarText, styleOf, type Style } from './layout.ts';
+import { dump } from 'js-yaml';
+import { type TextEdit, applyEdits, difference } from '../../base/text.ts';
 import {
   entryOf,
   type Json,
@@ -21,10 +8,12 @@ import {
   type ScalarNode,
   type SeqNode,
   type YamlNode,
+  isNull,
+  walk,
+  type SeqItem,
 } from './nodes.ts';
-import type { ManifestDocument } from './parse.ts';
-import type { Scalar } from './scalars.ts';
-import { skipTrivia } from './trivia.ts';
+import { type ManifestDocument, manifestOf, parse, type KubeObject } from './parse.ts';
+import { type Scalar, skipTrivia, resolvePlain } from './scalars.ts';
 
 // Each edit preserves the surrounding comments, quotes, order and indentation. `text` is always the whole file, and nodes must
 // have been parsed from exactly this text.
@@ -119,10 +108,6 @@ function nestUnder(text: string, entry: MapEntry, value: Json, style: Style): Te
   return replace(from, end + rest.length, rest.trimEnd() + block);
 }
 
-function isNothing(node: YamlNode): boolean {
-  return node.kind === 'scalar' && node.value === null;
-}
-
 /**
  * Sets the value at `path` below `map`. Creates missing maps and replaces an existing scalar. `position` applies to the first key
  * that is created. Returns [] if the path leads through a value that isn't a map.
@@ -139,7 +124,7 @@ export function putIn(
   const nested = rest.reduceRight<Json>((inner, step) => ({ [step]: inner }), value);
   const entry = map.byKey.get(key);
   if (!entry || !map.entries.includes(entry)) return entry ? [] : insertKey(text, map, key, nested, position);
-  if (rest.length > 0 && !isNothing(entry.value)) {
+  if (rest.length > 0 && !isNull(entry.value)) {
     return entry.value.kind === 'map' ? putIn(text, entry.value, rest, value, position) : [];
   }
   return replaceValue(text, map, entry, nested);
@@ -241,4 +226,124 @@ export function insertDocumentAfter(text: string, document: ManifestDocument, va
   const { end } = document.range;
   const lead = /[\r\n]$/.test(text.slice(0, end)) ? '' : eol;
   return [replace(end, end, `${lead}---${eol}${added}${eol}`)];
+}
+
+/** Returns the edits of one step. `text` and `root` (the object's map) include the changes of previous steps. */
+export type EditStep = (text: string, root: MapNode) => readonly TextEdit[];
+
+/** The maximum number of UTF-16 units to parse for one edit. */
+const mostParsed = 5_000_000;
+
+/**
+ * Combines several changes to one object, even if they affect the same lines. Returns [] if nothing changes, if a step removes the
+ * object, or if the steps would take too long.
+ */
+export function inSteps(text: string, object: KubeObject, steps: readonly EditStep[]): TextEdit[] {
+  const { range } = object.document;
+  if (steps.length * (range.end - range.start) > mostParsed) return [];
+  const place = object.document.objects.indexOf(object);
+  let after = text;
+  let root: MapNode | undefined = object.node;
+  let before = manifestOf(object.document);
+  for (const step of steps) {
+    if (!root) return [];
+    const edits = step(after, root);
+    if (edits.length === 0) continue;
+    after = applyEdits(after, edits);
+    before = parse(after, before);
+    root = before.documents[object.document.index]?.objects[place]?.node;
+  }
+  const edit = difference(text, after);
+  return edit ? [edit] : [];
+}
+
+export function eolOf(text: string): string {
+  return /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
+}
+
+export function lineStart(text: string, offset: number): number {
+  let at = offset;
+  while (at > 0 && !/[\r\n]/.test(text.charAt(at - 1))) at--;
+  return at;
+}
+
+export function lineEnd(text: string, offset: number): number {
+  let at = offset;
+  while (at < text.length && !/[\r\n]/.test(text.charAt(at))) at++;
+  return at;
+}
+
+function nextLine(text: string, offset: number): number {
+  const end = lineEnd(text, offset);
+  return end + (text.startsWith('\r\n', end) ? 2 : end < text.length ? 1 : 0);
+}
+
+export function columnOf(text: string, offset: number): number {
+  const start = lineStart(text, offset);
+  // A byte order mark has a meaning only at the start of the file. Elsewhere, it is part of a key.
+  return offset - start - (start === 0 && text.startsWith('\uFEFF') ? 1 : 0);
+}
+
+/** Returns the offset where a key in a block map starts, including any leading anchor or tag. */
+export function markedStart(text: string, keyStart: number): number {
+  const words = text.slice(lineStart(text, keyStart), keyStart).split(/(?<=[ \t])(?=[^ \t])/);
+  let start = keyStart;
+  for (let word = words.pop(); word !== undefined && /^[&!].*[ \t]$/.test(word); word = words.pop())
+    start -= word.length;
+  return start;
+}
+
+export function keyColumn(text: string, keyStart: number): number {
+  return columnOf(text, markedStart(text, keyStart));
+}
+
+export function endOf(held: MapEntry | SeqItem): number {
+  const end = held.alias?.end ?? held.value.range.end;
+  return 'keyRange' in held ? Math.max(end, held.keyRange.end) : end;
+}
+
+/** Returns whether `node` is inside `[…]` or `{…}`, where commas and brackets end a plain scalar. */
+export function inFlow(node: YamlNode): boolean {
+  for (let next: YamlNode | undefined = node; next; next = next.parent?.node) {
+    if (next.kind !== 'scalar' && next.flow) return true;
+  }
+  return false;
+}
+
+/** Returns whether sequence dashes line up with the parent key, as in kubectl's output. Defaults to true. */
+export function sequencesAtKey(text: string, root: YamlNode): boolean {
+  for (const node of walk(root)) {
+    if (node.kind !== 'seq' || node.flow || node.parent?.node.kind !== 'map') continue;
+    const { step, node: map } = node.parent;
+    const entry = map.entries.find((candidate) => candidate.key === step);
+    if (entry) return columnOf(text, entry.keyRange.start) === columnOf(text, node.range.start);
+  }
+  return true;
+}
+
+export interface Style {
+  readonly eol: string;
+  readonly atKey: boolean;
+}
+
+export function styleOf(text: string, root: YamlNode): Style {
+  return { eol: eolOf(text), atKey: sequencesAtKey(text, root) };
+}
+
+/** Formats a value in block style. Every line except the first is indented to `column`. */
+export function blockText(value: Json, column: number, style: Style): string {
+  const text = dump(value, { indent: 2, seqNoIndent: style.atKey, lineWidth: -1, noRefs: true });
+  return text.trimEnd().replaceAll('\n', style.eol + ' '.repeat(column));
+}
+
+export function flowText(value: Json): string {
+  return dump([value], { flowLevel: 0, lineWidth: -1, noRefs: true }).trim().slice(1, -1);
+}
+
+/** Formats a scalar on one line, with quotes only if necessary. */
+export function scalarText(value: string | number | boolean | null, flow: boolean): string {
+  if (typeof value !== 'string') return String(value);
+  const text = flow || /[\r\n]/.test(value) ? flowText(value) : dump(value, { lineWidth: -1 }).trim();
+  const plain = !/^['"]/.test(text);
+  return plain && resolvePlain(text) !== value ? `'${value.replaceAll("'", "''")}'` : text;
 }

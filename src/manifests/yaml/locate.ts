@@ -18,7 +18,6 @@ export interface NodeAtOffset {
   readonly object?: KubeObject;
   /** The innermost node at the offset. If the offset is in a key, this is the key's value. */
   readonly node: YamlNode;
-  /** The path from the document's root. */
   readonly path: string;
   /** True if the offset is in the key rather than the value. */
   readonly onKey: boolean;

@@ -127,7 +127,6 @@ export function tokenOf(node: YamlNode): TextRange {
   return first ?? { start: node.range.start, end: Math.min(node.range.end, node.range.start + 1) };
 }
 
-/** Returns the path from the document's root to `node`. */
 export function stepsOf(node: YamlNode): Path {
   const steps: Step[] = [];
   for (let parent = node.parent; parent; parent = parent.node.parent) steps.unshift(parent.step);
@@ -173,4 +172,8 @@ export function* walk(node: YamlNode): Generator<YamlNode> {
       if (held && !held.alias) open.push(held.value);
     }
   }
+}
+
+export function isNull(node: YamlNode): boolean {
+  return node.kind === 'scalar' && node.value === null;
 }

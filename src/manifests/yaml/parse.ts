@@ -1,12 +1,91 @@
 import { YAMLException } from 'js-yaml';
 import type { TextRange } from '../../base/text.ts';
-import { Composer, type Problem } from './compose.ts';
-import { TooComplex, readEvents } from './events.ts';
-import { Mover, movedRange } from './moved.ts';
-import { mapAt, seqAt, stringAt, toJs, type Json, type MapNode, type YamlNode } from './nodes.ts';
-import { recover } from './recover.ts';
+import { Composer, type Problem, TooComplex, readEvents } from './compose.ts';
+import {
+  mapAt,
+  seqAt,
+  stringAt,
+  toJs,
+  type Json,
+  type MapNode,
+  type YamlNode,
+  type MapEntry,
+  type Parent,
+  type SeqItem,
+  type SeqNode,
+} from './nodes.ts';
 import { splitDocuments, type Piece } from './split.ts';
 import { templateSign, type TemplateSign } from './template.ts';
+
+export function movedRange(range: TextRange, by: number): TextRange {
+  return { start: range.start + by, end: range.end + by };
+}
+
+/** Copies a document's tree and shifts every range by a fixed offset, in UTF-16 units. */
+class Mover {
+  readonly #by: number;
+  readonly #copies = new Map<YamlNode, YamlNode>();
+
+  constructor(by: number) {
+    this.#by = by;
+  }
+
+  /** Copies a node, its parents and the targets of its aliases. Each node is copied only once. */
+  node(original: YamlNode): YamlNode {
+    const known = this.#copies.get(original);
+    if (known) return known;
+    const parent = original.parent && {
+      node: this.node(original.parent.node) as Parent['node'],
+      step: original.parent.step,
+    };
+    // Copying the parent can also copy this node.
+    return this.#copies.get(original) ?? this.#copy(original, parent);
+  }
+
+  #copy(original: YamlNode, parent: Parent | undefined): YamlNode {
+    const range = movedRange(original.range, this.#by);
+    if (original.kind === 'scalar') {
+      const copy = { ...original, range, parent };
+      this.#copies.set(original, copy);
+      return copy;
+    }
+    if (original.kind === 'seq') {
+      const items: SeqItem[] = [];
+      const copy: SeqNode = { ...original, range, parent, items };
+      this.#copies.set(original, copy);
+      original.items.forEach((item, step) => items.push(this.#held(item, { node: copy, step })));
+      return copy;
+    }
+    return this.#copyMap(original, range, parent);
+  }
+
+  #copyMap(original: MapNode, range: TextRange, parent: Parent | undefined): MapNode {
+    const entries: MapEntry[] = [];
+    const duplicates: MapEntry[] = [];
+    const byKey = new Map<string, MapEntry>();
+    const copy: MapNode = { ...original, range, parent, entries, duplicates, byKey };
+    this.#copies.set(original, copy);
+    const copies = new Map<MapEntry, MapEntry>();
+    for (const entry of original.entries) {
+      const made = this.#entry(entry, copy);
+      copies.set(entry, made);
+      entries.push(made);
+    }
+    for (const entry of original.duplicates) duplicates.push(copies.get(entry) ?? this.#entry(entry, copy));
+    for (const [key, entry] of original.byKey) byKey.set(key, copies.get(entry) ?? this.#entry(entry, copy));
+    return copy;
+  }
+
+  #entry(entry: MapEntry, map: MapNode): MapEntry {
+    const { key, keyRange } = entry;
+    return { key, keyRange: movedRange(keyRange, this.#by), ...this.#held(entry, { node: map, step: key }) };
+  }
+
+  #held({ value, alias }: SeqItem, parent: Parent): SeqItem {
+    if (alias) return { value: this.node(value), alias: movedRange(alias, this.#by) };
+    return { value: this.#copies.get(value) ?? this.#copy(value, parent) };
+  }
+}
 
 /** A syntax error, with the parser's untranslated message and the range of the offending token. */
 export interface SyntaxProblem {
@@ -277,4 +356,73 @@ function lineOf(text: string, offset: number): string {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   const end = text.indexOf('\n', offset);
   return text.slice(start, end < 0 ? text.length : end);
+}
+
+/** Returns the parsed value, or the offset of the syntax error. */
+type Read<T> = (text: string) => { readonly value: T } | number;
+
+/**
+ * Recovers from a syntax error by blanking the invalid line, the line before it, or both. Offsets stay the same. Also returns the error's
+ * likely `offset`, because parsers report a missing colon one line too late.
+ */
+function recover<T>(
+  text: string,
+  fault: { readonly offset: number; readonly reason: string },
+  read: Read<T>,
+): { value: T | undefined; offset: number } {
+  const line = lineAt(text, fault.offset);
+  if (!line) return { value: undefined, offset: fault.offset };
+  const before = line.start > 0 ? lineAt(text, line.start - 1) : undefined;
+  const runsOn = before && before.indent <= line.indent && lacksColon(text.slice(before.start, before.end));
+  const offset =
+    runsOn && /indentation|multiline key/.test(fault.reason) ? startOf(text, before) : fault.offset;
+  const without = blank(text, line);
+  const first = read(without);
+  if (typeof first !== 'number') return { value: first.value, offset };
+  if (!before) return { value: undefined, offset };
+  const second = read(blank(text, before));
+  if (typeof second !== 'number') return { value: second.value, offset: startOf(text, before) };
+  const third = read(blank(without, before));
+  if (typeof third !== 'number') return { value: third.value, offset };
+  const elsewhere = lineAt(without, first);
+  const fourth = elsewhere ? read(blank(without, elsewhere)) : first;
+  return { value: typeof fourth === 'number' ? undefined : fourth.value, offset };
+}
+
+/**
+ * Returns whether a line seems to be missing a colon, or missing the space after a colon or dash. In that case, the parser treats the next
+ * line as part of the same scalar and reports the error there.
+ */
+function lacksColon(line: string): boolean {
+  if (/^\s*-\s[^:]*$/.test(line)) return false;
+  return /^\s*-[^\s-]/.test(line) || (/^\s*[^\s#]/.test(line) && !/:(?:\s|$)/.test(line));
+}
+
+/** Returns the offset where a line's content starts, after any leading dashes. */
+function startOf(text: string, { start, end }: Line): number {
+  return start + (/^\s*(?:-\s+)*/.exec(text.slice(start, end))?.[0].length ?? 0);
+}
+
+interface Line {
+  readonly start: number;
+  readonly end: number;
+  readonly indent: number;
+}
+
+/** Returns the line at `offset`. If that line is blank, returns the nearest line above that has text. */
+function lineAt(text: string, offset: number): Line | undefined {
+  let from = Math.max(0, Math.min(offset, text.length));
+  for (;;) {
+    const start = from === 0 ? 0 : text.lastIndexOf('\n', from - 1) + 1;
+    const newline = text.indexOf('\n', start);
+    const end = newline < 0 ? text.length : newline;
+    const indent = text.slice(start, end).search(/\S/);
+    if (indent >= 0) return { start, end, indent };
+    if (start === 0) return undefined;
+    from = start - 1;
+  }
+}
+
+function blank(text: string, line: Line): string {
+  return text.slice(0, line.start) + ' '.repeat(line.end - line.start) + text.slice(line.end);
 }

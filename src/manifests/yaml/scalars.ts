@@ -80,3 +80,23 @@ function decodeBase64(text: string): string | undefined {
 export function keyText(value: Scalar): string | undefined {
   return value === null ? undefined : String(value);
 }
+
+/** Skips whitespace and comments from `at`, which must not be in a scalar. */
+export function skipTrivia(text: string, at: number): number {
+  const trivia = /(?:[ \t\r\n\uFEFF]+|(?<=[\s,[\]{}:"'-]|^)#[^\r\n]*)*/y;
+  trivia.lastIndex = at;
+  trivia.test(text);
+  return trivia.lastIndex;
+}
+
+/** Returns the offset just past the quoted string that starts at `at`. Returns undefined if the string isn't closed on the same line. */
+export function closingQuote(text: string, at: number, end = text.length): number | undefined {
+  const quote = text.charAt(at);
+  for (let i = at + 1; i < end; i++) {
+    const c = text.charAt(i);
+    if (c === '\n') return undefined;
+    if (c === '\\' && quote === '"') i++;
+    else if (c === quote) return i + 1;
+  }
+  return undefined;
+}

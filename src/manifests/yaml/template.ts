@@ -1,5 +1,5 @@
 import type { TextRange } from '../../base/text.ts';
-import { closingQuote } from './quotes.ts';
+import { closingQuote } from './scalars.ts';
 
 /**
  * Evidence that a document is a template. `line` means that a line or value starts with `{{`, which only happens in templates. `fault`

@@ -3,16 +3,82 @@ import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
 import { poll } from '../../base/waiting.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
-import { getObject } from '../../kube/api/objects.ts';
-import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
-import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
+import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { explainChange } from '../plan/explainChange.worker.ts';
-import { applyCauses, isDecodingFailure } from './applyCauses.worker.ts';
 import type { ApplyOutcome } from './protocol.ts';
 import { isDefinition, Provided } from './provided.ts';
+
+const TYPED = /^failed to create typed patch object \([^)]*\): /;
+const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
+
+/** Returns whether a 500 only means that the document doesn't match the schema of its kind. */
+export function isDecodingFailure(error: ApiError): boolean {
+  const text = error.body?.message ?? '';
+  return TYPED.test(text) || text.startsWith('failed to convert new object ');
+}
+
+/**
+ * Returns the rejected fields and why each was rejected. Paths have no leading dot.
+ * The causes come from the server's Status, or from the error messages of structured-merge-diff and strict decoding.
+ */
+export function applyCauses(error: UserError): readonly FieldCause[] {
+  if (error.reason === 'UnknownKind') return [{ field: 'kind', message: error.message }];
+  if (error.reason === 'UnknownVersion') return [{ field: 'apiVersion', message: error.message }];
+  if (error.reason === 'NoName') return [{ field: 'metadata.name', message: error.message }];
+  if (!(error instanceof ApiError)) return [{ field: '', message: error.message }];
+  const text = error.body?.message ?? error.message;
+  const listed = (error.body?.details?.causes ?? []).map((cause) => ({
+    field: withoutDot(cause.field ?? ''),
+    message: cause.message ?? text,
+  }));
+  if (listed.length > 0) return listed;
+  if (TYPED.test(text)) return typedCauses(text.replace(TYPED, ''));
+  const strict = [...text.matchAll(/(unknown|duplicate) field "([^"]+)"/g)];
+  if (strict.length > 0) return strict.map((m) => ({ field: withoutDot(m[2] ?? ''), message: m[0] }));
+  return [{ field: '', message: text.replace(CONVERT, '') }];
+}
+
+/** Parses messages such as `.spec.foo: field not declared in schema`. The text is either one message or a list headed `errors:`. */
+function typedCauses(text: string): readonly FieldCause[] {
+  return text
+    .replace(/^errors:\s*/, '')
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line, i) => line !== '' && (i === 0 || line.startsWith('.')))
+    .map((line) => {
+      const at = endOfPath(line);
+      return {
+        field: withoutDot(line.slice(0, at)),
+        message: withoutValue(line.slice(at).replace(/^:\s*/, '')),
+      };
+    });
+}
+
+/** Returns the index at which the line's leading field path ends. This is the first colon outside brackets and quotes. */
+function endOfPath(line: string): number {
+  if (!line.startsWith('.')) return 0;
+  let depth = 0;
+  let quoted = false;
+  for (let i = 0; i < line.length; i++) {
+    const c = line[i];
+    if (c === '\\' && quoted) i++;
+    else if (c === '"') quoted = !quoted;
+    else if (quoted) continue;
+    else if (c === '[') depth++;
+    else if (c === ']') depth--;
+    else if (c === ':' && depth === 0 && line[i + 1] === ' ') return i;
+  }
+  return 0;
+}
+
+const withoutDot = (path: string): string => path.replace(/^\./, '');
+
+/** Removes the rejected value, `got &value.valueUnstructured{Value:true}`, which may come from a Secret. */
+const withoutValue = (message: string): string => message.split(', got ')[0] ?? '';
 
 export const FIELD_MANAGER = 'kube-sets';
 

@@ -4,14 +4,11 @@ import { notify, showDialog, showStatus, withStatus } from '../../host/notify.ts
 import { listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import type { SetRef } from '../../state/objects/refs.ts';
-import { isSetKind } from '../../state/objects/setKinds.ts';
+import { type SetRef, isSetKind } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
-import { changeText } from '../plan/changeText.ts';
-import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
-import { confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
+import { changeText, objectLabel } from '../plan/changeText.ts';
+import { checkClaims, type ClaimCheck, confirm, confirmChange, confirmName } from '../plan/confirm.ui.ts';
 import { kubectlText, specPatch, type KubectlCommand } from '../plan/kubectl.ui.ts';
-import { objectLabel } from '../plan/objectLabel.ts';
 import { planRequests } from '../plan/protocol.ts';
 import {
   replaceCommands,

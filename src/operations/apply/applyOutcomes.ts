@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { objectLabel } from '../plan/objectLabel.ts';
+import { objectLabel } from '../plan/changeText.ts';
 import type { AffectedPods } from '../plan/protocol.ts';
 import type { OpenManifest } from './manifestDocument.ui.ts';
 import type { ApplyOutcome } from './protocol.ts';

@@ -4,7 +4,6 @@ import { diffScheme } from '../../host/contributions.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { Comparison } from './protocol.ts';
 
-/** The number of comparisons that are kept for open editors. */
 const MAX_COMPARISONS = 10;
 
 export interface Difference {

@@ -11,7 +11,6 @@ import { applyRequests } from './protocol.ts';
 export interface OpenManifest {
   /** The manifest's document. Absent if the objects were built from a kustomization. */
   readonly document?: vscode.TextDocument;
-  /** The folder of the kustomization. */
   readonly folder?: vscode.Uri;
   readonly manifest: Manifest;
   readonly objects: readonly ManifestObject[];

@@ -21,7 +21,6 @@ export type ApplyOutcome =
  * The status and server-managed fields are omitted, and Secret values are masked.
  */
 export interface Comparison {
-  /** The outcome of a dry run. */
   readonly outcome: ApplyOutcome;
   /** The object in the cluster. Absent if it doesn't exist yet. */
   readonly live?: string;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { compareNames, parsePodName } from '../../state/objects/names.ts';
-import { objectLabel } from '../plan/objectLabel.ts';
+import { objectLabel } from '../plan/changeText.ts';
 import type { DeletePlan } from './protocol.ts';
 
 /**

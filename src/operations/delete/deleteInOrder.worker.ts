@@ -1,17 +1,17 @@
 import type { V1DeleteOptions } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { systemClock, type Clock, Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
-import { getObject, METADATA } from '../../kube/api/objects.ts';
+import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimsIn } from '../plan/claims.worker.ts';
 import { claimUsers } from '../../state/session/claimUsers.ts';
 import { isWorkload } from './deleteOrder.ts';
-import { Owners, type Doomed } from './findClaims.worker.ts';
+import { Owners, type Doomed } from './deletePlan.worker.ts';
 import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
 import type { DeletePlan } from './protocol.ts';
 import { retainClaims } from './retainClaims.worker.ts';
@@ -56,7 +56,6 @@ export async function deleteInOrder(
   options.onProgress({ done: steps.length, total: steps.length, message: '' });
 }
 
-/** Validates all deletions with a dry run. */
 export async function tryDeletion(
   client: Client,
   plan: DeletePlan,
@@ -138,7 +137,7 @@ async function remove(
   try {
     return await client.json<Workload>({ method: 'DELETE', path: step.path, body, signal });
   } catch (error) {
-    if (!(error instanceof UserError) || !['not-found', 'conflict'].includes(error.code)) throw error;
+    if (!hasCode(error, 'not-found', 'conflict')) throw error;
     if (error.code === 'not-found') return undefined;
     throw new UserError(
       {

@@ -2,13 +2,12 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { withProgress } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import type { ManifestObject, Permission } from '../../kube/api/types.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ChangeAction, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { checkClaims, confirmChange, type ChangeAction, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { deleteDialog } from './deleteDialog.ts';
-import { deletionCommands, deletionNeeds } from './deletionSteps.ts';
 import { type DeletePlan, deleteRequests, deleteProgress } from './protocol.ts';
+import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 
 let count = 0;
 
@@ -84,4 +83,49 @@ async function run(
       subscription.dispose();
     }
   });
+}
+
+interface Planned {
+  readonly group: string;
+  /** The plural resource name, for example `statefulsets`. */
+  readonly resource: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+function deletionNeeds(plan: DeletePlan, claims: 'keep' | 'delete'): readonly Permission[] {
+  return plannedOf(plan, claims).map(({ namespace, ...object }) => ({
+    verb: 'delete',
+    ...object,
+    ...(namespace === undefined ? {} : { namespace }),
+  }));
+}
+
+/**
+ * Returns the kubectl commands that delete a plan's objects. Returns none if a StatefulSet's claims must be detached first,
+ * because kubectl can't wait for that.
+ */
+function deletionCommands(plan: DeletePlan, claims: 'keep' | 'delete'): readonly KubectlCommand[] {
+  if (claims === 'keep' && plan.objects.some(({ retains }) => retains)) return [];
+  return plannedOf(plan, claims).map(({ group, resource, namespace, name }) => [
+    ...(namespace === undefined ? [] : ['-n', namespace]),
+    'delete',
+    `${group === '' ? resource : `${resource}.${group}`}/${name}`,
+    // Foreground deletion makes kubectl wait until the pods are gone, too.
+    ...(group === 'apps' ? ['--cascade=foreground'] : []),
+    '--ignore-not-found',
+  ]);
+}
+
+function plannedOf({ objects, claims, deletes }: DeletePlan, choice: 'keep' | 'delete'): readonly Planned[] {
+  const found = new Map<string, Planned>();
+  for (const { uid, namespace, name } of claims)
+    found.set(uid, { group: '', resource: 'persistentvolumeclaims', namespace, name });
+  for (const { uid, object, resource } of objects) {
+    if (uid === undefined || resource === undefined) continue;
+    const { apiVersion, namespace, name } = object;
+    const [group = ''] = apiVersion.includes('/') ? apiVersion.split('/') : [];
+    found.set(uid, { group, resource, namespace, name });
+  }
+  return deletes[choice].flatMap((uid) => found.get(uid) ?? []);
 }

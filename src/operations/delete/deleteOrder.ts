@@ -36,7 +36,6 @@ export function applyOrder<T extends { readonly kind: string }>(objects: readonl
 
 const WORKLOADS = STEPS.find((kinds) => kinds.includes('Pod')) ?? [];
 
-/** Returns whether objects of this kind own pods. */
 export function isWorkload(kind: string): boolean {
   return WORKLOADS.includes(kind);
 }

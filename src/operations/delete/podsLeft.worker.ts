@@ -1,12 +1,11 @@
 import type { V1LabelSelector, V1Namespace, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { allItems, typedClients } from '../../kube/api/typedClients.ts';
+import { allItems, typedClients, getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isOwnedBy } from '../plan/claims.worker.ts';
 import type { Client } from '../../kube/client.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
-import { getObject, METADATA } from '../../kube/api/objects.ts';
 
 export interface Step {
   /** The object's label in messages, for example `StatefulSet mongodb`. */

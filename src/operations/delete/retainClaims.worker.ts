@@ -4,7 +4,7 @@ import { UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { MERGE_PATCH, STRATEGIC_MERGE_PATCH } from '../../kube/api/api.ts';
-import { typedClients } from '../../kube/api/typedClients.ts';
+import { typedClients, getObject } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import {
   claimsIn,
@@ -15,7 +15,6 @@ import {
 } from '../plan/claims.worker.ts';
 import type { Client } from '../../kube/client.ts';
 import type { Step } from './podsLeft.worker.ts';
-import { getObject } from '../../kube/api/objects.ts';
 
 const POLL = 200;
 /** How long (ms) to wait until the StatefulSet controller has seen the new policy. */

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
+import { ifForbidden, UserError } from '../../base/errors.ts';
 import { showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
@@ -7,8 +7,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import type { NodeRow } from '../../state/rows/rows.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { kubectlText } from '../plan/kubectl.ui.ts';
 import { type Eviction, nodeRequests } from './protocol.ts';
 
@@ -119,10 +118,7 @@ async function preview(
 ): Promise<readonly (string | readonly string[])[]> {
   const target = { context, ...(clusterId === undefined ? {} : { clusterId }) };
   const evictions = await withStatus(vscode.l10n.t('Checking the pods on {0}…', name), () =>
-    worker.request(nodeRequests.drainPreview, { ...target, name }).catch((error: unknown) => {
-      if (error instanceof UserError && error.code === 'forbidden') return undefined;
-      throw error;
-    }),
+    worker.request(nodeRequests.drainPreview, { ...target, name }).catch(ifForbidden(undefined)),
   );
   if (!evictions)
     return [vscode.l10n.t("You don't have permission to list the pods that a drain would evict.")];

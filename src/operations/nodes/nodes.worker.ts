@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { dryRun, STRATEGIC_MERGE_PATCH, type Api } from '../../kube/api/api.ts';
-import { readPod } from '../../kube/api/objects.ts';
-import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { readPod, allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
@@ -11,10 +10,9 @@ import type { NodeRef, PodRef } from '../../state/objects/refs.ts';
 import { trimNode, trimPod } from '../../state/objects/trim.ts';
 import { selectorOf } from '../delete/podsLeft.worker.ts';
 import { assertSame, isReady } from '../plan/sets.worker.ts';
-import type { Eviction, PodNode } from './protocol.ts';
+import { type Eviction, type PodNode, nodeRequests } from './protocol.ts';
 import type { Services } from '../../state/session/services.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';
-import { nodeRequests } from './protocol.ts';
 
 /**
  * Changes whether new pods can be scheduled on a node, as `kubectl cordon` and `uncordon` do.
@@ -44,7 +42,7 @@ export async function nodeOfPod(client: Api, pod: PodRef, signal?: AbortSignal):
     const node = await ifExists(core.readNode({ name }));
     return { name, is: !node ? 'gone' : isNodeReady(trimNode(node)) ? 'ready' : 'notReady' };
   } catch (error) {
-    if (error instanceof UserError && error.code === 'forbidden') return { name, is: 'unknown' };
+    if (hasCode(error, 'forbidden')) return { name, is: 'unknown' };
     throw error;
   }
 }
@@ -140,7 +138,7 @@ async function overBudget(
 function isDenied(error: unknown): boolean {
   if (error instanceof ApiError)
     return error.status === 403 && !/denied (the )?request/.test(error.body?.message ?? '');
-  return error instanceof UserError && error.code === 'forbidden';
+  return hasCode(error, 'forbidden');
 }
 
 async function evictionProblem(

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { NameRange } from '../../state/objects/names.ts';
 import type { ObjectChange } from './protocol.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
 
-/** The maximum number of changes that are listed for an object. */
 const MAX_CHANGES = 4;
 
 /**
@@ -65,4 +65,8 @@ export function rangeText({ parent, highest, lowest }: NameRange): string {
   const length = highest - lowest + 1;
   if (length > 3) return l10n.t('{0} to {1}', `${parent}-${highest}`, `${parent}-${lowest}`);
   return Array.from({ length }, (_, i) => `${parent}-${highest - i}`).join(', ');
+}
+
+export function objectLabel({ kind, namespace, name }: ManifestObject): string {
+  return namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
 }

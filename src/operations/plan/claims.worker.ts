@@ -33,7 +33,6 @@ export function templatesOf({ spec }: Json<V1StatefulSet>): readonly string[] {
   return (spec?.volumeClaimTemplates ?? []).flatMap((template) => template.metadata?.name ?? []);
 }
 
-/** Returns whether a StatefulSet's claims are deleted with it. */
 export function takesClaims(set: Json<V1StatefulSet>): boolean {
   return (
     set.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' && templatesOf(set).length > 0

@@ -1,7 +1,6 @@
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import type { Client } from '../../kube/client.ts';
-import type { Wanted } from '../../state/session/sameCluster.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
+import type { Wanted, Sessions } from '../../state/session/sessions.ts';
 
 /** Returns a client whose changes are only validated if `isDryRun` is true. */
 export function only(client: Client, isDryRun: boolean | undefined): Api {

@@ -1,5 +1,5 @@
 import type { RawObject } from '../../kube/api/types.ts';
-import { isSetKind } from '../../state/objects/setKinds.ts';
+import { isSetKind } from '../../state/objects/refs.ts';
 import { trimDaemonSet, trimStatefulSet } from '../../state/objects/trim.ts';
 import type { ObjectChange } from './protocol.ts';
 

@@ -1,7 +1,7 @@
 import type { Permission } from '../../kube/api/types.ts';
 import { request } from '../../rpc/messages.ts';
 import type { NameRange } from '../../state/objects/names.ts';
-import type { PodRef, SetRef, ClusterRef } from '../../state/objects/refs.ts';
+import { type PodRef, type SetRef, type ClusterRef, setKinds } from '../../state/objects/refs.ts';
 
 /** One change to an object that results from applying a manifest. */
 export type ObjectChange =
@@ -48,7 +48,6 @@ export interface RevisionPod extends PodRef {
 /** The parts of a StatefulSet or DaemonSet that determine the effect of scaling or restarting it. */
 export interface SetSpec {
   readonly generation: number;
-  /** Whether the pod management policy is Parallel. */
   readonly parallel: boolean;
   /** For a StatefulSet, `spec.replicas`. For a DaemonSet, the number of eligible nodes. */
   readonly pods: number;
@@ -85,3 +84,9 @@ export const planRequests = {
   ),
   setSpec: request<{ set: SetRef }, SetSpec>('set/spec'),
 };
+
+export function setPermission(set: SetRef, verb: string, subresource?: string): Permission {
+  const { resource } = setKinds[set.kind];
+  const permission = { verb, group: 'apps', resource, namespace: set.namespace, name: set.name };
+  return subresource === undefined ? permission : { ...permission, subresource };
+}

@@ -2,9 +2,8 @@ import type { KubernetesObject, V1DaemonSet, V1Pod, V1StatefulSet } from '@kuber
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { getObject } from '../../kube/api/objects.ts';
+import { getObject, allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { compareNames, parseOrdinal } from '../../state/objects/names.ts';

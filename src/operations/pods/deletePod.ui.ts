@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
 import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { deletions, podDeletions } from '../rollout/rolloutText.ts';
 import { podRequests } from './protocol.ts';
 

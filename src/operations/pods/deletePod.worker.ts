@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { readPod } from '../../kube/api/objects.ts';
-import { typedClients } from '../../kube/api/typedClients.ts';
+import { readPod, typedClients } from '../../kube/api/typedClients.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { trimPod } from '../../state/objects/trim.ts';
 import { ATTEMPTS, isReady } from '../plan/sets.worker.ts';
@@ -23,8 +22,7 @@ export async function deletePod(
     const body = { preconditions: { uid: pod.uid, resourceVersion }, gracePeriodSeconds };
     await core.deleteNamespacedPod({ namespace: pod.namespace, name: pod.name, body });
   } catch (error) {
-    if (!(error instanceof UserError) || (error.code !== 'conflict' && error.code !== 'not-found'))
-      throw error;
+    if (!hasCode(error, 'conflict', 'not-found')) throw error;
     throw new UserError(
       {
         code: error.code,
@@ -49,7 +47,7 @@ export async function deleteIfUnready(client: Api, pod: PodRef, signal?: AbortSi
       await deletePod(client, pod, { resourceVersion: live?.metadata?.resourceVersion, signal });
       return true;
     } catch (error) {
-      const isChanged = isSame && error instanceof UserError && error.code === 'conflict';
+      const isChanged = isSame && hasCode(error, 'conflict');
       if (!isChanged || attempt === ATTEMPTS) throw error;
     }
   }

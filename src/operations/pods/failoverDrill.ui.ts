@@ -1,18 +1,16 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
-import { cancelled, UserError } from '../../base/errors.ts';
+import { cancelled, hasCode, UserError } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { withProgress, type ReportProgress } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import type { PodRef, SetRef } from '../../state/objects/refs.ts';
-import { setKinds } from '../../state/objects/setKinds.ts';
+import { type PodRef, type SetRef, setKinds } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { present } from '../../state/rows/present.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { deletions } from '../rollout/rolloutText.ts';
@@ -99,7 +97,7 @@ export async function replaceInTurn(
         report(pod.name, 100 / pods.length);
         onRecovery(await deps.worker.request(podRequests.replacePod, { pod }, token));
       } catch (error) {
-        if (done === 0 || !(error instanceof UserError) || error.code !== 'conflict') throw error;
+        if (done === 0 || !hasCode(error, 'conflict')) throw error;
         const remedy = vscode.l10n.t('Stopped after re-creating {0} of {1} pods.', done, pods.length);
         throw new UserError({ code: error.code, message: error.message, remedy }, { cause: error });
       }

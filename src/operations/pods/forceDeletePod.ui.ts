@@ -5,8 +5,7 @@ import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
 import { forEachSelected } from '../../host/selection.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { type PodNode, nodeRequests } from '../nodes/protocol.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { podDeletions } from '../rollout/rolloutText.ts';
 import { podRequests } from './protocol.ts';
 

@@ -18,7 +18,6 @@ import type { Recovery } from './protocol.ts';
 
 type Slice = Json<V1EndpointSlice>;
 
-/** The window's port forwards. */
 export interface Forwards {
   list(): readonly ForwardRow[];
   readonly onDidChange: Event<unknown>;

@@ -1,8 +1,7 @@
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import { everyMemberRow } from '../../state/rows/memberRows.ts';
-import { findSet } from '../../state/session/findSet.ts';
+import { findSet, type Session } from '../../state/session/session.ts';
 import type { Services } from '../../state/session/services.ts';
-import type { Session } from '../../state/session/session.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';
 import { deleteIfUnready, deletePod } from './deletePod.worker.ts';
 import { podRequests } from './protocol.ts';

@@ -5,10 +5,8 @@ import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { type SetSpec, planRequests } from '../plan/protocol.ts';
-import { setPermission } from '../plan/setPermission.ts';
+import { checkClaims, confirmChange, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { type SetSpec, planRequests, setPermission } from '../plan/protocol.ts';
 import { rolloutRequests } from './protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */

@@ -5,7 +5,6 @@ import type { SetChange, ObjectChange } from '../plan/protocol.ts';
 
 /** A stored version of a set's pod template. */
 export interface Revision {
-  /** The name of the ControllerRevision. */
   readonly name: string;
   readonly number: number;
   /** The creation time, in ms since 1970. */

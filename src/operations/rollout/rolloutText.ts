@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Permission } from '../../kube/api/types.ts';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
-import type { AffectedPods, SetSpec } from '../plan/protocol.ts';
-import { setPermission } from '../plan/setPermission.ts';
+import { type AffectedPods, type SetSpec, setPermission } from '../plan/protocol.ts';
 
 /** Returns the permissions that are required to change a pod template and to delete the pods that would block its rollout. */
 export function rolloutPermissions(set: SetRef, unready: readonly PodRef[]): readonly Permission[] {

@@ -1,13 +1,12 @@
 import { blockedRollout } from '../../state/members/rollout.ts';
-import { setResources } from '../../state/objects/setKinds.ts';
+import { setResources } from '../../state/objects/refs.ts';
 import { everyMemberRow } from '../../state/rows/memberRows.ts';
 import { ordinalMembersOf } from '../../state/rows/setRows.ts';
-import { sameCluster } from '../../state/session/sameCluster.ts';
+import { sameCluster } from '../../state/session/sessions.ts';
 import type { Services } from '../../state/session/services.ts';
 import { confirmed, only } from '../plan/confirmed.worker.ts';
 import { rolloutRequests } from './protocol.ts';
-import { listRevisions, rollBack } from './revisions.worker.ts';
-import { deleteUnready, restartSet, setPartition } from './rollout.worker.ts';
+import { listRevisions, rollBack, deleteUnready, restartSet, setPartition } from './rollout.worker.ts';
 
 export function serveRollout({ router, sessions, rows }: Services): void {
   router.on(rolloutRequests.restartSet, ({ set, generation, unready, dryRun }, signal) =>

@@ -4,10 +4,8 @@ import { askText } from '../../host/quickInput.ts';
 import { claimBase } from '../../state/objects/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rangeText } from '../plan/changeText.ts';
-import { checkClaims } from '../plan/claimCheck.ui.ts';
-import { confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { type SetSpec, planRequests } from '../plan/protocol.ts';
-import { setPermission } from '../plan/setPermission.ts';
+import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { type SetSpec, planRequests, setPermission } from '../plan/protocol.ts';
 import { scaleRequests } from './protocol.ts';
 
 export async function scaleSet({ worker, settings }: ConfirmDeps, arg?: unknown): Promise<void> {

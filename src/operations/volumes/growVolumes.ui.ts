@@ -9,10 +9,16 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { checkClaims, type ClaimCheck } from '../plan/claimCheck.ui.ts';
-import { confirmChange, confirmName, type Change, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import {
+  checkClaims,
+  confirmChange,
+  confirmName,
+  type Change,
+  type ClaimCheck,
+  type ConfirmDeps,
+} from '../plan/confirm.ui.ts';
 import type { KubectlCommand } from '../plan/kubectl.ui.ts';
-import { setPermission } from '../plan/setPermission.ts';
+import { setPermission } from '../plan/protocol.ts';
 import { type GrowPlan, type VolumeTemplate, volumeRequests } from './protocol.ts';
 import type { Replacement, Replacements } from './replacements.ui.ts';
 

@@ -3,9 +3,8 @@ import type { Services } from '../../state/session/services.ts';
 import { confirmed } from '../plan/confirmed.worker.ts';
 import { readSet } from '../plan/sets.worker.ts';
 import { growClaim, planGrow, volumeTemplates } from './growVolumes.worker.ts';
-import { planReplace } from './planReplace.worker.ts';
+import { planReplace, replaceSet, tryReplacement } from './replaceSet.worker.ts';
 import { volumeRequests } from './protocol.ts';
-import { replaceSet, tryReplacement } from './replaceSet.worker.ts';
 
 export function serveVolumes({ router, sessions }: Services): void {
   router.on(volumeRequests.volumeTemplates, async ({ set }, signal) =>

@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Reason } from '../rows/rows.ts';
-import { firstText, type TextPattern } from './textPatterns.ts';
 
-/** Errors from admission plugins. */
 const ADMISSION_ERRORS: readonly TextPattern[] = [
   [
     /exceeded quota: [\w.-]+, requested: ([^ ]+), used: /,
@@ -82,4 +80,15 @@ function names(amounts = ''): string {
     .split(',')
     .map((amount) => amount.split('=', 1)[0])
     .join(', ');
+}
+
+/** Replaces a message that matches `pattern`. `text` receives the groups of the match. */
+export type TextPattern = readonly [pattern: RegExp, text: (...groups: readonly string[]) => string];
+
+export function firstText(patterns: readonly TextPattern[], message: string): string | undefined {
+  for (const [pattern, text] of patterns) {
+    const match = pattern.exec(message);
+    if (match) return text(...match.slice(1).map((group: string | undefined) => group ?? ''));
+  }
+  return undefined;
 }

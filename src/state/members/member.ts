@@ -3,8 +3,7 @@ import type { Event } from '../../base/emitter.ts';
 import { until } from '../../base/waiting.ts';
 import { compareNames, parseOrdinal, parsePodName, podName } from '../objects/names.ts';
 import type { Pod, StatefulSet } from '../objects/objects.ts';
-import type { PodRef } from '../objects/refs.ts';
-import type { SetKind } from '../objects/setKinds.ts';
+import type { PodRef, SetKind } from '../objects/refs.ts';
 
 /**
  * The identity that a pod passes on when it is re-created: an ordinal of a StatefulSet, or a node of a DaemonSet. A pod of neither has only
@@ -15,7 +14,6 @@ export type Member =
   | { readonly kind: 'node'; readonly set: string; readonly node: string }
   | { readonly kind: 'pod'; readonly name: string };
 
-/** The store's indexes of pods. */
 interface PodIndex {
   podNamed(namespace: string, name: string): Pod | undefined;
   podsOn(node: string): readonly Pod[];

@@ -3,12 +3,10 @@ import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { podsByNode } from './member.ts';
 import type { MemberSources, MemberStatus } from './memberStatus.ts';
 import { isOutage, placementOn } from './placement.ts';
-import { explainPod } from '../causes/podReasons.ts';
+import { explainPod, creationFailure } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';
 import type { MemberState, Reason } from '../rows/rows.ts';
-import { creationFailure } from '../causes/warnings.ts';
 
-/** A node of a DaemonSet, with or without a pod. */
 export interface NodeMember extends MemberStatus {
   readonly node: string;
 }

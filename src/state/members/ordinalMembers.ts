@@ -1,16 +1,14 @@
 import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
 import type { Claim, StatefulSet } from '../objects/objects.ts';
-import { explainPod } from '../causes/podReasons.ts';
+import { explainPod, creationFailure } from '../causes/podReasons.ts';
 import { podsByOrdinal } from './member.ts';
 import type { MemberSources, MemberStatus } from './memberStatus.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
 import type { Reason } from '../rows/rows.ts';
-import { creationFailure } from '../causes/warnings.ts';
 
 /** Beyond this many ordinals, only those with a pod are listed. The API server accepts two billion replicas. */
 const MAX_ORDINALS = 10_000;
 
-/** An ordinal of a StatefulSet, with or without a pod. */
 export interface OrdinalMember extends MemberStatus {
   readonly ordinal: number;
   readonly name: string;

@@ -120,7 +120,6 @@ function versionOf({ pod, node }: PodPhase): PodVersion {
   };
 }
 
-/** Adds the current phase of a known pod. */
 function appendChange(track: Track, current: PodPhase, now: number): void {
   const { pod, state } = current;
   const previous = track.phases.at(-1)?.state;
@@ -142,7 +141,6 @@ function sinceNodeChange(track: Track, { pod, state, node }: PodPhase, now: numb
   return Math.max(nodeChangedAt(node) ?? now, readySince(pod) ?? 0);
 }
 
-/** Adds the phases of a new pod. */
 function appendPod(track: Track, current: PodPhase): void {
   const { created } = current.pod.meta;
   const last = track.phases.at(-1);
@@ -161,7 +159,6 @@ function appendGap(track: Track, until: number): void {
   if (from < until) append(track, { state: 'unknown', since: from });
 }
 
-/** Derives the phases of a pod from its timestamps. */
 function pastOf({ pod, state, node }: PodPhase): readonly Phase[] {
   const { created } = pod.meta;
   const location = locationOf(pod);

@@ -21,7 +21,6 @@ export type ObjectKeys =
 
 export interface NodeLabel {
   readonly key: string;
-  /** Number of nodes with this label. */
   readonly nodes: number;
   /** The label's values, most frequent first. */
   readonly values: Listing<{ readonly value: string; readonly nodes: number }>;
@@ -29,13 +28,10 @@ export interface NodeLabel {
 
 /** The nodes on which a DaemonSet would run. */
 export interface PlacementPreview {
-  /** Total number of nodes. */
   readonly nodes: number;
-  /** Number of nodes that get a pod. */
   readonly reaches: number;
   /** Number of excluded nodes that get a pod once they are ready. Absent if there are none. */
   readonly notReady?: number;
-  /** Names of the nodes that get a pod. */
   readonly reached: Listing<string>;
   /** The nodes that don't get a pod, grouped by reason. The largest group comes first. */
   readonly excluded: Listing<ExcludedNodes>;

@@ -47,5 +47,4 @@ export function compareNames(a: string, b: string): number {
   return collator.compare(a, b) || (a < b ? -1 : a > b ? 1 : 0);
 }
 
-/** The label that names the zone of a node. */
 export const ZONE = 'topology.kubernetes.io/zone';

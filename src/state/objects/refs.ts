@@ -1,5 +1,4 @@
 import type { Pod, SetObject } from './objects.ts';
-import type { SetKind } from './setKinds.ts';
 
 export function clusterRef({ context, clusterId }: ClusterRef): ClusterRef {
   return clusterId === undefined ? { context } : { context, clusterId };
@@ -42,4 +41,30 @@ export interface PodRef extends ClusterRef {
 
 export interface NodeRef extends ClusterRef {
   readonly name: string;
+}
+
+export type SetKind = SetObject['kind'];
+
+/** The names that differ between StatefulSets and DaemonSets. `members/member.ts` defines how each kind identifies its pods. */
+export const setKinds = {
+  StatefulSet: { resource: 'statefulsets', readyField: 'readyReplicas' },
+  DaemonSet: { resource: 'daemonsets', readyField: 'numberReady' },
+} as const satisfies Record<SetKind, KindFacts>;
+
+interface KindFacts {
+  /** The plural name in the API. */
+  readonly resource: string;
+  /** The field of `status` that counts ready pods. */
+  readonly readyField: string;
+}
+
+export const setResources = Object.values(setKinds).map(({ resource }) => resource);
+
+export function isSetKind(kind: string): kind is SetKind {
+  return Object.hasOwn(setKinds, kind);
+}
+
+/** Returns the number of pods that the controller aims for. */
+export function desiredPods(set: SetObject): number {
+  return set.kind === 'StatefulSet' ? set.replicas : set.status.desired;
 }

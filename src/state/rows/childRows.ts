@@ -1,4 +1,4 @@
-import { isResolved, newestWarnings } from '../causes/warnings.ts';
+import { isResolved, newestWarnings } from '../causes/podReasons.ts';
 import { containerFailure, containerStatus, isUnhealthy } from '../members/podState.ts';
 import { claimName, compareNames } from '../objects/names.ts';
 import type { Claim, ClaimTemplate, Pod, StatefulSet, Warning } from '../objects/objects.ts';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/errors.ts';
-import type { ForwardRow, ForwardSetRow, ForwardState } from './rows.ts';
+import type { ForwardRow, ForwardSetRow, ForwardState, NamesRow } from './rows.ts';
 import { join, warningIcon, type RowText } from './rowText.ts';
 
 interface Facts {
@@ -83,7 +83,7 @@ function descriptionOf({ lastError, wantedPort, exposed }: Facts, status: string
   );
 }
 
-export function statusText(state: ForwardState, connections: number): string {
+function statusText(state: ForwardState, connections: number): string {
   switch (state.is) {
     case 'starting':
       return l10n.t('Starting');
@@ -108,4 +108,25 @@ function iconOf({ state, lastError, exposed }: Facts): Pick<RowText, 'icon' | 'c
   if (lastError !== undefined) return warningIcon;
   const icon = state.is === 'listening' ? 'arrow-swap' : 'loading~spin';
   return { ...(exposed ? warningIcon : {}), icon };
+}
+
+export function namesText(row: NamesRow): RowText {
+  const { state, lastError, rejected } = row;
+  const status = statusText(state, row.connections);
+  const label = l10n.t('Names in {0} → localhost:{1}', row.namespaces.join(', '), row.localPort);
+  const description = join(lastError, rejected, status);
+  const icon = state.is === 'closed' ? 'circle-slash' : 'globe';
+  return {
+    noun: l10n.t('Connect by Name'),
+    label,
+    description,
+    ...(lastError !== undefined && state.is !== 'closed' ? warningIcon : { icon }),
+    tooltip: [
+      label,
+      ...[lastError, rejected].filter((text) => text !== undefined),
+      status,
+      l10n.t('Context {0}', row.context),
+      l10n.t('Server {0}', row.server),
+    ],
+  };
 }

@@ -24,7 +24,6 @@ export function formatKey(key: RowKey): string {
   return partsOf(key).map(encodeURIComponent).join('/');
 }
 
-/** Returns the key of the row at an ordinal or on a node. */
 export function memberRowKey(
   { context, uid }: Pick<SetRef, 'context' | 'uid'>,
   position: number | string,

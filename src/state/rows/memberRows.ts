@@ -1,5 +1,4 @@
-import { terminatingClaim } from '../causes/podReasons.ts';
-import { isResolved } from '../causes/warnings.ts';
+import { terminatingClaim, isResolved } from '../causes/podReasons.ts';
 import type { MemberStatus } from '../members/memberStatus.ts';
 import type { NodeMember } from '../members/nodeMembers.ts';
 import type { OrdinalMember } from '../members/ordinalMembers.ts';

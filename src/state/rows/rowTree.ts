@@ -1,4 +1,4 @@
-import { setResources } from '../objects/setKinds.ts';
+import { setResources } from '../objects/refs.ts';
 import { childRowsOfPod, problemRow, retainedGroup, retainedInNamespace, retainedRows } from './childRows.ts';
 import { formatKey, parseKey, type RowKey } from './keys.ts';
 import type { SetObject } from '../objects/objects.ts';

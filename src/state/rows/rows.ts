@@ -100,7 +100,6 @@ export interface PodFacts {
   readonly readySince?: number;
   readonly containers: readonly string[];
   readonly ports: readonly PortFacts[];
-  /** Whether the pod has the latest revision. */
   readonly updated: boolean;
 }
 
@@ -134,7 +133,6 @@ export interface NamespaceRow extends RowBase {
   readonly retained?: number;
 }
 
-/** The unready pod that is mentioned in the row of its set. */
 export interface UnreadyMember {
   /** The name of the pod. For a DaemonSet, the name of the pod's node. */
   readonly member: string;
@@ -186,7 +184,6 @@ export function isSetRow(row: Row | undefined): row is SetRow {
   return row?.kind === 'statefulset' || row?.kind === 'daemonset';
 }
 
-/** A member of a set, with or without a pod. */
 export interface MemberRow extends WorkloadRow {
   readonly set: SetRef;
   readonly state: MemberState;
@@ -272,7 +269,6 @@ export interface NodeRow extends MeasuredRow, NodeRef {
   readonly pods?: number;
 }
 
-/** A pod below its node in the Nodes view. */
 export interface NodePodRow extends WorkloadRow {
   readonly kind: 'nodePod';
   readonly set?: SetRef;
@@ -302,7 +298,6 @@ export interface ForwardRow extends RowBase {
   /** The ID of the parent {@link ForwardSetRow}. */
   readonly memberOf?: string;
   readonly context: string;
-  /** Address of the API server. */
   readonly server: string;
   readonly namespace: string;
   /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
@@ -341,7 +336,6 @@ export interface NamesRow extends RowBase {
   readonly kind: 'names';
   readonly id: string;
   readonly context: string;
-  /** Address of the API server. */
   readonly server: string;
   readonly namespaces: readonly string[];
   readonly localPort: number;

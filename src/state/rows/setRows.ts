@@ -6,8 +6,7 @@ import { isNodeReady, type StateFacts } from '../members/podState.ts';
 import { blockedRollout, firstFailedProbe } from '../members/rollout.ts';
 import { compareNames, parseOrdinal } from '../objects/names.ts';
 import type { Claim, DaemonSet, SetObject, StatefulSet } from '../objects/objects.ts';
-import { setRef, type SetRef } from '../objects/refs.ts';
-import { desiredPods } from '../objects/setKinds.ts';
+import { setRef, type SetRef, desiredPods } from '../objects/refs.ts';
 import { formatKey } from './keys.ts';
 import {
   WORST_FIRST,

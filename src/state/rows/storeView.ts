@@ -2,8 +2,7 @@ import type { ErrorData } from '../../base/errors.ts';
 import type { NodeMembers } from '../members/nodeMembers.ts';
 import type { OrdinalMembers } from '../members/ordinalMembers.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
-import type { ClusterRef } from '../objects/refs.ts';
-import type { SetKind } from '../objects/setKinds.ts';
+import type { ClusterRef, SetKind } from '../objects/refs.ts';
 import type { NodeRow, Row, SetRow } from './rows.ts';
 
 /** The objects of one cluster, indexed for rows. The cost of each method depends only on the size of its result. */
@@ -45,7 +44,6 @@ export interface RowSources {
   recreatedIn?(key: string): number | undefined;
   /** A cache of set rows, keyed by UID. The worker removes outdated entries. */
   readonly setRows?: Map<string, TimedRow<SetRow>>;
-  /** A cache of node rows, keyed by name. */
   readonly nodeRows?: Map<string, NodeRow>;
   /** A temporary cache of each set's pods, used while a batch of rows is computed. */
   readonly members?: Map<SetObject, OrdinalMembers | NodeMembers>;
@@ -55,7 +53,6 @@ export interface RowSources {
   readonly unlisted?: (what: string, namespace?: string) => 'loading' | 'unknown' | undefined;
   /** Returns the error if a resource, such as `pods`, can't be listed. */
   problem?(what: string): ErrorData | undefined;
-  /** Returns whether the StatefulSets of the namespace have been listed. */
   hasSets?(namespace: string): boolean;
   /** Returns whether the server has confirmed that no pod uses the claim. A call also requests this confirmation. */
   isUnused?(claim: Claim): boolean;

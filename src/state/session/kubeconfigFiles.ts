@@ -6,7 +6,6 @@ import { kubeconfigPaths, loadKubeconfig, modifiedAt } from '../../kube/auth/kub
 import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { Env, Kubeconfig, ClusterIdentity } from '../../kube/auth/types.ts';
 
-/** The kubeconfig in use, and the state of its files. */
 export class KubeconfigFiles {
   readonly #paths: () => readonly string[];
   #used: Promise<Kubeconfig> | undefined;

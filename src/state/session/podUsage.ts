@@ -1,11 +1,17 @@
 import type { Disposable } from '../../base/disposable.ts';
-import { toErrorData } from '../../base/errors.ts';
+import { toErrorData, hasCode } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import type { Usage } from '../objects/usage.ts';
+import type { Usage, Amount, NearLimit } from '../objects/usage.ts';
 import type { Row } from '../rows/rows.ts';
-import { containerUsage, daemonSetUsage, readMetrics, usageOf, type Metrics } from './metrics.ts';
 import type { Session } from './session.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { intern } from '../objects/intern.ts';
+import { compareNames } from '../objects/names.ts';
+import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
+import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
+import type { Client } from '../../kube/client.ts';
 
 /** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */
 const INTERVAL = 20_000;
@@ -123,4 +129,184 @@ export class PodUsage implements Disposable {
     this.#isDisposed = true;
     this.want(false);
   }
+}
+
+const RESOURCES = ['cpu', 'memory'] as const;
+/** CPU is measured in millicores, and memory in MiB. */
+const UNITS = { cpu: 1e-3, memory: 2 ** 20 } as const;
+/** Containers that use at least this share of their limit are reported. */
+const NEAR = 0.9;
+
+type Resource = (typeof RESOURCES)[number];
+
+interface RawMetrics extends RawObject {
+  readonly timestamp: string;
+  readonly containers: readonly {
+    readonly name: string;
+    readonly usage: Readonly<Partial<Record<Resource, string>>>;
+  }[];
+}
+
+interface PodMetrics {
+  /** The time of the measurement, in ms since 1970. */
+  readonly at: number;
+  readonly containers: readonly ({ readonly name: string } & Readonly<Record<Resource, number>>)[];
+}
+
+/** The measured usage of pods, by namespace and name. */
+export type Metrics = ReadonlyMap<string, PodMetrics>;
+
+/**
+ * Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. Skips forbidden
+ * namespaces, unless all of them are forbidden.
+ */
+export async function readMetrics(
+  client: Pick<Client, 'stream'>,
+  namespaces: readonly string[] | undefined,
+): Promise<Metrics> {
+  const metrics = new Map<string, PodMetrics>();
+  let allowed = namespaces?.length ?? 1;
+  for (const namespace of namespaces ?? [undefined]) {
+    const chunks = await client
+      .stream({
+        path: apiPath('metrics.k8s.io/v1beta1', 'pods', { namespace }),
+        query: { labelSelector: 'controller-revision-hash' },
+      })
+      .catch((error: unknown) => {
+        allowed -= 1;
+        if (allowed > 0 && hasCode(error, 'forbidden')) return undefined;
+        throw error;
+      });
+    if (!chunks) continue;
+    for await (const { metadata, timestamp, containers } of itemsIn(chunks)) {
+      metrics.set(`${metadata?.namespace}/${metadata?.name}`, {
+        at: Date.parse(timestamp),
+        containers: containers.map(({ name, usage }) => ({
+          name: intern(name),
+          cpu: amountOf(usage.cpu, 'cpu') ?? 0,
+          memory: amountOf(usage.memory, 'memory') ?? 0,
+        })),
+      });
+    }
+  }
+  return metrics;
+}
+
+/** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
+const BETWEEN = '},{"metadata":{';
+
+/** Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once delays all rows by a second. */
+async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
+  const parse = (text: string): readonly RawMetrics[] =>
+    (JSON.parse(text) as { readonly items?: readonly RawMetrics[] }).items ?? [];
+  const decoder = new TextDecoder();
+  let rest = '';
+  for await (const chunk of chunks) {
+    rest += decoder.decode(chunk, { stream: true });
+    const end = rest.lastIndexOf(BETWEEN);
+    if (end < 0) continue;
+    yield* parse(`${rest.slice(0, end)}}]}`);
+    rest = `{"items":[{"metadata":{${rest.slice(end + BETWEEN.length)}`;
+  }
+  yield* parse(rest);
+}
+
+export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefined {
+  const byPod = pods.map((pod) => containersOf(metrics, pod));
+  const measured = byPod.filter((containers) => containers.length > 0).length;
+  if (measured === 0) return undefined;
+  const omitted = pods.filter(({ phase }, i) => phase === 'Running' && byPod[i]?.length === 0).length;
+  const usage = total(byPod.flat());
+  return omitted === 0 ? usage : { ...usage, partial: { measured, running: measured + omitted } };
+}
+
+export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
+  return new Map(containersOf(metrics, pod).map((one) => [one.name, total([one])]));
+}
+
+/** Returns the total usage and requests of all DaemonSets on a node. The limit is the node's allocatable amount. */
+export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
+  const usage = usageOf(
+    metrics,
+    pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet'),
+  );
+  const [cpu, memory] = RESOURCES.map((resource) => amountOf(node.allocatable?.[resource], resource));
+  if (!usage || !cpu || !memory) return undefined;
+  return {
+    cpu: { ...usage.cpu, limit: Math.round(cpu) },
+    memory: { ...usage.memory, limit: Math.round(memory) },
+    ...(usage.partial ? { partial: usage.partial } : {}),
+  };
+}
+
+interface Measured extends Readonly<Record<Resource, Amount>> {
+  readonly name: string;
+  readonly member: string;
+}
+
+function containersOf(metrics: Metrics, { meta, containers, targetNode }: Pod): readonly Measured[] {
+  const found = metrics.get(`${meta.namespace}/${meta.name}`);
+  // These metrics belong to an earlier pod with the same name.
+  if (!found || found.at < meta.created) return [];
+  const member = (meta.owner?.kind === 'DaemonSet' && targetNode) || meta.name;
+  return found.containers.map(({ name, ...used }) => {
+    const facts = containers.find((container) => container.name === name);
+    const measure = (resource: Resource): Amount => {
+      const { request, limit } = boundsOf(facts, resource);
+      return {
+        used: used[resource],
+        ...(request === undefined ? {} : { request }),
+        ...(limit === undefined ? {} : { limit }),
+      };
+    };
+    return { name, member, cpu: measure('cpu'), memory: measure('memory') };
+  });
+}
+
+function boundsOf(facts: ContainerFacts | undefined, resource: Resource): Omit<Amount, 'used'> {
+  const request = amountOf(facts?.resources?.requests?.[resource], resource);
+  const limit = amountOf(facts?.resources?.limits?.[resource], resource);
+  return { ...(request ? { request } : {}), ...(limit ? { limit } : {}) };
+}
+
+function amountOf(text: string | undefined, resource: Resource): number | undefined {
+  const nanos = text === undefined ? undefined : parseQuantity(text);
+  return nanos === undefined ? undefined : Number(nanos) / 1e9 / UNITS[resource];
+}
+
+function total(measured: readonly Measured[]): Usage {
+  const near = nearest(measured);
+  return {
+    cpu: sum(measured.map(({ cpu }) => cpu)),
+    memory: sum(measured.map(({ memory }) => memory)),
+    ...(near ? { near } : {}),
+  };
+}
+
+function sum(amounts: readonly Amount[]): Amount {
+  const add = (values: readonly (number | undefined)[]): number =>
+    Math.round(values.reduce<number>((all, value = 0) => all + value, 0));
+  const request = add(amounts.map((amount) => amount.request));
+  const isLimited = amounts.every(({ limit }) => limit !== undefined);
+  return {
+    used: add(amounts.map(({ used }) => used)),
+    ...(request > 0 ? { request } : {}),
+    ...(isLimited ? { limit: add(amounts.map(({ limit }) => limit)) } : {}),
+  };
+}
+
+/** Returns the container with the highest usage relative to its limit. In a tie, the first member by name wins. */
+function nearest(measured: readonly Measured[]): NearLimit | undefined {
+  let near: NearLimit | undefined;
+  let highest = NEAR;
+  for (const { member, ...container } of measured) {
+    for (const resource of RESOURCES) {
+      const { used, limit } = container[resource];
+      if (limit === undefined || used / limit < highest) continue;
+      if (near && used / limit === highest && compareNames(member, near.member) > 0) continue;
+      highest = used / limit;
+      near = { resource, used: Math.round(used), limit: Math.round(limit), member };
+    }
+  }
+  return near;
 }

@@ -4,15 +4,13 @@ import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import { compareNames } from '../objects/names.ts';
-import { clusterRef, setRef } from '../objects/refs.ts';
-import { setResources } from '../objects/setKinds.ts';
+import { clusterRef, setRef, setResources } from '../objects/refs.ts';
 import { connectionChanged, stateRequests, type ConnectionState } from '../protocol.ts';
 import { everyMemberRow } from '../rows/memberRows.ts';
 import { nodeRows } from '../rows/nodeRows.ts';
-import { allSets, findSet } from './findSet.ts';
-import { sameCluster } from './sameCluster.ts';
+import { allSets, findSet, type Session } from './session.ts';
+import { sameCluster } from './sessions.ts';
 import type { Services } from './services.ts';
-import type { Session } from './session.ts';
 
 /** Serves the settings, the state of the connection and the watched objects. Returns a function that sends the state again. */
 export function serveState(

@@ -1,16 +1,17 @@
+import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { cancelled, UserError, type ErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { Backoff, type Clock } from '../../base/timers.ts';
 import { delay } from '../../base/waiting.ts';
-import { accessReview } from '../../kube/api/objects.ts';
+import { accessReview } from '../../kube/api/typedClients.ts';
 import type { Watched, WatchState } from '../../kube/api/types.ts';
 import { watchResource } from '../../kube/api/watch.ts';
 import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../kube/auth/types.ts';
 import type { Client } from '../../kube/client.ts';
-import type { ConnectionState } from '../protocol.ts';
+import type { ConnectionState, NamedSet } from '../protocol.ts';
 import {
   pathOf,
   resourceNames,
@@ -19,6 +20,9 @@ import {
   type WatchedObject,
 } from '../store/resources.ts';
 import { Store } from '../store/store.ts';
+import { compareNames } from '../objects/names.ts';
+import type { SetObject } from '../objects/objects.ts';
+import { setRef, type SetRef, setKinds, setResources } from '../objects/refs.ts';
 
 interface Deps {
   readonly target: ClusterIdentity;
@@ -59,7 +63,6 @@ export class Session implements Disposable {
   /** Whether the server has ever accepted the credentials. */
   hasAnswered = false;
 
-  /** Fires when the connection's state has changed. */
   readonly onDidChange = this.#changed.event;
 
   constructor(deps: Deps) {
@@ -338,4 +341,50 @@ async function mayList(client: Client, resource: ResourceName, signal: AbortSign
     if (signal.aborted || !(error instanceof UserError)) throw error;
     return false;
   }
+}
+
+/**
+ * Returns all sets in the visible namespaces, sorted by name.
+ * @throws UserError if listing failed and no sets are known
+ */
+export function allSets(session: Session): readonly SetRef[] {
+  const sets = session.store.sets(session.namespaces).map((set) => setRef(set, session.store));
+  const failure = setResources.map((name) => session.failure(name)).find(Boolean);
+  if (sets.length === 0 && failure) throw new UserError(failure);
+  return sets.sort(
+    (a, b) =>
+      compareNames(a.namespace, b.namespace) || compareNames(a.name, b.name) || compareNames(b.kind, a.kind),
+  );
+}
+
+/**
+ * Returns the set that a manifest or row refers to. `defaultNamespace` applies to manifests without a namespace.
+ * @throws UserError if the set isn't found, with the reason
+ */
+export function findSet(session: Session, wanted: NamedSet, defaultNamespace: string): SetObject {
+  const { context } = session.target;
+  const namespace = wanted.namespace ?? defaultNamespace;
+  const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
+  if (set) return set;
+  const shown = session.namespaces;
+  if (shown && !shown.includes(namespace)) {
+    throw new UserError({
+      code: 'no-such-member',
+      message: l10n.t("Namespace {0} isn't selected.", namespace),
+      remedy: l10n.t('To add it, run Select Namespaces.'),
+    });
+  }
+  const failure = session.failure(setKinds[wanted.kind].resource, namespace);
+  if (failure) throw new UserError(failure);
+  throw new UserError({
+    code: 'no-such-member',
+    message: l10n.t(
+      '{0} {1} not found in namespace {2} of context {3}.',
+      wanted.kind,
+      wanted.name,
+      namespace,
+      context.name,
+    ),
+    remedy: l10n.t('Apply the manifest first (Kube Sets: Apply Manifest), or select another context.'),
+  });
 }

@@ -1,18 +1,17 @@
+import * as l10n from '@vscode/l10n';
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
-import { toErrorData, type ErrorData } from '../../base/errors.ts';
+import { toErrorData, type ErrorData, UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
 import { until } from '../../base/waiting.ts';
 import type { ContextInfo, Env, Kubeconfig } from '../../kube/auth/types.ts';
 import { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
-import type { ClusterRef } from '../objects/refs.ts';
-import { setResources } from '../objects/setKinds.ts';
+import { type ClusterRef, setResources } from '../objects/refs.ts';
 import type { ConnectionState, WorkerSettings } from '../protocol.ts';
 import type { ResourceName } from '../store/resources.ts';
 import { isSameDefinition, KubeconfigFiles, leadsTo, identityIn } from './kubeconfigFiles.ts';
-import { sameCluster, type Wanted } from './sameCluster.ts';
 import { Session } from './session.ts';
 
 interface Deps {
@@ -50,7 +49,6 @@ export class Sessions implements Disposable {
   #linger: Disposable | undefined;
   #recheck: Disposable | undefined;
 
-  /** Fires when the connection's state or the window's session has changed. */
   readonly onDidChange = this.#changed.event;
   /** Fires after a session was replaced. All rows are then outdated. */
   readonly onDidReplace = this.#replaced.event;
@@ -384,4 +382,29 @@ export class Sessions implements Disposable {
     this.#changed.dispose();
     this.#replaced.dispose();
   }
+}
+
+/** The target that was shown to the user. If `clusterId` is unknown, `server` identifies the cluster. */
+export interface Wanted extends ClusterRef {
+  readonly server?: string;
+}
+
+/**
+ * Returns the session if it belongs to the wanted server and user.
+ * @throws UserError (`conflict`) if it doesn't
+ */
+export function sameCluster(session: Session, { context, clusterId, server }: Wanted): Session {
+  const { store, client } = session;
+  const same =
+    clusterId === undefined ? (server ?? client.server) === client.server : clusterId === store.clusterId;
+  if (same && context === store.context) return session;
+  throw clusterChanged(context);
+}
+
+export function clusterChanged(context: string): UserError {
+  return new UserError({
+    code: 'conflict',
+    message: l10n.t('Context {0} now points to another server or user.', context),
+    remedy: l10n.t('Nothing was changed. Check the context and try again.'),
+  });
 }

@@ -48,7 +48,6 @@ const warnings = (kind: string): Resource => ({
 /** The label that selects the watched pods. StatefulSets and DaemonSets add it to their pods. */
 export const SET_POD_LABEL = 'controller-revision-hash';
 
-/** The watched resources. */
 export const resources: Readonly<Record<ResourceName, Resource>> = {
   statefulsets: {
     plural: 'statefulsets',

@@ -3,13 +3,12 @@ import { Emitter } from '../../base/emitter.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Delta } from '../../kube/api/types.ts';
 import { isNodeReady } from '../members/podState.ts';
-import { claimBase, compareNames } from '../objects/names.ts';
+import { claimBase, compareNames, parsePodName } from '../objects/names.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
-import { isSetKind, type SetKind } from '../objects/setKinds.ts';
+import { isSetKind, type SetKind } from '../objects/refs.ts';
 import type { StoreView } from '../rows/storeView.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
 import { isPlacementChanged, sameFacts, MutableStoreChange, type StoreChange } from './storeChange.ts';
-import { baseKey, claimKey, nameKey, ownClaims } from './storeKeys.ts';
 
 /** `page` contains the first objects of a long list. */
 type StoreDelta =
@@ -408,4 +407,24 @@ export class Store implements StoreView, Disposable {
     }
     return found;
   }
+}
+
+function nameKey(set: SetObject): string {
+  return `${set.kind}/${set.meta.namespace}/${set.meta.name}`;
+}
+
+/** Returns the key shared by all claims created from one template: `<namespace>/<template>-<set>`. */
+function baseKey(namespace: string, base: string): string {
+  return `${namespace}/${base}`;
+}
+
+/** Returns the key of a claim that has a name like `data-web-0`, and undefined for other claims. */
+function claimKey(claim: Claim): string | undefined {
+  const parsed = parsePodName(claim.meta.name);
+  return parsed && baseKey(claim.meta.namespace, parsed.parent);
+}
+
+/** Returns the pod's claims, except those whose names end with the pod's name. */
+function ownClaims({ meta, claims }: Pod): readonly string[] {
+  return claims.filter((claim) => !claim.endsWith(`-${meta.name}`));
 }

@@ -19,7 +19,6 @@ export interface StoreChange {
   readonly unwatched: readonly Pod[];
 }
 
-/** Collects what a change affects. */
 export class MutableStoreChange implements StoreChange {
   readonly sets = new Set<string>();
   readonly namespaces = new Set<string>();

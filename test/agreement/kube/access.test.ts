@@ -12,7 +12,7 @@ import { UserError } from '../../../src/base/errors.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
 import type { ExecEntry } from '../../../src/kube/auth/types.ts';
-import { accessReview } from '../../../src/kube/api/objects.ts';
+import { accessReview } from '../../../src/kube/api/typedClients.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually, targetOf, TestProxy } from '../support.ts';

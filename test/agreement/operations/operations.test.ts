@@ -5,7 +5,7 @@ import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
 import { claimsIn } from '../../../src/operations/plan/claims.worker.ts';
 import { deleteInOrder } from '../../../src/operations/delete/deleteInOrder.worker.ts';
 import { deletePlan } from '../../../src/operations/delete/deletePlan.worker.ts';
-import { getObject } from '../../../src/kube/api/objects.ts';
+import { getObject } from '../../../src/kube/api/typedClients.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { claimTemplate, clientOf, eventually, statefulSet } from '../support.ts';
 import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';

@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { listRevisions, rollBack } from '../../../src/operations/rollout/revisions.worker.ts';
+import {
+  listRevisions,
+  rollBack,
+  deleteUnready,
+  restartSet,
+} from '../../../src/operations/rollout/rollout.worker.ts';
 import { changeText } from '../../../src/operations/plan/changeText.ts';
 import { readSetSpec } from '../../../src/operations/plan/sets.worker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { statefulSet } from './deleteSupport.ts';
-import { deleteUnready, restartSet } from '../../../src/operations/rollout/rollout.worker.ts';
 import { scaleSet } from '../../../src/operations/scale/scale.worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 

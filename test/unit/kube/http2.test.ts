@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { UserError } from '../../../src/base/errors.ts';
 import { PROTOBUF } from '../../../src/kube/api/protobuf.ts';
-import { PING_INTERVAL } from '../../../src/kube/http/silence.ts';
+import { PING_INTERVAL } from '../../../src/kube/http/dialer.ts';
 import { clientFor, testCertificate } from './support.ts';
 
 const { NGHTTP2_CANCEL: CANCEL, NGHTTP2_INTERNAL_ERROR: INTERNAL_ERROR } = constants;

@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { readSet } from '../../../src/operations/plan/sets.worker.ts';
-import { listRevisions, rollBack } from '../../../src/operations/rollout/revisions.worker.ts';
+import { listRevisions, rollBack } from '../../../src/operations/rollout/rollout.worker.ts';
 import { planGrow } from '../../../src/operations/volumes/growVolumes.worker.ts';
-import { planReplace } from '../../../src/operations/volumes/planReplace.worker.ts';
-import { replaceSet, tryReplacement } from '../../../src/operations/volumes/replaceSet.worker.ts';
+import {
+  planReplace,
+  replaceSet,
+  tryReplacement,
+} from '../../../src/operations/volumes/replaceSet.worker.ts';
 import { apply } from '../../../src/operations/apply/apply.worker.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../kube/support.ts';
 

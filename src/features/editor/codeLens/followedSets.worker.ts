@@ -1,12 +1,10 @@
-import { DeadlineTimer } from '../../../base/deadlineTimer.ts';
+import { DeadlineTimer, Coalescer } from '../../../base/timers.ts';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import { Coalescer } from '../../../base/timers.ts';
 import type { NamedSet } from '../../../state/protocol.ts';
 import { setRow } from '../../../state/rows/setRows.ts';
 import type { Session } from '../../../state/session/session.ts';
 import type { Services } from '../../../state/session/services.ts';
-import { followedSetsChanged, followSets } from './protocol.ts';
-import type { FollowedSet } from './protocol.ts';
+import { followedSetsChanged, followSets, type FollowedSet } from './protocol.ts';
 
 /** The interval (ms) between messages. */
 const INTERVAL = 100;

@@ -73,7 +73,6 @@ export class SetLenses implements Disposable {
     return spec === undefined ? undefined : this.#deps.cluster.placementPreview(spec, TIMEOUT);
   }
 
-  /** Subscribes to the state of the visible sets. */
   follow(): void {
     const named = new Map<string, NamedSet>();
     for (const { document } of vscode.window.visibleTextEditors) {

@@ -19,11 +19,10 @@ import {
   type Path,
 } from '../../../manifests/yaml/nodes.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
-import { isSetKind } from '../../../state/objects/setKinds.ts';
+import { isSetKind } from '../../../state/objects/refs.ts';
 
 type SetSelection = ManifestSelection['manifest'];
 
-/** A command for a set in a manifest, in the form that VS Code runs. */
 export interface SetCommand {
   readonly command: CommandId;
   readonly title: string;

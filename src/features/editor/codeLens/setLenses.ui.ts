@@ -5,8 +5,7 @@ import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
-import { present } from '../../../state/rows/present.ts';
-import { readyText } from '../../../state/rows/setText.ts';
+import { present, readyText } from '../../../state/rows/present.ts';
 import { placementLens, type SetLens } from './placementLens.ts';
 import { offered, setIn, type SetCommand, type SetInText, type SetState } from './setCommands.ui.ts';
 

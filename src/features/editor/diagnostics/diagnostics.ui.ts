@@ -5,9 +5,8 @@ import type { Clock } from '../../../base/timers.ts';
 import type { Finding, Related } from '../../../manifests/lint/rule.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { Documents } from '../documents.ui.ts';
-import { lintSection, versionKey } from './lintSettings.ui.ts';
+import { lintSection, versionKey, type Linter } from './linter.ui.ts';
 import type { LintStatus } from './lintStatus.ui.ts';
-import type { Linter } from './linter.ui.ts';
 import { toRange } from '../ranges.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 

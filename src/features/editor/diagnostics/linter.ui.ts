@@ -2,15 +2,14 @@ import * as vscode from 'vscode';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import type { LintCache } from '../../../manifests/lint/cache.ts';
-import type { Finding } from '../../../manifests/lint/rule.ts';
+import type { Finding, SeveritySetting } from '../../../manifests/lint/rule.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
-import type { Version } from '../../../manifests/schema/versions.ts';
+import { type Version, newestVersion, parseVersion } from '../../../manifests/schema/versions.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import type { Documents } from '../documents.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
 import { looksLikeManifest, type LintCode, type LintLoader } from './lintLoader.ts';
-import { lintSettings, versionSetting } from './lintSettings.ui.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
 import type { LintState } from './statusWords.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
@@ -188,4 +187,28 @@ export class Linter implements Disposable {
     for (const subscription of this.#subscriptions) subscription.dispose();
     this.#changed.dispose();
   }
+}
+
+export interface LintSettings {
+  readonly enabled: boolean;
+  /** Severities by rule code. Other rules have their default severity. */
+  readonly severities: Readonly<Record<string, SeveritySetting>>;
+}
+
+export const lintSection = 'kubesets.lint';
+export const versionKey = 'kubesets.kubernetesVersion';
+
+/** Returns the version in the setting `kubesets.kubernetesVersion`, or the newest known one. */
+function versionSetting(uri: vscode.Uri): Version {
+  const version = vscode.workspace.getConfiguration(undefined, uri).get<string>(versionKey, '');
+  return parseVersion(version) ?? newestVersion;
+}
+
+/** Returns the settings for a document. They can differ between the folders of a workspace. */
+function lintSettings(uri: vscode.Uri): LintSettings {
+  const section = vscode.workspace.getConfiguration(lintSection, uri);
+  return {
+    enabled: section.get<boolean>('enabled', true),
+    severities: section.get<Record<string, SeveritySetting>>('severity', {}),
+  };
 }

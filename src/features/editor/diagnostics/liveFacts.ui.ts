@@ -44,7 +44,6 @@ export class LiveFacts implements Disposable {
   #refresh: Disposable | undefined;
   #round = 0;
 
-  /** Fires when findings may have changed. */
   readonly onDidChange = this.#changed.event;
 
   constructor(deps: Deps) {

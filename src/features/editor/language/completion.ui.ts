@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
-import type { Completion, CompletionKind } from '../../../manifests/language/completion.ts';
-import type { ClusterNames } from '../../../manifests/language/sources.ts';
+import type { Completion, CompletionKind, ClusterNames } from '../../../manifests/language/sources.ts';
 import type { LanguageLoader } from './languageLoader.ui.ts';
 import { toTextEdit } from '../ranges.ui.ts';
 

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../../base/errors.ts';
+import { ifForbidden } from '../../../base/errors.ts';
 import { visible } from '../../../base/visible.ts';
 import type { Choices } from '../../../host/choices.ts';
 import { pick, pickMany } from '../../../host/quickInput.ts';
@@ -108,10 +108,7 @@ async function chooseNamespaces(
   worker: WorkerClient,
   current: readonly string[],
 ): Promise<readonly string[]> {
-  const names = await worker.request(stateRequests.namespaces).catch((error: unknown) => {
-    if (error instanceof UserError && error.code === 'forbidden') return current;
-    throw error;
-  });
+  const names = await worker.request(stateRequests.namespaces).catch(ifForbidden(current));
   if (names.length < 2) return names;
   const chosen = await pickMany(
     names.map((label) => ({ label, picked: current.includes(label) })),

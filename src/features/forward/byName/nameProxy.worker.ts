@@ -7,16 +7,20 @@ import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { ForwardState } from '../../../state/rows/rows.ts';
 import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
-import { countingClock, type CountingClock } from '../counting.worker.ts';
 import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
+import { countingClock, type CountingClock } from '../counting.worker.ts';
 import { Occupancy } from '../occupancy.worker.ts';
 import { Carriers } from '../tunnel/carriers.worker.ts';
 import type { ForwardCounts, PodConnector } from '../types.ts';
 import type { NamedMember } from './clusterNames.worker.ts';
-import { FirstBytes } from './firstBytes.worker.ts';
-import { readHttpRequest } from './httpRequest.worker.ts';
-import { endWith, InvalidClient, type ProxyRequest } from './proxyRequest.worker.ts';
-import { readSocksRequest } from './socksRequest.worker.ts';
+import {
+  FirstBytes,
+  readHttpRequest,
+  endWith,
+  InvalidClient,
+  type ProxyRequest,
+  readSocksRequest,
+} from './proxyRequest.worker.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;

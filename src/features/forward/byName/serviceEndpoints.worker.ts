@@ -4,7 +4,7 @@ import { Emitter } from '../../../base/emitter.ts';
 import { UserError, type ErrorData } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
-import { readPod } from '../../../kube/api/objects.ts';
+import { readPod } from '../../../kube/api/typedClients.ts';
 import { apiPath } from '../../../kube/api/paths.ts';
 import type { Json, Watched } from '../../../kube/api/types.ts';
 import { watchResource } from '../../../kube/api/watch.ts';
@@ -83,7 +83,6 @@ function trimSlice(raw: unknown): Slice {
   };
 }
 
-/** Watches the Services of a namespace and their endpoints. */
 export class ServiceEndpoints implements Disposable {
   readonly #namespace: string;
   #client: Client | undefined;

@@ -23,7 +23,6 @@ export interface Carrier {
   readonly hasRoom: boolean;
   /** Half-closes the connection to the pod. Returns false if the protocol doesn't support it. */
   finish(): boolean;
-  /** Stops reading from the pod. */
   pause(): void;
   resume(): void;
   readonly isPaused: boolean;

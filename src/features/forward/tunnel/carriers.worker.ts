@@ -1,8 +1,9 @@
+import type { RawData, WebSocket } from 'ws';
+import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../../base/disposable.ts';
 import type { Clock } from '../../../base/timers.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
-import type { Carrier } from './carrier.worker.ts';
-import { ChannelCarrier } from './channelCarrier.worker.ts';
+import { type Carrier, KEEP, RESUME, type CarrierEvents } from './carrier.worker.ts';
 import { TunnelPool } from './tunnelPool.worker.ts';
 import type { PresentPod, PodConnector } from '../types.ts';
 
@@ -75,4 +76,131 @@ export class Carriers implements Disposable {
  */
 function mayLackTunnels({ status }: ApiError): boolean {
   return ![401, 404, 408, 410, 429].includes(status);
+}
+
+/**
+ * Checks and strips the port number (two bytes, little-endian) at the start of a `v4.channel.k8s.io` channel.
+ * Source: k8s.io/cri-streaming portforward/websocket.go, `portForwardWebSocketStreams`.
+ */
+class ChannelHead {
+  readonly #port: number;
+  #read = 0;
+  #value = 0;
+
+  constructor(port: number) {
+    this.#port = port;
+  }
+
+  /** Returns any bytes that follow the port number. Returns undefined if the port is wrong. */
+  skip(payload: Buffer): Buffer | undefined {
+    if (this.#read === 2) return payload;
+    let at = 0;
+    for (; this.#read < 2 && at < payload.length; at++, this.#read++) {
+      this.#value |= (payload[at] as number) << (8 * this.#read);
+    }
+    if (this.#read === 2 && this.#value !== this.#port) return undefined;
+    return payload.subarray(at);
+  }
+}
+
+const DATA = 0;
+const ERROR = 1;
+const OPEN = 1; // WebSocket.OPEN and WebSocket.CLOSED, without loading the library here
+const CLOSED = 3;
+/** The WebSocket close codes that mean the pod closed the connection: "normal closure" and "no status". */
+const ORDERLY = [1000, 1005];
+
+/**
+ * Uses a `v4.channel.k8s.io` WebSocket for a single connection.
+ * Every API server supports this protocol, but the protocol can't relay a client's FIN.
+ * The WebSocket must be paused and have no listeners. Each of the two channels starts with the port number.
+ */
+export class ChannelCarrier implements Carrier {
+  readonly #ws: WebSocket;
+  readonly #heads: readonly [ChannelHead, ChannelHead];
+  #events: CarrierEvents | undefined;
+  #broke: string | undefined;
+
+  constructor(ws: WebSocket, port: number) {
+    this.#ws = ws;
+    this.#heads = [new ChannelHead(port), new ChannelHead(port)];
+    ws.on('error', this.#onError);
+  }
+
+  start(events: CarrierEvents): void {
+    this.#events = events;
+    const ws = this.#ws;
+    ws.on('message', this.#onMessage).on('close', this.#onClose);
+    if (ws.readyState === CLOSED) this.#onClose(1006);
+    ws.resume();
+  }
+
+  write(bytes: Buffer): boolean {
+    const frame = Buffer.allocUnsafe(bytes.length + 1);
+    frame[0] = DATA;
+    frame.set(bytes, 1);
+    this.#ws.send(frame, this.#onSent);
+    return this.#ws.bufferedAmount <= KEEP;
+  }
+
+  get hasRoom(): boolean {
+    return this.#ws.bufferedAmount <= RESUME;
+  }
+
+  finish(): boolean {
+    return false;
+  }
+
+  pause(): void {
+    this.#ws.pause();
+  }
+
+  resume(): void {
+    this.#ws.resume();
+  }
+
+  get isPaused(): boolean {
+    return this.#ws.isPaused;
+  }
+
+  close(): void {
+    this.#ws.resume(); // a paused WebSocket would never report its close
+    if (this.#ws.readyState === OPEN) this.#ws.close(1000);
+  }
+
+  terminate(): void {
+    this.#ws.resume();
+    this.#ws.terminate();
+  }
+
+  readonly #onSent = (): void => {
+    if (this.hasRoom) this.#events?.room();
+  };
+
+  readonly #onMessage = (raw: RawData): void => {
+    const frame = raw as Buffer; // a Buffer, because binaryType is nodebuffer
+    const channel = frame[0];
+    if (channel !== DATA && channel !== ERROR) return;
+    const payload = this.#heads[channel].skip(frame.subarray(1));
+    if (payload === undefined) {
+      this.#broke = l10n.t('Invalid response from the API server');
+      this.terminate();
+    } else if (payload.length > 0) {
+      if (channel === ERROR) this.#events?.errorText(payload.toString('utf8'));
+      else this.#events?.data(payload);
+    }
+  };
+
+  readonly #onError = (error: Error): void => {
+    this.#broke ??= error.message;
+  };
+
+  readonly #onClose = (code: number): void => {
+    this.#ws.off('message', this.#onMessage).off('close', this.#onClose);
+    const events = this.#events;
+    this.#events = undefined;
+    if (this.#broke !== undefined) events?.closed('lost', this.#broke);
+    else if (ORDERLY.includes(code)) events?.closed('ended');
+    else events?.closed('lost', l10n.t('Lost connection to the API server'));
+  };
 }

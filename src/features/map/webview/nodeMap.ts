@@ -2,13 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
 import type { MapChange, MapContent, Tile, TileState } from '../map.ts';
 import { tileStateText, tileText } from '../mapText.ts';
-import { timeText } from '../../../base/timeText.ts';
+import { timeText } from '../../../base/duration.ts';
 import type { TableRow } from './table.ts';
 import { labelText } from './texts.ts';
 import { TileScene } from './tileScene.ts';
 import { countStates, type Choice, type MapView } from './view.ts';
 
-/** The nodes of the cluster or of a DaemonSet. */
 export class NodeMap implements MapView {
   readonly #tiles = new Map<string, Tile>();
   readonly scene = new TileScene(this.#tiles, ({ state }) => (this.selected ?? state) === state);

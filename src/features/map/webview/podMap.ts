@@ -8,10 +8,8 @@ import { TimelineScene } from './timelineScene.ts';
 import { RANGES } from './timeScale.ts';
 import { countStates, type Choice, type MapView } from './view.ts';
 
-/** How many earlier phases the table lists. */
 const MAX_EARLIER_PHASES = 5;
 
-/** The ordinals of a StatefulSet over time. */
 export class PodMap implements MapView {
   readonly #set: string;
   readonly #timelines = new Map<string, Timeline>();

@@ -2,7 +2,6 @@
 export interface Selectable {
   /** Identifies the target, even after the map has changed. */
   readonly id: string;
-  /** The name of the tile or timeline. */
   readonly name: string;
   readonly x: number;
   readonly y: number;

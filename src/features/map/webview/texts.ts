@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
 import type { Tile, TileState } from '../map.ts';
 import { problemText } from '../mapText.ts';
-import { timeText } from '../../../base/timeText.ts';
+import { timeText } from '../../../base/duration.ts';
 
 /** `isOnly` is true if there are no other groups. */
 export function groupTitle(

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
 import type { Tile } from '../map.ts';
 import { problemText, tileText } from '../mapText.ts';
-import { timeText } from '../../../base/timeText.ts';
+import { timeText } from '../../../base/duration.ts';
 import { arrange, groupTiles, HEADING, type Block, type Layout } from './layout.ts';
 import type { Part, Scene } from './scene.ts';
 import { drawSymbol, stateColor, type Colors } from './symbols.ts';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { timeText } from '../../../base/timeText.ts';
+import { timeText } from '../../../base/duration.ts';
 import { visible } from '../../../base/visible.ts';
 import type { Phase } from '../../../state/members/podHistory.ts';
 import { compareNames } from '../../../state/objects/names.ts';

@@ -1,16 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import { insertDocumentAfter, putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import { type Json, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { type Portion, portionOf } from '../../schema/formats/percent.ts';
 import { budgetedSet, budgetsOf, scaled, votes } from '../budgets.ts';
 import { without } from '../fixes.ts';
 import { imageFacts, isVoter } from '../images.ts';
-import { staysAlone } from '../joined.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule, RuleContext } from '../rule.ts';
-import { autoscalerOf, replicasOf } from '../sets.ts';
+import { staysAlone, autoscalerOf, replicasOf } from '../sets.ts';
+import { problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
 import { known } from '../startScript.ts';
 
 export const budgetBlocksEvictions: Rule = {

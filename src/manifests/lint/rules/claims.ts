@@ -13,13 +13,11 @@ import {
 import type { KubeObject } from '../../yaml/parse.ts';
 import { nano, quantityOf } from '../../schema/formats/quantity.ts';
 import { differences } from '../../schema/same.ts';
-import { templateOfClaim } from '../../workspace/claims.ts';
+import { templateOfClaim, type LocatedSet, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
 import type { ManifestFile } from '../../workspace/file.ts';
-import { type LocatedSet, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
 import { accessModesOf, databasesOf, writableMounts } from '../claims.ts';
 import { changeTo, withoutItem } from '../fixes.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
 import { replicasOf } from '../sets.ts';
 
 export const claimDiffers: Rule = {

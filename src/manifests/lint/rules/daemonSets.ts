@@ -3,8 +3,7 @@ import { putIn } from '../../yaml/edits.ts';
 import { type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt, walk } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
 import { agentsOf, beforeContainers, isSystemAgent } from '../agents.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const hostNetworkDns: Rule = {
   code: 'host-network-dns',

@@ -1,18 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
-import { insertKey, putIn, setScalar } from '../../yaml/edits.ts';
+import { insertKey, putIn, setScalar, type EditStep, inSteps } from '../../yaml/edits.ts';
 import { at, type Json, mapAt, type MapNode, scalarAt, type ScalarNode, seqAt } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
-import { type EditStep, inSteps } from '../../yaml/steps.ts';
-import { beforeContainers } from '../agents.ts';
+import { beforeContainers, appendTo, freeVolumeName } from '../agents.ts';
 import { type Database, databasesOf, isFleeting, writableMounts } from '../claims.ts';
 import { changeTo } from '../fixes.ts';
 import { commandLine, imageFacts, type ImageFacts, versionOf } from '../images.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Rule, RuleContext, Severity } from '../rule.ts';
+import { problemAt, problemWithout, type Fix, type Rule, type RuleContext, type Severity } from '../rule.ts';
 import { addVariable, claimMounts, folderPath, known, type Known, literal } from '../startScript.ts';
 import { sameAs } from '../variables.ts';
-import { appendTo, freeVolumeName } from '../volumes.ts';
 
 export const databaseVersionChanged: Rule = {
   code: 'database-version-changed',

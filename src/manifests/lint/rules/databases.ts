@@ -1,12 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { setScalar } from '../../yaml/edits.ts';
+import { setScalar, inSteps } from '../../yaml/edits.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
 import type { EnvView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { withoutItem } from '../fixes.ts';
 import { versionOf } from '../images.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
 import {
   addVariable,
   claimMounts,

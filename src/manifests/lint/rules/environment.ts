@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit, TextRange } from '../../../base/text.ts';
-import { insertDocumentBefore, insertKey, putIn, removeKey } from '../../yaml/edits.ts';
+import { insertDocumentBefore, insertKey, putIn, removeKey, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   mapAt,
@@ -12,16 +12,13 @@ import {
   seqAt,
   tokenOf,
 } from '../../yaml/nodes.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { subdomainFault } from '../../schema/formats/names.ts';
 import { lengthIn, textsIn } from '../../schema/given.ts';
 import { isCredentialName, isLiteralCredential, passwordInUrl } from '../credentials.ts';
-import { without, withoutItem } from '../fixes.ts';
-import { nearest } from '../nearest.ts';
+import { without, withoutItem, nearest } from '../fixes.ts';
 import { podFieldOf, withPodField } from '../podFields.ts';
 import { podsOf, volumesOf } from '../pods.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 import { sameAs } from '../variables.ts';
 
 export const envDuplicate: Rule = {

@@ -16,9 +16,8 @@ import {
   otherKinds,
 } from '../misplaced.ts';
 import { moveKey } from '../move.ts';
-import { problemAt } from '../problem.ts';
+import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 import { missingRequired } from '../required.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
 
 export const fieldIgnored: Rule = {
   code: 'field-ignored',

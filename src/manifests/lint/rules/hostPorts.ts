@@ -3,10 +3,8 @@ import { at, mapsAt, pathOf, scalarAt, type ScalarNode, tokenOf } from '../../ya
 import { integerIn, isTrue, textIn } from '../../schema/given.ts';
 import type { ManifestFile } from '../../workspace/file.ts';
 import { withKey, withoutItem } from '../fixes.ts';
-import { hostPortsOf } from '../hostPorts.ts';
-import { podsOf } from '../pods.ts';
-import { problemAt } from '../problem.ts';
-import type { Problem, Rule } from '../rule.ts';
+import { hostPortsOf, podsOf } from '../pods.ts';
+import { problemAt, type Problem, type Rule } from '../rule.ts';
 
 export const hostNetworkPortDuplicate: Rule = {
   code: 'host-network-port-duplicate',

@@ -13,11 +13,9 @@ import {
   walk,
 } from '../../yaml/nodes.ts';
 import { beforeContainers } from '../agents.ts';
-import { withoutItem } from '../fixes.ts';
+import { withoutItem, nearest } from '../fixes.ts';
 import type { ImageFacts } from '../images.ts';
-import { nearest } from '../nearest.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
 import { known, type Known, startScriptRuns } from '../startScript.ts';
 
 /** See `file_env` in the entrypoints. */

@@ -2,11 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { putIn } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, scalarAt, seqAt, stringAt, type YamlNode } from '../../yaml/nodes.ts';
 import { given, isTrue, textIn } from '../../schema/given.ts';
-import { labelsIn, selects } from '../../workspace/selectors.ts';
+import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { without } from '../fixes.ts';
-import { isPatch } from '../patches.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Problem, Rule } from '../rule.ts';
+import { isPatch, problemAt, problemWithout, type Problem, type Rule } from '../rule.ts';
 
 export const jobPolicyInvalid: Rule = {
   code: 'job-policy-invalid',

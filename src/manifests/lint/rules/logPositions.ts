@@ -1,12 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { putIn } from '../../yaml/edits.ts';
+import { putIn, type EditStep, inSteps } from '../../yaml/edits.ts';
 import { mapsAt, pathOf, stringAt, tokenOf } from '../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
-import { type EditStep, inSteps } from '../../yaml/steps.ts';
 import { given, isTrue } from '../../schema/given.ts';
-import { type Agent, agentsOf, isWithin } from '../agents.ts';
+import { type Agent, agentsOf, isWithin, appendTo, freeVolumeName } from '../agents.ts';
 import type { Fix, Rule, RuleContext } from '../rule.ts';
-import { appendTo, freeVolumeName } from '../volumes.ts';
 
 export const logPositionsLost: Rule = {
   code: 'log-positions-lost',

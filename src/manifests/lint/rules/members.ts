@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import { putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   mapAt,
@@ -13,11 +13,8 @@ import {
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
-import { staysAlone } from '../joined.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
-import { replicasOf } from '../sets.ts';
+import { staysAlone, replicasOf } from '../sets.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
 import { addVariable, known, type Known, knowsVariables, problemOfEnv } from '../startScript.ts';
 import { addItem } from '../variables.ts';
 

@@ -6,8 +6,7 @@ import { given, textIn } from '../../schema/given.ts';
 import { knownKind } from '../../schema/kinds.ts';
 import { changeMaybe, without } from '../fixes.ts';
 import { isMisspelled } from '../misplaced.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Problem, Rule } from '../rule.ts';
+import { problemAt, problemWithout, type Problem, type Rule } from '../rule.ts';
 
 const most = 256 * 1024;
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type TextEdit, trimEnd } from '../../../base/text.ts';
-import { insertItem, putIn, setScalar } from '../../yaml/edits.ts';
+import { insertItem, putIn, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   type Json,
@@ -13,12 +13,10 @@ import {
   walk,
 } from '../../yaml/nodes.ts';
 import type { ContainerView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { freeName, textsUnder } from '../fixes.ts';
 import { commandLine } from '../images.ts';
 import { mongoProblems } from '../mongo.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
 import { known, type Known, startScriptRuns, variable } from '../startScript.ts';
 import { sameAs } from '../variables.ts';
 

@@ -15,11 +15,9 @@ import {
 import { labelFault } from '../../schema/formats/names.ts';
 import { textsIn } from '../../schema/given.ts';
 import { within } from '../../schema/typed.ts';
-import { changeTo } from '../fixes.ts';
-import { nearest } from '../nearest.ts';
+import { changeTo, nearest } from '../fixes.ts';
 import { type PodParts, podsOf, volumesOf } from '../pods.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
 
 export const mountWithoutVolume: Rule = {
   code: 'mount-without-volume',

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { insertItem, putIn } from '../../yaml/edits.ts';
+import { insertItem, putIn, inSteps } from '../../yaml/edits.ts';
 import {
   type Json,
   mapAt,
@@ -14,12 +14,9 @@ import {
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { given } from '../../schema/given.ts';
-import { agentsOf, beforeContainers, isSystemAgent, isWithin } from '../agents.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
-import { appendTo, freeVolumeName } from '../volumes.ts';
+import { agentsOf, beforeContainers, isSystemAgent, isWithin, appendTo, freeVolumeName } from '../agents.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const nodeLogsNotMounted: Rule = {
   code: 'node-logs-not-mounted',

@@ -13,11 +13,10 @@ import {
 } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
-import { staysAlone } from '../joined.ts';
-import { nearest } from '../nearest.ts';
+import { staysAlone, autoscalerOf, replicasOf } from '../sets.ts';
+import { nearest } from '../fixes.ts';
 import type { Problem, Rule, RuleContext } from '../rule.ts';
 import { governedBy, isHeadless } from '../services.ts';
-import { autoscalerOf, replicasOf } from '../sets.ts';
 import { known } from '../startScript.ts';
 
 // <set>-<ordinal>.<service>, optionally followed by .<namespace>, .svc and the cluster's domain.

@@ -4,8 +4,7 @@ import { given, textsIn } from '../../schema/given.ts';
 import { isInPod } from '../../schema/typed.ts';
 import { textsUnder, without } from '../fixes.ts';
 import { type PodParts, podsOf } from '../pods.ts';
-import { problemAt } from '../problem.ts';
-import type { Rule } from '../rule.ts';
+import { problemAt, type Rule } from '../rule.ts';
 
 const appArmor = 'container.apparmor.security.beta.kubernetes.io/';
 const seccompPod = 'seccomp.security.alpha.kubernetes.io/pod';

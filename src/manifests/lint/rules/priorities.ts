@@ -6,8 +6,7 @@ import { given, integerIn, isTrue, textIn } from '../../schema/given.ts';
 import { agentsOf, beforeContainers, infrastructureOf } from '../agents.ts';
 import { changeMaybe, changeTo, without } from '../fixes.ts';
 import { podsOf } from '../pods.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Rule, RuleContext } from '../rule.ts';
+import { problemAt, problemWithout, type Rule, type RuleContext } from '../rule.ts';
 
 const largest = 1_000_000_000;
 

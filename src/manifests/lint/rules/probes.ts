@@ -16,12 +16,10 @@ import {
 import type { ContainerView } from '../../yaml/objects.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { given, integerIn } from '../../schema/given.ts';
-import { changeMaybe, without } from '../fixes.ts';
+import { changeMaybe, without, nearest } from '../fixes.ts';
 import { imageFacts } from '../images.ts';
-import { nearest } from '../nearest.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Rule } from '../rule.ts';
-import { mainContainers, portOf, probesOf } from '../serving.ts';
+import { problemAt, problemWithout, type Fix, type Rule } from '../rule.ts';
+import { mainContainers, portOf, probesOf } from '../services.ts';
 import { known } from '../startScript.ts';
 
 export const livenessLikeReadiness: Rule = {

@@ -7,14 +7,11 @@ import type { Reference } from '../../schema/references.ts';
 import { typedOf } from '../../schema/typed.ts';
 import { isCreated, isDefined, keysIn, type NamedObject, namedObjects } from '../../workspace/references.ts';
 import { type Located, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
-import { hasAll, labelsIn } from '../../workspace/selectors.ts';
+import { hasAll, labelsIn } from '../../workspace/workloads.ts';
 import { serviceAccount } from '../accounts.ts';
-import { changeTo } from '../fixes.ts';
-import { isSlip, nearest } from '../nearest.ts';
-import { isPatch } from '../patches.ts';
-import { problemAt } from '../problem.ts';
+import { changeTo, isSlip, nearest } from '../fixes.ts';
+import { isPatch, problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 import { namesInCluster, requiredObjects } from '../references.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
 import { headlessService, isHeadless } from '../services.ts';
 
 export const keyMissing: Rule = {

@@ -6,11 +6,9 @@ import { nano, type Nanos, parseQuantity, quantityOf } from '../../schema/format
 import { given } from '../../schema/given.ts';
 import { isInPod } from '../../schema/typed.ts';
 import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../amounts.ts';
-import { scalarText, without } from '../fixes.ts';
-import { nearest } from '../nearest.ts';
+import { scalarText, without, nearest } from '../fixes.ts';
 import { isSidecar, type PodParts, podsOf } from '../pods.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Problem, Rule } from '../rule.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type Rule } from '../rule.ts';
 
 export const podResources: Rule = {
   code: 'pod-resources',

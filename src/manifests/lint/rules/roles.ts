@@ -7,10 +7,8 @@ import { isFalse, lengthIn, textsIn } from '../../schema/given.ts';
 import type { KeysOf, Scope } from '../../workspace/scope.ts';
 import { clusterRights, serviceAccount } from '../accounts.ts';
 import { type Agent, agentsOf, beforeContainers } from '../agents.ts';
-import { changeTo, withoutItem } from '../fixes.ts';
-import { nearest } from '../nearest.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { changeTo, withoutItem, nearest } from '../fixes.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 // The verbs for ordinary requests (pkg/endpoints/request/requestinfo.go), and the special verbs that some resources support.
 const usualVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];

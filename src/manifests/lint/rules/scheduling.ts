@@ -11,8 +11,7 @@ import {
   tokenOf,
 } from '../../yaml/nodes.ts';
 import { within } from '../../schema/typed.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Problem, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Problem, type Rule } from '../rule.ts';
 
 export const membersNotSpread: Rule = {
   code: 'members-not-spread',

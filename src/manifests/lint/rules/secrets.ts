@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
-import { insertKey, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import { insertKey, putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import { formatPath, mapAt, type MapNode, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { dataFields } from '../../schema/constraints/config.ts';
 import {
   base64Stop,
@@ -13,9 +12,7 @@ import {
 } from '../../schema/formats/base64.ts';
 import { given } from '../../schema/given.ts';
 import { without } from '../fixes.ts';
-import { isPatch } from '../patches.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Rule, RuleContext } from '../rule.ts';
+import { isPatch, problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
 
 const keys: Readonly<Record<string, string>> = {
   'kubernetes.io/dockerconfigjson': '.dockerconfigjson',

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removeItem, removeKey, setScalar } from '../../yaml/edits.ts';
+import { insertDocumentAfter, putIn, removeItem, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   type Json,
@@ -14,16 +14,13 @@ import {
   toJs,
 } from '../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { given, isTrue } from '../../schema/given.ts';
 import { mayShareNamespace, type KeysOf } from '../../workspace/scope.ts';
-import { labelsIn, selects } from '../../workspace/selectors.ts';
+import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { agentsOf, beforeContainers, isSystemAgent } from '../agents.ts';
-import { hardened } from '../hardening.ts';
+import { hardened, notDropped, type Profile, type Violation, violations } from '../podSecurity.ts';
 import { imageFacts } from '../images.ts';
-import { notDropped, type Profile, type Violation, violations } from '../podSecurity.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const apiTokenUnused: Rule = {
   code: 'api-token-unused',

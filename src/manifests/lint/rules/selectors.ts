@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { putIn } from '../../yaml/edits.ts';
+import { putIn, inSteps } from '../../yaml/edits.ts';
 import {
   formatPath,
   mapAt,
@@ -13,18 +13,14 @@ import {
   tokenOf,
   type YamlNode,
 } from '../../yaml/nodes.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { labelValueFault } from '../../schema/formats/labels.ts';
 import { given, textsIn } from '../../schema/given.ts';
 import { type Typed, within } from '../../schema/typed.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
-import { labelsIn, selects } from '../../workspace/selectors.ts';
-import { type Workload, workloadOf } from '../../workspace/workloads.ts';
-import { textsUnder, withoutItem } from '../fixes.ts';
-import { nearest } from '../nearest.ts';
-import { problemAt, problemWithout } from '../problem.ts';
+import { labelsIn, selects, type Workload, workloadOf } from '../../workspace/workloads.ts';
+import { textsUnder, withoutItem, nearest } from '../fixes.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 import { matching, selectByTemplate } from '../relabel.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
 
 export const selectorMismatch: Rule = {
   code: 'selector-mismatch',

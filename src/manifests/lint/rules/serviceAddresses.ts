@@ -1,13 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removeKey } from '../../yaml/edits.ts';
+import { insertDocumentAfter, putIn, removeKey, inSteps } from '../../yaml/edits.ts';
 import { entryOf, type Json, mapAt, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { addressFault, addressOf, strictSince } from '../../schema/formats/address.ts';
 import { given, textIn, textsIn } from '../../schema/given.ts';
 import { type ServiceParts, servicesOf } from '../../schema/service.ts';
 import { changeMaybe, without, withoutItem } from '../fixes.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const clusterIpInvalid: Rule = {
   code: 'cluster-ip-invalid',

@@ -1,5 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentBefore, insertKey, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
+import {
+  insertDocumentBefore,
+  insertKey,
+  putIn,
+  removeKey,
+  setScalar,
+  type EditStep,
+  inSteps,
+} from '../../yaml/edits.ts';
 import {
   at,
   formatPath,
@@ -14,10 +22,9 @@ import {
   tokenOf,
 } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
-import { type EditStep, inSteps } from '../../yaml/steps.ts';
 import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../workspace/scope.ts';
-import { hasAll, labelsIn, selects } from '../../workspace/selectors.ts';
-import { isSlip, nearest } from '../nearest.ts';
+import { hasAll, labelsIn, selects } from '../../workspace/workloads.ts';
+import { isSlip, nearest } from '../fixes.ts';
 import { matching } from '../relabel.ts';
 import type { Fix, Rule, RuleContext } from '../rule.ts';
 import { governedBy, headlessService, isHeadless, isLabel } from '../services.ts';

@@ -1,12 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { setScalar } from '../../yaml/edits.ts';
+import { setScalar, inSteps } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, scalarAt } from '../../yaml/nodes.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { given } from '../../schema/given.ts';
 import { knownKind, successorOf } from '../../schema/kinds.ts';
-import { problemAt } from '../problem.ts';
+import { problemAt, type Rule } from '../rule.ts';
 import { selectByTemplate } from '../relabel.ts';
-import type { Rule } from '../rule.ts';
 
 /** Creates a rule that checks whole documents. The check itself is in lint/typeMeta.ts. */
 const rule = (code: string): Rule => ({ code, severity: 'error', basis: 'api', kinds: [], check: () => [] });

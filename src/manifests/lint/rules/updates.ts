@@ -3,12 +3,11 @@ import { putIn, removeItem, setScalar } from '../../yaml/edits.ts';
 import { at, mapAt, mapsAt, pathOf, scalarAt, type ScalarNode, stringAt, tokenOf } from '../../yaml/nodes.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { given, integerIn } from '../../schema/given.ts';
-import { labelsIn, selects } from '../../workspace/selectors.ts';
+import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { agentsOf, beforeContainers, isNetworkAgent } from '../agents.ts';
 import { changeTo } from '../fixes.ts';
 import { imageFacts } from '../images.ts';
-import { problemAt, problemWithout } from '../problem.ts';
-import type { Problem, Rule, RuleContext } from '../rule.ts';
+import { problemAt, problemWithout, type Problem, type Rule, type RuleContext } from '../rule.ts';
 import { autoscalerOf, replicasOf } from '../sets.ts';
 import { known, type Known } from '../startScript.ts';
 

@@ -8,10 +8,8 @@ import { type Range, ranges } from '../../schema/ranges.ts';
 import { checkOf } from '../constraints.ts';
 import { boundsOf, decodedOf, type Mismatch, type Expected } from '../decode.ts';
 import { fitFixes } from '../fit.ts';
-import { changeMaybe, without } from '../fixes.ts';
-import { nearest } from '../nearest.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { changeMaybe, without, nearest } from '../fixes.ts';
+import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const valueQuoted: Rule = {
   code: 'value-quoted',

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
-import { insertKey, putIn, removeKey } from '../../yaml/edits.ts';
+import { insertKey, putIn, removeKey, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   mapAt,
@@ -14,7 +14,6 @@ import {
   tokenOf,
 } from '../../yaml/nodes.ts';
 import type { MountView, VolumeView } from '../../yaml/objects.ts';
-import { inSteps } from '../../yaml/steps.ts';
 import { quantityOf } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
 import { within } from '../../schema/typed.ts';
@@ -22,8 +21,7 @@ import { agentOf } from '../agents.ts';
 import { databasesOf, writableMounts } from '../claims.ts';
 import { changeTo, without, withoutItem } from '../fixes.ts';
 import { type PodParts, podsOf } from '../pods.ts';
-import { problemAt } from '../problem.ts';
-import type { Fix, Problem, Rule, RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 

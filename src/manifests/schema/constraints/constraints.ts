@@ -1,21 +1,16 @@
 import { autoscalingConstraints } from './autoscaling.ts';
-import { claimConstraints } from './claims.ts';
+import { claimConstraints, storageConstraints } from './storage.ts';
 import { configConstraints } from './config.ts';
 import type { Constraint } from './constraint.ts';
 import { containerConstraints } from './containers.ts';
-import { jobConstraints } from './jobs.ts';
+import { jobConstraints, workloadConstraints } from './workloads.ts';
 import { metadataConstraints } from './metadata.ts';
-import { networkConstraints } from './network.ts';
-import { objectConstraints } from './objects.ts';
-import { podConstraints } from './pod.ts';
-import { podReferenceConstraints } from './podReferences.ts';
-import { rbacConstraints } from './rbac.ts';
+import { networkConstraints, serviceConstraints } from './network.ts';
+import { objectConstraints, rbacConstraints } from './objects.ts';
+import { podConstraints, podReferenceConstraints } from './pod.ts';
 import { schedulingConstraints } from './scheduling.ts';
 import { securityConstraints } from './security.ts';
-import { serviceConstraints } from './services.ts';
-import { storageConstraints } from './storage.ts';
 import { volumeConstraints } from './volumes.ts';
-import { workloadConstraints } from './workloads.ts';
 
 export const constraints: readonly Constraint[] = [
   ...podConstraints,

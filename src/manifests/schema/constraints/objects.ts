@@ -1,8 +1,9 @@
 import { finalizerFault, labelKeyFault } from '../formats/labels.ts';
-import { prefixedNameFault } from '../formats/names.ts';
+import { prefixedNameFault, oneOfFault, pathSegmentFault, subdomainFault } from '../formats/names.ts';
 import { meantTimeZone, timeZoneFault } from '../formats/timeZone.ts';
 import type { Typed } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
+import { lengthIn, textIn } from '../given.ts';
 
 // Validation of metadata: pkg/api/validation/objectmeta.go in k8s.io/apimachinery. The API server doesn't run these checks on templates.
 
@@ -48,4 +49,49 @@ export const objectConstraints: readonly Constraint[] = [
   { type: 'JobSpec', fields: ['managedBy'], format: prefixedNameFault, empty: true },
   { type: 'PodFailurePolicyOnPodConditionsPattern', fields: ['type'], format: labelKeyFault, empty: true },
   { type: 'CronJobSpec', fields: ['timeZone'], format: timeZoneFault, nearest: meantTimeZone, empty: true },
+];
+
+// pkg/apis/rbac/validation/validation.go in k8s.io/kubernetes.
+
+const group = 'rbac.authorization.k8s.io';
+const subjects = ['ServiceAccount', 'User', 'Group'];
+const isOf =
+  (kind: string) =>
+  (part: Typed): boolean =>
+    part.owner?.type === kind;
+const isAccount = ({ node }: Typed): boolean => textIn(node, 'kind') === 'ServiceAccount';
+const isOfResources = ({ node }: Typed): boolean => lengthIn(node, 'nonResourceURLs') === 0;
+const roles = { RoleBinding: ['Role', 'ClusterRole'], ClusterRoleBinding: ['ClusterRole'] };
+
+export const rbacConstraints: readonly Constraint[] = [
+  { type: 'PolicyRule', requires: { apiGroups: true, resources: true }, when: isOfResources },
+  {
+    type: 'PolicyRule',
+    field: 'nonResourceURLs',
+    forbids: { apiGroups: true, resources: true, resourceNames: true },
+  },
+  { type: 'PolicyRule', notAllowed: ['nonResourceURLs'], when: isOf('Role') },
+  { type: 'AggregationRule', requires: { clusterRoleSelectors: true } },
+  ...Object.entries(roles).flatMap(([type, kinds]): readonly Constraint[] => [
+    { type, requires: { roleRef: true } },
+    { type: 'RoleRef', fields: ['kind'], format: oneOfFault(kinds), nearest: kinds, when: isOf(type) },
+  ]),
+  { type: 'RoleRef', fields: ['apiGroup'], format: oneOfFault([group]), nearest: () => group },
+  { type: 'RoleRef', fields: ['name'], format: pathSegmentFault },
+  { type: 'Subject', requires: { kind: true, name: true } },
+  { type: 'Subject', fields: ['kind'], format: oneOfFault(subjects), nearest: subjects },
+  { type: 'Subject', fields: ['name'], format: subdomainFault, when: isAccount },
+  {
+    type: 'Subject',
+    requires: { namespace: true },
+    when: (part) => isAccount(part) && part.owner?.type === 'ClusterRoleBinding',
+  },
+  { type: 'Subject', field: 'apiGroup', forbids: { kind: ['ServiceAccount'] } },
+  {
+    type: 'Subject',
+    fields: ['apiGroup'],
+    format: oneOfFault([group]),
+    nearest: () => group,
+    when: (part) => !isAccount(part),
+  },
 ];

@@ -12,7 +12,6 @@ export type Meaning = Pick<Mention, 'kind' | 'role'> &
 export class Collector {
   readonly object: KubeObject;
   readonly mentions: Mention[] = [];
-  /** The text of the object's file. */
   readonly text: string;
   readonly #parts: TypedObject;
 

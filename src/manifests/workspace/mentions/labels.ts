@@ -1,8 +1,7 @@
 import { mapAt, mapsAt, scalarAt, seqAt, stringAt, type MapEntry, type MapNode } from '../../yaml/nodes.ts';
 import type { Typed } from '../../schema/typed.ts';
 import type { Selecting } from '../occurrence.ts';
-import { labelsIn, selects } from '../selectors.ts';
-import { workloadOf } from '../workloads.ts';
+import { labelsIn, selects, workloadOf } from '../workloads.ts';
 import type { Collector } from './collector.ts';
 
 const podName = 'statefulset.kubernetes.io/pod-name';

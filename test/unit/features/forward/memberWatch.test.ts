@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { Occupant } from '../../../../src/features/forward/types.ts';
-import { watchMember } from '../../../../src/features/forward/memberWatch.worker.ts';
+import { watchMember } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 
 const ready = (uid: string): Occupant => ({ is: 'ready', name: 'mongodb-0', uid, ports: [] });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
 import type { DaemonSet, StatefulSet } from '../../../../src/state/objects/objects.ts';
-import { followMember } from '../../../../src/features/logs/followMember.worker.ts';
+import { followMember } from '../../../../src/features/logs/logStream.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeLog } from './fakeLog.ts';

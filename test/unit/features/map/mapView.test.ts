@@ -5,7 +5,7 @@ import { setRef } from '../../../../src/state/objects/refs.ts';
 import type { SetObject } from '../../../../src/state/objects/objects.ts';
 import { tileText, timelineText } from '../../../../src/features/map/mapText.ts';
 import { MapView } from '../../../../src/features/map/mapView.worker.ts';
-import { PodRecorder } from '../../../../src/state/session/podRecorder.ts';
+import { PodRecorder } from '../../../../src/state/session/rowService.ts';
 import type { ResourceName, WatchedObject } from '../../../../src/state/store/resources.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeClock } from '../forward/fakeClock.ts';

@@ -4,7 +4,7 @@ import { connect, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, test } from 'node:test';
 import { setImmediate as turn, setTimeout as delay } from 'node:timers/promises';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { destroyWhenDead } from '../../../../src/kube/http/silence.ts';
+import { destroyWhenDead } from '../../../../src/kube/http/dialer.ts';
 import { openWebSocket } from '../../../../src/kube/http/webSocket.ts';
 
 // Pings are sent every 20 ms instead of 4 s. A paused server behaves like a dead network.

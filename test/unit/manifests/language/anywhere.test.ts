@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TextRange } from '../../../../src/base/text.ts';
-import type { Completion } from '../../../../src/manifests/language/completion.ts';
+import type { Completion } from '../../../../src/manifests/language/sources.ts';
 import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
 import { hoverAt } from '../../../../src/manifests/language/hover.ts';
 import { lint } from '../../../../src/manifests/lint/lint.ts';

@@ -1,8 +1,7 @@
 import { complete } from '../../../../src/manifests/language/complete.ts';
-import type { Completion } from '../../../../src/manifests/language/completion.ts';
+import type { Completion, ClusterNames } from '../../../../src/manifests/language/sources.ts';
 import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
 import { hoverAt } from '../../../../src/manifests/language/hover.ts';
-import type { ClusterNames } from '../../../../src/manifests/language/sources.ts';
 import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';

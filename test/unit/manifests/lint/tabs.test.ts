@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { applyEdits } from '../../../../src/base/text.ts';
-import { spacesForTabs } from '../../../../src/manifests/lint/tabs.ts';
+import { spacesForTabs } from '../../../../src/manifests/lint/syntax.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { find, fixed, fixesOf } from './support.ts';
 import { fc } from '../../../support/fastCheck.ts';

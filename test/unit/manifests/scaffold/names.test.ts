@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { nameScalar, validateName } from '../../../../src/manifests/scaffold/names.ts';
+import { nameScalar, validateName } from '../../../../src/manifests/scaffold/template.ts';
 
 describe('validateName', () => {
   it('accepts valid names', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { password } from '../../../../src/manifests/scaffold/secrets.ts';
+import { password } from '../../../../src/manifests/scaffold/template.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 

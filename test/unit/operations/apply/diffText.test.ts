@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { diffText } from '../../../../src/operations/apply/diffText.worker.ts';
+import { diffText } from '../../../../src/operations/apply/diff.worker.ts';
 
 const mask = (value: string, encoding: string): string => `<${value.length} ${encoding}>`;
 

@@ -8,7 +8,7 @@ import {
   readMetrics,
   usageOf,
   type Metrics,
-} from '../../../../src/state/session/metrics.ts';
+} from '../../../../src/state/session/podUsage.ts';
 import type { NodeRow } from '../../../../src/state/rows/rows.ts';
 import { present } from '../../../../src/state/rows/present.ts';
 import { usageLines } from '../../../../src/state/rows/usageText.ts';

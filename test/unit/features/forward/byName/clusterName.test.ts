@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { meaningsOf } from '../../../../../src/features/forward/byName/clusterName.worker.ts';
+import { meaningsOf } from '../../../../../src/features/forward/byName/clusterNames.worker.ts';
 
 const meanings = (name: string): readonly string[] =>
   meaningsOf(name, 'here', 'cluster.local').map(({ namespace, service, host }) =>

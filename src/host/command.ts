@@ -58,7 +58,6 @@ export function entriesOf<Deps = never>(
   return Object.entries(commands) as [CommandName, Command<Deps>][];
 }
 
-/** Returns the permissions that the worker must check. */
 export function permissionsOf(commands: Commands): readonly string[] {
   const all = Object.values(commands).flatMap(({ needs = [] }) =>
     'length' in needs ? needs : Object.values(needs).flat(),

@@ -21,7 +21,6 @@ export interface LiveContext {
   readonly namespace: string;
   readonly readOnly?: true;
   readonly isProtected?: true;
-  /** The permissions that the user lacks, by namespace. */
   readonly denied?: NonNullable<ConnectionState['denied']>;
 }
 

@@ -24,11 +24,9 @@ export interface WorkerSettings {
   readonly context: string | undefined;
   /** The window's namespaces. Undefined means all namespaces, or the context's namespace if the user lacks cluster-wide access. */
   readonly namespaces: readonly string[] | undefined;
-  /** The address on which port forwards listen. */
   readonly forwardAddress: string;
   /** If false, clients of *Connect by Name* need no password. */
   readonly requirePassword?: boolean;
-  /** The cluster's DNS domain, for *Connect by Name*. */
   readonly clusterDomain?: string;
   /** Patterns to match against the context, cluster and server. On a match, the user must type a name to confirm destructive operations. */
   readonly protectedContexts?: readonly string[];

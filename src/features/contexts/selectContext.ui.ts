@@ -5,7 +5,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import type { Views } from '../tree/views.ui.ts';
 
-interface Deps {
+export interface Deps {
   readonly worker: WorkerClient;
   readonly choices: Choices;
   readonly views: Pick<Views, 'reset'>;

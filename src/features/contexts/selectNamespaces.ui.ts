@@ -1,16 +1,8 @@
 import * as vscode from 'vscode';
 import { ifForbidden } from '../../base/errors.ts';
-import type { Choices } from '../../host/choices.ts';
 import { askText, pickSome } from '../../host/quickInput.ts';
-import type { WorkerClient } from '../../host/workerClient.ts';
 import { stateRequests } from '../../state/protocol.ts';
-import type { Views } from '../tree/views.ui.ts';
-
-interface Deps {
-  readonly worker: WorkerClient;
-  readonly choices: Choices;
-  readonly views: Pick<Views, 'reset'>;
-}
+import type { Deps } from './selectContext.ui.ts';
 
 /** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
 export async function selectNamespaces({ worker, choices, views }: Deps): Promise<void> {

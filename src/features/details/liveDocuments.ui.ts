@@ -11,7 +11,6 @@ export type ReadText = (isRefresh: boolean) => Promise<string>;
 interface LiveDocument {
   readonly read: ReadText;
   text: string;
-  /** Why `text` is outdated. */
   problem?: string;
   /** The time of the last update, in ms since 1970. */
   updated: number;

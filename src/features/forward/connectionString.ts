@@ -13,7 +13,6 @@ export interface Protocol {
   write(address: string, env: ReadonlyMap<string, string>): string;
   /** Writes a connection string for all members of a set. Undefined if clients can't discover the members through a proxy. */
   writeSet?(set: SetAddress, env: ReadonlyMap<string, string>): string;
-  /** The default port. */
   readonly port: number;
 }
 

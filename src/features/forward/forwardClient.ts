@@ -12,7 +12,6 @@ import { forwardRequests, type StartForward } from './protocol.ts';
 
 export interface Restored {
   readonly forwards: number;
-  /** Forwards that couldn't be restarted, with the reason. */
   readonly lost: readonly { readonly forward: { readonly localPort: number }; readonly error: unknown }[];
 }
 
@@ -47,7 +46,6 @@ export class ForwardClient {
     });
   }
 
-  /** The running forwards by ID. */
   get started(): ReadonlyMap<string, StartForward> {
     return this.#forwards;
   }

@@ -27,7 +27,6 @@ export class LogDocument {
   #lines: readonly string[] = [];
   /** The number of lines that were dropped since the text was replaced. */
   #dropped = 0;
-  /** Whether earlier lines are omitted. */
   #isPartial = false;
   #timer: NodeJS.Timeout | undefined;
   /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */

@@ -54,7 +54,6 @@ export class LogFile implements Disposable {
     return this.#end;
   }
 
-  /** Whether the first lines were overwritten. */
   get isCut(): boolean {
     return this.#start > 0;
   }

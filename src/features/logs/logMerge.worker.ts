@@ -21,7 +21,6 @@ export interface MergeSource extends Disposable {
 interface Source {
   /** The lines that haven't been delivered yet, in chronological order. */
   lines: LogLine[];
-  /** The number of characters in `lines`. */
   size: number;
   latest: number;
   /** Until this time, other sources wait for this one, because it may still send older lines. */

@@ -18,7 +18,6 @@ export interface LogRange {
   readonly previous?: boolean;
 }
 
-/** Determines which lines are shown. */
 export interface LogView {
   /** See {@link parseFilter}. */
   readonly filter: string;

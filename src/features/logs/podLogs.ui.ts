@@ -23,7 +23,6 @@ interface PodLog {
 
 interface State extends PodLog {
   readonly document: LogDocument;
-  /** Whether the worker is currently following the log. */
   isOpen: boolean;
   range: LogRange;
   view: LogView;

@@ -6,7 +6,6 @@ import type { MemberState, Reason } from '../../state/rows/rows.ts';
 
 /** Specifies which map to show: the pods of `set`, or all nodes if `set` is omitted. */
 export interface MapQuery {
-  /** Identifies the map in notifications. */
   readonly id: string;
   readonly set?: SetRef;
   /** The label to group nodes by, or '' for no grouping. The default is the zone or node pool. */
@@ -24,7 +23,6 @@ export interface Tile {
   readonly reason?: Reason;
   /** When the problem began, in ms since 1970. */
   readonly since?: number;
-  /** The pod that `reason` is about. */
   readonly pod?: string;
   /** The number of pods on the node. Absent until pods have been listed, and always absent in a DaemonSet's map. */
   readonly pods?: number;

@@ -7,7 +7,6 @@ import type { ConnectionState } from '../../state/protocol.ts';
 import type { Remedies } from './actions.ts';
 
 export interface ConnectionText {
-  /** Displayed next to the title of the view. */
   readonly description: string;
   /** Displayed above the rows. Must be undefined if `problem` has a welcome view, because VS Code doesn't show both. */
   readonly message: string | undefined;

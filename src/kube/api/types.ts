@@ -11,7 +11,6 @@ export type Json<T> = T extends Date
       ? { readonly [K in keyof T]?: Json<T[K]> }
       : T;
 
-/** An object of any kind, as raw JSON. */
 export type RawObject = Json<KubernetesObject> & Readonly<Record<string, unknown>>;
 
 /** The state of a watch. The watched data is current only in the `live` state. */

@@ -40,7 +40,6 @@ export interface Problem extends Versioned {
   readonly path: string;
   /** The message, which states the problem first and then the fix or consequence. */
   readonly message: string;
-  /** Overrides the severity of the rule. */
   readonly severity?: Severity;
   readonly related?: readonly Related[];
   readonly tags?: readonly ('unnecessary' | 'deprecated')[];

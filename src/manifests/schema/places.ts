@@ -48,7 +48,6 @@ function entryOf(place: SchemaPlace, key: string): SchemaPlace | undefined {
   return field && { type: field.type, holds: field.holds, field, owner: place.type };
 }
 
-/** Returns whether the API server requires the field in objects of this type. */
 export function isRequired(type: string, field: Field): boolean {
   return requiredFields[type]?.includes(field.name) ?? field.required;
 }

@@ -166,7 +166,6 @@ interface Found extends Doomed {
   readonly live: Json<KubernetesObject>;
 }
 
-/** The custom resources that are deleted with their definition. */
 interface Resources {
   readonly found: readonly Doomed[];
   readonly complete: boolean;

@@ -52,7 +52,6 @@ export interface DeletePlanRequest {
 export interface DeleteRequest {
   readonly plan: DeletePlan;
   readonly claims: 'keep' | 'delete';
-  /** The ID to use in progress notifications. */
   readonly id: string;
 }
 

@@ -19,7 +19,6 @@ export interface Confirmation extends Dialog {
   /** The text that the user must type to confirm in a protected context. */
   readonly name: string;
   readonly target: ClusterRef;
-  /** The permissions that the change requires. */
   readonly needs?: readonly Permission[];
   /** Actions that change nothing. They don't require typing the name in a protected context. */
   readonly harmless?: readonly string[];

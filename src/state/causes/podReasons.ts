@@ -53,7 +53,6 @@ export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
   return last < (readySince(pod) ?? -Infinity) + 1000;
 }
 
-/** The objects that explain the state of a pod. */
 export interface PodSources {
   readonly warningsOf: WarningsOf;
   /** Looks up a node. Absent if nodes can't be listed. */

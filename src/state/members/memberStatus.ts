@@ -2,12 +2,10 @@ import type { PodSources } from '../causes/podReasons.ts';
 import type { Pod } from '../objects/objects.ts';
 import type { StateFacts } from './podState.ts';
 
-/** The state of a member, with its current pod if it has one. */
 export interface MemberStatus extends StateFacts {
   readonly pod?: Pod;
 }
 
-/** The objects that determine the state of a set's members. */
 export interface MemberSources extends PodSources {
   /** The pods that the set owns. Like its controller, rows count a pod only after the set has adopted it. */
   readonly pods: readonly Pod[];

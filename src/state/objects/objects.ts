@@ -188,7 +188,6 @@ export interface Pod {
   readonly conditions: readonly Condition[];
   readonly containers: readonly ContainerFacts[];
   readonly ports: readonly PortFacts[];
-  /** Names of the mounted PersistentVolumeClaims. */
   readonly claims: readonly string[];
 }
 

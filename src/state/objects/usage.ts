@@ -7,7 +7,6 @@ export interface Amount {
   readonly limit?: number;
 }
 
-/** A container that has almost reached its limit. */
 export interface NearLimit {
   readonly resource: 'cpu' | 'memory';
   readonly used: number;

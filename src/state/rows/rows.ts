@@ -57,7 +57,6 @@ export type Reason =
       readonly name: string;
       readonly phase: string;
       readonly deleting: boolean;
-      /** The controller's explanation. */
       readonly message?: string;
     }
   | { readonly code: 'noDefaultStorageClass' | 'noMatchingVolume'; readonly claim: string }
@@ -302,7 +301,6 @@ export interface ForwardRow extends RowBase {
   readonly namespace: string;
   /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
   readonly member: string;
-  /** Number or name of the container port. */
   readonly remotePort: number | string;
   readonly localPort: number;
   /** The local port that was requested. Set only if that port was unavailable. */

@@ -99,7 +99,6 @@ export class PodRecorder implements Disposable {
 /** The interval (ms) between pushes. */
 const INTERVAL = 50;
 
-/** Identifies a pod that isn't ready. */
 interface Unready {
   /** The key of the row that shows the pod. */
   readonly key: string;

@@ -2,7 +2,6 @@ import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { placementOn } from '../members/placement.ts';
 import type { WatchedObject } from './resources.ts';
 
-/** The rows that a change may have affected. */
 export interface StoreChange {
   /** UIDs of sets whose rows may have changed, including the rows below them. */
   readonly sets: ReadonlySet<string>;

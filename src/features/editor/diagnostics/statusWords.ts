@@ -15,7 +15,6 @@ export interface Status {
 export interface CheckResult {
   readonly state: Exclude<LintState, 'none'>;
   readonly findings: readonly Finding[];
-  /** Whether *Fix All* ran out of time. */
   readonly unfinished: boolean;
   /** The size limit in characters. */
   readonly largestManifest: number;

@@ -28,7 +28,6 @@ interface Moment {
   readonly range: number | undefined;
   /** The revision that pods should have. Pods with another revision are drawn in lighter colors. */
   readonly revision: string | undefined;
-  /** The state to highlight. */
   readonly selected: TileState | undefined;
 }
 

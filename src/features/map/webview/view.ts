@@ -15,7 +15,6 @@ export interface MapView {
   readonly choices: readonly Choice[];
   chosen: string;
   readonly columns: readonly string[];
-  /** The state to highlight. */
   selected: TileState | undefined;
   show(content: MapContent): void;
   /** Returns false if the change requires a new layout. */

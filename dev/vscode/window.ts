@@ -38,7 +38,15 @@ const chromiumFlags = [
   ...['--disable-component-update', '--disable-sync', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
 ];
 
-const usedBuiltIns = ['log', 'markdown-basics', 'markdown-language-features', 'theme-defaults', 'yaml'];
+const usedBuiltIns = [
+  'git',
+  'git-base',
+  'log',
+  'markdown-basics',
+  'markdown-language-features',
+  'theme-defaults',
+  'yaml',
+];
 
 /** Without a graphics card, each frame of an animation is drawn by the processor. */
 const stopAnimations = `if (window === top) {
@@ -117,7 +125,9 @@ export async function openWindow(options: WindowOptions): Promise<Window> {
     void server.exited.then(() => setTimeout(() => exit.resolve(4), 1000).unref());
     browser = await launch();
     browser.on('disconnected', () => exit.resolve(3));
-    const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
+    // Nobody looks at the window of a suite, and a small one takes less time to draw.
+    const viewport = options.suite ? { width: 600, height: 240 } : { width: 1280, height: 800 };
+    const context = await browser.newContext({ viewport });
     const origin = `http://${server.authority}`;
     await context.grantPermissions(['clipboard-read', 'clipboard-write'], { origin });
     const page = await context.newPage();

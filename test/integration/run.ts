@@ -14,6 +14,19 @@ export type Host =
   | { readonly is: 'vscode'; readonly executable: string; readonly what: string }
   | { readonly is: 'none'; readonly why: string; readonly remedy: string };
 
+/** Turns off parts of the editor that use processor time, and that no test sees. */
+const plain = {
+  'breadcrumbs.enabled': false,
+  'editor.bracketPairColorization.enabled': false,
+  'editor.colorDecorators': false,
+  'editor.folding': false,
+  'editor.minimap.enabled': false,
+  'editor.occurrencesHighlight': 'off',
+  'editor.stickyScroll.enabled': false,
+  'workbench.editor.languageDetection': false,
+  'workbench.localHistory.enabled': false,
+};
+
 /** How long the VS Code download may stall before it fails, in ms. */
 const downloadTimeout = 15_000;
 
@@ -95,7 +108,7 @@ export async function runIntegration(options: {
       extensionTestsPath: runner,
       launchArgs: [
         folder,
-        `--user-data-dir=${await profile(join(temp, 'user'))}`,
+        `--user-data-dir=${await profile(join(temp, 'user'), plain)}`,
         `--extensions-dir=${join(temp, 'extensions')}`,
       ],
       extensionTestsEnv: {

@@ -178,9 +178,8 @@ describe('the linter in the editor', () => {
     }
   });
 
-  it('compares a file with its last commit', async function () {
-    const git = vscode.extensions.getExtension('vscode.git');
-    if (!git) return this.skip();
+  it('compares a file with its last commit', async () => {
+    assert.ok(vscode.extensions.getExtension('vscode.git'), 'the Git extension is installed');
     const where = await folder();
     const run = async (...args: readonly string[]): Promise<void> => {
       const who = [

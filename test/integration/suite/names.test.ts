@@ -47,12 +47,15 @@ describe('names of a manifest', () => {
       'vscode.executeDocumentRenameProvider',
       document.uri,
       position,
-      'db',
+      // VS Code keeps the documents of earlier tests for a while, so use a name that none of them has.
+      'records',
     );
     assert.ok(await vscode.workspace.applyEdit(edit));
     assert.equal(
       document.getText(),
-      manifest.replace('  name: mongodb', '  name: db').replace('serviceName: mongodb', 'serviceName: db'),
+      manifest
+        .replace('  name: mongodb', '  name: records')
+        .replace('serviceName: mongodb', 'serviceName: records'),
     );
   });
 

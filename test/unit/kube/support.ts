@@ -6,6 +6,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+// Load the generated clients now. Without a bundle, that can take longer than the time limit of a test's first request.
+import '../../../src/kube/api/httpApi.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { createAuthority, issueCertificate } from '../../../dev/cluster/pki.ts';
 import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../../src/kube/auth/types.ts';

@@ -5,7 +5,12 @@ import { openShell } from '../../../../src/features/shell/openShell.worker.ts';
 
 test('skips the backlog if Ctrl-C arrives just after a slow reader has processed a chunk', async () => {
   const ignore = (): void => undefined;
-  const socket = Object.assign(new EventEmitter(), { send: ignore, pause: ignore, resume: ignore });
+  const socket = Object.assign(new EventEmitter(), {
+    send: ignore,
+    pause: ignore,
+    resume: ignore,
+    bufferedAmount: 0,
+  });
   const client = { json: () => Promise.resolve({ metadata: { uid: 'u' } }), connect: () => socket };
   const pod = { context: '', namespace: 'n', name: 'web-0', uid: 'u' };
   let shown = '';

@@ -1,17 +1,18 @@
-import type { V1DeleteOptions } from '@kubernetes/client-node';
+import type { V1CronJob, V1DeleteOptions } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { hasCode, UserError } from '../../base/errors.ts';
+import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
 import { systemClock, type Clock, Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
+import { listAll } from '../../kube/api/list.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimsIn } from '../plan/claims.worker.ts';
-import { claimUsers } from '../../state/session/claimUsers.ts';
+import { claimUsers, type ClaimUser } from '../../state/session/claimUsers.ts';
 import { isWorkload } from './deleteOrder.ts';
-import { Owners, type Doomed } from './deletePlan.worker.ts';
+import { isNamespace, Owners, type Doomed } from './deletePlan.worker.ts';
 import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
 import type { DeletePlan } from './protocol.ts';
 import { retainClaims } from './retainClaims.worker.ts';
@@ -31,7 +32,7 @@ export interface DeleteInOrderOptions {
  * Waits until each object and its pods are gone before deleting the next object.
  * With `keep`, first makes sure that deleting a StatefulSet won't delete its claims.
  * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced or a remaining
- * pod uses a claim, `forbidden` if pods can't be listed to check that, or `cancelled`
+ * pod or CronJob uses a claim, `forbidden` if pods can't be listed to check that, or `cancelled`
  */
 export async function deleteInOrder(
   client: Client,
@@ -66,7 +67,7 @@ export async function tryDeletion(
   for (const step of steps) await remove(dryRun(client), step, options.signal);
 }
 
-/** Returns a function that throws if one of the steps deletes a claim that a pod uses, unless the plan also deletes that pod. */
+/** Returns a function that throws if one of the steps deletes a claim that a pod or CronJob uses, unless the plan also deletes that user. */
 function claimCheck(
   client: Client,
   plan: DeletePlan,
@@ -76,24 +77,53 @@ function claimCheck(
   for (const { object, uid } of plan.objects) {
     if (uid !== undefined && plan.deletes[choice].includes(uid)) doomed.set(uid, { ...object, uid });
   }
-  // Remember the pods that will be deleted. Their owners may be gone by the next check.
+  // Remember the users that will be deleted. Their owners may be gone by the next check.
   const leaving = new Set(doomed.keys());
   return async (steps) => {
     const claims = steps.filter(({ kind }) => kind === 'PersistentVolumeClaim');
     for (const [namespace, own] of Map.groupBy(claims, (claim) => claim.namespace ?? '')) {
       const names = new Set(own.map(({ name }) => name));
       const owners = new Owners({ client, doomed, signal }, namespace);
-      for (const pod of await claimUsers(client, namespace, signal ? { signal } : {})) {
-        const claim = pod.claims.find((name) => names.has(name));
-        if (claim === undefined || leaving.has(pod.uid)) continue;
-        if ((await owners.doomed(pod.owners)).length === 0) throw inUse(namespace, claim, pod.name);
-        leaving.add(pod.uid);
-      }
+      const check = async (users: readonly ClaimUser[], refusal: typeof usedByPod): Promise<void> => {
+        for (const user of users) {
+          const claim = user.claims.find((name) => names.has(name));
+          if (claim === undefined || leaving.has(user.uid)) continue;
+          if ((await owners.doomed(user.owners)).length === 0) throw refusal(namespace, claim, user.name);
+          leaving.add(user.uid);
+        }
+      };
+      await check(await claimUsers(client, namespace, signal ? { signal } : {}), usedByPod);
+      if (![...doomed.values()].some((one) => isNamespace(one) && one.name === namespace))
+        await check(await activeCronJobs(client, namespace, signal), usedByCronJob);
     }
   };
 }
 
-function inUse(namespace: string, claim: string, pod: string): UserError {
+/** Lists the CronJobs that aren't suspended. Between runs, no pod protects their claims. Returns none if the user can't list them. */
+async function activeCronJobs(
+  client: Client,
+  namespace: string,
+  signal: AbortSignal | undefined,
+): Promise<readonly ClaimUser[]> {
+  const trim = (raw: unknown): ClaimUser | undefined => {
+    const { metadata: { name = '', uid = '', ownerReferences: owners = [] } = {}, spec } = raw as V1CronJob;
+    const volumes = spec?.jobTemplate.spec?.template.spec?.volumes ?? [];
+    const claims = volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
+    return spec?.suspend || claims.length === 0 ? undefined : { name, uid, owners, claims };
+  };
+  const path = apiPath('batch/v1', 'cronjobs', { namespace });
+  return listAll({ client, path, trim, signal }).then(({ objects }) => objects, ifForbidden([]));
+}
+
+function usedByCronJob(namespace: string, claim: string, cronJob: string): UserError {
+  return new UserError({
+    code: 'conflict',
+    message: l10n.t("Volume claim {0}/{1} wasn't deleted: CronJob {2} uses it.", namespace, claim, cronJob),
+    remedy: l10n.t('Keep the claim, or suspend or delete the CronJob first.'),
+  });
+}
+
+function usedByPod(namespace: string, claim: string, pod: string): UserError {
   return new UserError({
     code: 'conflict',
     message: l10n.t("Volume claim {0}/{1} wasn't deleted: pod {2} uses it.", namespace, claim, pod),

@@ -85,7 +85,7 @@ async function findClaims(search: Search): Promise<FoundClaims> {
 }
 
 /** Returns whether an object is a Namespace of the core group. Other groups can have kinds of the same name. */
-function isNamespace({ apiVersion, kind }: Doomed): boolean {
+export function isNamespace({ apiVersion, kind }: Doomed): boolean {
   return apiVersion === 'v1' && kind === 'Namespace';
 }
 

@@ -4,6 +4,7 @@ import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
 
+/** A pod or CronJob that uses volume claims. */
 export interface ClaimUser {
   readonly name: string;
   readonly uid: string;

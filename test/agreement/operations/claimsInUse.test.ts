@@ -119,6 +119,28 @@ test("doesn't delete the claim of a generic ephemeral volume", async () => {
   assert.deepEqual(product.changes(), []);
 });
 
+test("doesn't delete a claim between the runs of a CronJob, unless it is suspended or deleted too", async () => {
+  await using ns = await testNamespace(cluster, 'claims-cron');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  const cronJob = (name: string, suspend: boolean): Manifest => {
+    const template = { spec: { ...podSpec(mount('data-old-0')), restartPolicy: 'Never' } };
+    // February 31 never comes.
+    const spec = { schedule: '0 0 31 2 *', suspend, jobTemplate: { spec: { template } } };
+    return { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name, namespace: ns.name }, spec };
+  };
+  const [data, backup] = [claim('data-old-0', ns.name), cronJob('backup', false)];
+  await cluster.apply(data, backup, cronJob('paused', true));
+  const { plan } = await product.plan([written(data)]);
+  await assert.rejects(product.run(plan, 'delete'), {
+    code: 'conflict',
+    message: /data-old-0 .*CronJob backup/,
+  });
+  assert.deepEqual(product.changes(), []);
+
+  await product.run((await product.plan([data, backup].map(written))).plan, 'delete');
+  await exists(ns.name, 'pvc', 0);
+});
+
 test('deletes workloads with their claims only if no other pod uses the claims', async () => {
   await using ns = await testNamespace(cluster, 'claims-shared');
   await using product = await RecordedWorker.start(cluster, ns.name);

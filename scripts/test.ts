@@ -52,7 +52,7 @@ type LayerName = (typeof usualLayers | typeof longLayers)[number];
 const names: readonly LayerName[] = long ? longLayers : usualLayers;
 
 /** The order in which layers get a job. The slowest come first, so that the run ends sooner. */
-const priority: readonly LayerName[] = ['journeys', 'real-node', 'agreement', 'integration', 'unit'];
+const priority: readonly LayerName[] = ['real-node', 'integration', 'agreement', 'unit'];
 
 function usage(message: string): never {
   console.error(message);
@@ -240,8 +240,9 @@ async function journeys(stage: Stage): Promise<Outcome> {
     if (need.is === 'missing') return skip(need.why, need.remedy);
   await databases();
   if (!(await built(stage))) return check(false);
-  // One process runs all journeys, and starts their window and their cluster.
-  return nodeTests(['test/journeys/main.ts'], { lanes: [noCluster], limit: 20 * 60_000, ...stage });
+  // One process runs all journeys, and starts their window and their cluster. It takes longest, so it doesn't wait for a job.
+  const options = { ...stage, lanes: [noCluster], limit: 32 * 60_000 };
+  return nodeTests(['test/journeys/main.ts'], { ...options, job: (run) => run() });
 }
 
 const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = {

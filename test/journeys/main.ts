@@ -8,6 +8,7 @@ const files = globSync('*.journey.ts', { cwd: import.meta.dirname })
   .filter((file) => file.includes('.long.') === isLong)
   .sort();
 
-describe('journeys', { timeout: Infinity }, async () => {
+// Without a limit of its own, the suite would get that of a single test.
+describe('journeys', { timeout: 30 * 60_000 }, async () => {
   for (const file of files) await import(`./${file}`);
 });

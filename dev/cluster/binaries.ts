@@ -135,9 +135,9 @@ export async function goBuild(options: {
   // With fewer garbage collections, the compiler takes about 15 % less time.
   const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', GOGC: '400', GOTMPDIR: temp };
   let total = 0;
-  void countPackages(go, options.folder, env, options.args.slice(options.args.indexOf('-o') + 2)).then(
-    (count) => (total = count),
-  );
+  const modes = options.args.filter((arg) => arg.startsWith('-mod='));
+  const packages = options.args.slice(options.args.indexOf('-o') + 2);
+  void countPackages(go, options.folder, env, [...modes, ...packages]).then((count) => (total = count));
   const child = spawn(go, ['build', '-v', ...options.args], {
     cwd: options.folder,
     env,

@@ -15,8 +15,7 @@ export interface BundleReport {
 }
 
 // Bundled CommonJS code loads Node's modules with `require`, which doesn't exist in ES modules.
-const banner = `import { createRequire as __createRequire } from 'node:module';
-const require = __createRequire(import.meta.url);`;
+const banner = `const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);`;
 
 function options(name: string, entry: string, production: boolean): BuildOptions {
   return {

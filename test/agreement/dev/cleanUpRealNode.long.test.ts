@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { startCluster } from '../../../dev/cluster/cluster.ts';
@@ -10,10 +10,8 @@ test('removes the files and control groups of a real node with a running pod', {
   await using cluster = await startCluster({ nodes: 0, realNode: true });
   await cluster.must(['run', 'idle', `--image=${pauseImage}`]);
   await cluster.must(['wait', '--for=condition=Ready', 'pod/idle', '--timeout=120s']);
-  const groups = (): readonly string[] =>
-    readdirSync('/sys/fs/cgroup', { recursive: true, encoding: 'utf8' }).filter((path) =>
-      path.includes(basename(cluster.dir)),
-    );
+  // Don't descend into the groups of other nodes, which can disappear at any moment.
+  const groups = (): readonly string[] => globSync(`/sys/fs/cgroup/{,*/}*${basename(cluster.dir)}*`);
   assert.notDeepEqual(groups(), []);
   await cluster.stop();
   assert.equal(existsSync(cluster.dir), false);

@@ -129,7 +129,10 @@ journey(
     await window.milestone('drill');
     assert.match(await window.editorText(), /\| db-1 \|.*\n\| db-0 \|/);
 
+    // VS Code passes no row to a command while it reloads the row's parent, so wait for the drill's last changes.
     await window.openView('Kube Sets');
+    await window.until('db-0', /^Ready · re-created/);
+    await window.until(namespace, /^1 set$/);
     await window.until('db', /2\/2 ready/);
     await window.menu('db', 'Delete');
     await window.page.locator('.monaco-dialog-box').waitFor();

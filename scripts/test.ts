@@ -13,6 +13,7 @@ import {
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
+import { testsFor, uncommittedFiles } from './lib/changedTests.ts';
 import { endChildren, runNode } from './lib/child.ts';
 import { atEnd, end, endOnSignals } from './lib/endings.ts';
 import { Jobs } from './lib/jobs.ts';
@@ -37,12 +38,13 @@ const { values, positionals } = parseArgs({
   options: {
     grep: { type: 'string' },
     long: { type: 'boolean', default: false },
+    changed: { type: 'boolean', default: false },
     coverage: { type: 'boolean', default: false },
     // Tests often wait for a cluster or a window, so there is one more job than there are cores.
     jobs: { type: 'string', default: String(availableParallelism() + 1) },
   },
 });
-const { grep, long, coverage } = values;
+const { grep, long, changed, coverage } = values;
 
 const usualLayers = [
   ...(['lint', 'types', 'package', 'unit', 'agreement', 'real-node', 'integration', 'journeys'] as const),
@@ -175,6 +177,14 @@ const agreementFiles = testFiles('test/agreement/**/*.test.ts', () => true).sort
   (a, b) => Number(isLong(b)) - Number(isLong(a)),
 );
 
+function unitFiles(): readonly string[] {
+  const all = testFiles('test/unit/**/*.test.ts', isRandom);
+  if (!changed) return all;
+  const selected = testsFor(uncommittedFiles(), all);
+  log(`Running ${selected.length} of ${all.length} unit test files. To run all of them: npm test -- unit`);
+  return selected;
+}
+
 const noCluster = (): Promise<NodeJS.ProcessEnv> => Promise.resolve({});
 
 /** Runs test files in parallel lanes on one cluster. Starts the cluster when it is first needed, and stops it afterwards. */
@@ -257,7 +267,7 @@ const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = 
     return check(passed);
   },
   unit: (stage) =>
-    nodeTests(testFiles('test/unit/**/*.test.ts', isRandom), {
+    nodeTests(unitFiles(), {
       lanes: [noCluster, noCluster, noCluster],
       // Node filters a suite by name before its file has loaded, so --grep needs a process for each file.
       shareProcess: grep === undefined,

@@ -116,6 +116,8 @@ export function scheduler({ dir, ports, binaries }: ComponentOptions): Component
     args: [
       ...['--kubeconfig', kubeconfigFile(dir, 'scheduler'), '--leader-elect=false'],
       ...['--bind-address', '127.0.0.1', '--secure-port', String(ports.scheduler)],
+      // If the scheduler misses the binding of a claim, it otherwise tries the pod again only after five minutes.
+      ...['--pod-max-in-unschedulable-pods-duration', '5s'],
       ...['--kube-api-qps', '500', '--kube-api-burst', '1000'],
     ],
   };

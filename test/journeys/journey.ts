@@ -110,6 +110,9 @@ async function prepare({ window, cluster, kubeconfig }: Journey, options: Journe
 
 /** Undoes a journey. The extension keeps what it has stored for the workspace: scaffold answers and saved port forwards. */
 async function reset({ window, cluster }: Journey, options: JourneyOptions): Promise<void> {
+  // A command that is still running would report the end of the cluster during the next journey.
+  const progress = window.page.locator('.notification-toast .monaco-progress-container.active');
+  if (options.ownCluster) await progress.first().waitFor({ state: 'detached' });
   await window.command('kubesets.stopAllForwards');
   await window.closeEditors();
   await window.command('workbench.action.terminal.killAll');

@@ -101,9 +101,18 @@ journey(
     await window.openView('Kube Sets');
     await window.row('web').waitFor();
     await window.palette('Select Namespaces');
-    await checkbox(window, namespace).click();
+    // Earlier journeys leave more namespaces than the list shows at once, so filter it.
     const checked = window.choices.locator('.monaco-checkbox.checked, input:checked');
-    await eventually(async () => assert.equal(await checked.count(), 1));
+    const expectChecked = async (label: string, count: number): Promise<void> => {
+      await window.input.fill(label);
+      await checkbox(window, label).waitFor();
+      await eventually(async () => assert.equal(await checked.count(), count));
+    };
+    await window.choices.first().waitFor();
+    await expectChecked(namespace, 0);
+    await checkbox(window, namespace).click();
+    await expectChecked(namespace, 1);
+    await expectChecked('All namespaces', 0);
     await window.milestone('one-namespace');
     await window.accept();
     await eventually(async () => {

@@ -40,12 +40,15 @@ test('reruns a failed credential plugin only after user actions', posix, async (
     }
     await client.show('forwards', false);
     await runs(1);
-    await client.request(stateRequests.refresh);
-    await runs(2);
-    await client.show('nodes', true);
-    await runs(3);
-    await assert.rejects(client.request(stateRequests.namespaces), { code: 'credentials' });
-    await runs(4);
+    const command = () => assert.rejects(client.request(stateRequests.namespaces), { code: 'credentials' });
+    const actions = [() => client.request(stateRequests.refresh), () => client.show('nodes', true), command];
+    for (const action of actions) {
+      const before = await exec.runs();
+      await action();
+      await runs(before + 1);
+      // A command returns only after the plugin has ended. Until then, the next action would share this run.
+      await command();
+    }
   } finally {
     worker.dispose();
   }

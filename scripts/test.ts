@@ -40,8 +40,8 @@ const { values, positionals } = parseArgs({
     long: { type: 'boolean', default: false },
     changed: { type: 'boolean', default: false },
     coverage: { type: 'boolean', default: false },
-    // Tests often wait for a cluster or a window, so there is one more job than there are cores.
-    jobs: { type: 'string', default: String(availableParallelism() + 1) },
+    // The journeys run in addition to the jobs.
+    jobs: { type: 'string', default: String(availableParallelism()) },
   },
 });
 const { grep, long, changed, coverage } = values;

@@ -214,6 +214,8 @@ describe('the linter in the editor', () => {
       await replace(document, 'OrderedReady', 'Parallel');
       await until('the finding', changed, 20_000);
       await document.save();
+      // VS Code may refuse to save, because the file was also written from outside.
+      await writeFile(file, document.getText());
       await run('commit', '-qam', 'second');
       await vscode.commands.executeCommand('git.refresh');
       await until('no finding', () => !changed(), 20_000);

@@ -1,16 +1,15 @@
-import type { V1CronJob, V1DeleteOptions } from '@kubernetes/client-node';
+import type { V1DeleteOptions } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { systemClock, type Clock, Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
-import { listAll } from '../../kube/api/list.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimsIn } from '../plan/claims.worker.ts';
-import { claimUsers, type ClaimUser } from '../../state/session/claimUsers.ts';
+import { podsWithClaims, workloadsWithClaims, type ClaimUser } from '../../state/session/claimUsers.ts';
 import { isWorkload } from './deleteOrder.ts';
 import { isNamespace, Owners, type Doomed } from './deletePlan.worker.ts';
 import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
@@ -32,7 +31,7 @@ export interface DeleteInOrderOptions {
  * Waits until each object and its pods are gone before deleting the next object.
  * With `keep`, first makes sure that deleting a StatefulSet won't delete its claims.
  * @throws UserError `timeout` (the message says what blocks the deletion), `conflict` if an object was replaced or a remaining
- * pod or CronJob uses a claim, `forbidden` if pods can't be listed to check that, or `cancelled`
+ * pod or workload uses a claim, `forbidden` if pods can't be listed to check that, or `cancelled`
  */
 export async function deleteInOrder(
   client: Client,
@@ -67,7 +66,7 @@ export async function tryDeletion(
   for (const step of steps) await remove(dryRun(client), step, options.signal);
 }
 
-/** Returns a function that throws if one of the steps deletes a claim that a pod or CronJob uses, unless the plan also deletes that user. */
+/** Returns a function that throws if one of the steps deletes a claim that a pod or workload uses, unless the plan also deletes that user. */
 function claimCheck(
   client: Client,
   plan: DeletePlan,
@@ -84,50 +83,24 @@ function claimCheck(
     for (const [namespace, own] of Map.groupBy(claims, (claim) => claim.namespace ?? '')) {
       const names = new Set(own.map(({ name }) => name));
       const owners = new Owners({ client, doomed, signal }, namespace);
-      const check = async (users: readonly ClaimUser[], refusal: typeof usedByPod): Promise<void> => {
-        for (const user of users) {
-          const claim = user.claims.find((name) => names.has(name));
-          if (claim === undefined || leaving.has(user.uid)) continue;
-          if ((await owners.doomed(user.owners)).length === 0) throw refusal(namespace, claim, user.name);
-          leaving.add(user.uid);
-        }
-      };
-      await check(await claimUsers(client, namespace, signal ? { signal } : {}), usedByPod);
-      if (![...doomed.values()].some((one) => isNamespace(one) && one.name === namespace))
-        await check(await activeCronJobs(client, namespace, signal), usedByCronJob);
+      const isEmptied = [...doomed.values()].some((one) => isNamespace(one) && one.name === namespace);
+      const pods = await podsWithClaims(client, namespace, signal ? { signal } : {});
+      for (const user of isEmptied ? pods : [...pods, ...(await workloadsWithClaims(client, namespace, signal))]) {
+        const claim = user.claims.find((name) => names.has(name));
+        if (claim === undefined || leaving.has(user.uid)) continue;
+        if ((await owners.doomed(user.owners)).length === 0) throw inUse(`${namespace}/${claim}`, user);
+        leaving.add(user.uid);
+      }
     }
   };
 }
 
-/** Lists the CronJobs that aren't suspended. Between runs, no pod protects their claims. Returns none if the user can't list them. */
-async function activeCronJobs(
-  client: Client,
-  namespace: string,
-  signal: AbortSignal | undefined,
-): Promise<readonly ClaimUser[]> {
-  const trim = (raw: unknown): ClaimUser | undefined => {
-    const { metadata: { name = '', uid = '', ownerReferences: owners = [] } = {}, spec } = raw as V1CronJob;
-    const volumes = spec?.jobTemplate.spec?.template.spec?.volumes ?? [];
-    const claims = volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
-    return spec?.suspend || claims.length === 0 ? undefined : { name, uid, owners, claims };
-  };
-  const path = apiPath('batch/v1', 'cronjobs', { namespace });
-  return listAll({ client, path, trim, signal }).then(({ objects }) => objects, ifForbidden([]));
-}
-
-function usedByCronJob(namespace: string, claim: string, cronJob: string): UserError {
+function inUse(claim: string, { kind, name }: ClaimUser): UserError {
+  const user = kind === 'Pod' ? l10n.t('pod {0}', name) : `${kind} ${name}`;
   return new UserError({
     code: 'conflict',
-    message: l10n.t("Volume claim {0}/{1} wasn't deleted: CronJob {2} uses it.", namespace, claim, cronJob),
-    remedy: l10n.t('Keep the claim, or suspend or delete the CronJob first.'),
-  });
-}
-
-function usedByPod(namespace: string, claim: string, pod: string): UserError {
-  return new UserError({
-    code: 'conflict',
-    message: l10n.t("Volume claim {0}/{1} wasn't deleted: pod {2} uses it.", namespace, claim, pod),
-    remedy: l10n.t('Keep the claim, or delete the pod or its workload first.'),
+    message: l10n.t("Volume claim {0} wasn't deleted: {1} uses it.", claim, user),
+    remedy: l10n.t('Keep the claim, or first change or delete the workload that uses it.'),
   });
 }
 

@@ -1,11 +1,13 @@
-import type { V1OwnerReference, V1Pod } from '@kubernetes/client-node';
+import type { V1CronJob, V1Job, V1OwnerReference, V1Pod } from '@kubernetes/client-node';
+import { ifForbidden } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
 
-/** A pod or CronJob that uses volume claims. */
+/** A pod that uses volume claims, or a workload whose next pod will use them. */
 export interface ClaimUser {
+  readonly kind: string;
   readonly name: string;
   readonly uid: string;
   readonly owners: readonly V1OwnerReference[];
@@ -31,20 +33,54 @@ const POD: Message = {
  * terminating and completed pods count. Unscheduled pods count too, because they can't start without their claims.
  * @throws UserError if pods can't be listed
  */
-export async function claimUsers(
+export async function podsWithClaims(
   client: Api,
   namespace: string,
   options: Pick<ListOptions<ClaimUser>, 'query' | 'signal'>,
 ): Promise<readonly ClaimUser[]> {
   const path = apiPath('v1', 'pods', { namespace });
-  return (await listAll({ ...options, client, path, protobuf: POD, trim })).objects;
+  return (await listAll({ ...options, client, path, protobuf: POD, trim: podUser })).objects;
 }
 
-function trim(raw: unknown): ClaimUser | undefined {
+function podUser(raw: unknown): ClaimUser | undefined {
   const pod = raw as V1Pod;
   const { name = '', uid = '', ownerReferences: owners = [] } = pod.metadata ?? {};
   const claims = (pod.spec?.volumes ?? []).flatMap((volume) =>
     volume.ephemeral ? `${name}-${volume.name}` : (volume.persistentVolumeClaim?.claimName ?? []),
   );
-  return claims.length === 0 ? undefined : { name, uid, owners, claims };
+  return claims.length === 0 ? undefined : { kind: 'Pod', name, uid, owners, claims };
+}
+
+const WORKLOADS = {
+  Deployment: ['apps/v1', 'deployments'],
+  StatefulSet: ['apps/v1', 'statefulsets'],
+  DaemonSet: ['apps/v1', 'daemonsets'],
+  CronJob: ['batch/v1', 'cronjobs'],
+  Job: ['batch/v1', 'jobs'],
+} as const;
+
+/**
+ * Lists the workloads of a namespace whose pod templates name claims. No pod protects these claims while a workload is scaled to zero,
+ * suspended or between runs. Skips finished Jobs, and the kinds that the user can't list.
+ */
+export async function workloadsWithClaims(
+  client: Api,
+  namespace: string,
+  signal: AbortSignal | undefined,
+): Promise<readonly ClaimUser[]> {
+  const lists = Object.entries(WORKLOADS).map(([kind, [apiVersion, plural]]) => {
+    const path = apiPath(apiVersion, plural, { namespace });
+    const list = listAll({ client, path, signal, trim: (raw) => workloadUser(kind, raw) });
+    return list.then(({ objects }) => objects, ifForbidden([]));
+  });
+  return (await Promise.all(lists)).flat();
+}
+
+function workloadUser(kind: string, raw: unknown): ClaimUser | undefined {
+  const { metadata, spec, status } = raw as V1Job;
+  const { name = '', uid = '', ownerReferences: owners = [] } = metadata ?? {};
+  const isFinished = status?.conditions?.some((c) => c.status === 'True' && /^(?:Complete|Failed)$/.test(c.type));
+  const pod = (kind === 'CronJob' ? (raw as V1CronJob).spec?.jobTemplate.spec : spec)?.template.spec;
+  const claims = (pod?.volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
+  return isFinished || claims.length === 0 ? undefined : { kind, name, uid, owners, claims };
 }

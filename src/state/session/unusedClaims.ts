@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import { cancelled, toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { claimUsers } from './claimUsers.ts';
+import { podsWithClaims, workloadsWithClaims } from './claimUsers.ts';
 import type { Claim } from '../objects/objects.ts';
 import { SET_POD_LABEL } from '../store/resources.ts';
 import type { Session } from './session.ts';
@@ -15,8 +15,8 @@ const INTERVAL = 10_000;
 const MIN_PAUSE_FACTOR = 10;
 
 /**
- * Asks the server whether pods use the claims that visible rows would show as retained. The store can't tell, because it has only the
- * pods of sets. Lists the other pods, one namespace at a time.
+ * Asks the server whether anything uses the claims that visible rows would show as retained. The store can't tell, because it has only
+ * sets and their pods. Lists the other pods and all workloads, one namespace at a time.
  */
 export class UnusedClaims implements Disposable {
   readonly #session: Session;
@@ -93,12 +93,14 @@ export class UnusedClaims implements Disposable {
     if (isChanged) this.#changed();
   }
 
-  /** Returns the names of the claims that unwatched pods use, or undefined if pods can't be listed. */
+  /** Returns the names of the claims that workloads and unwatched pods use, or undefined if pods can't be listed. */
   async #usedIn(namespace: string): Promise<ReadonlySet<string> | undefined> {
     const query = { labelSelector: `!${SET_POD_LABEL}` };
+    const [{ client }, { signal }] = [this.#session, this.#abort];
     try {
-      const pods = await claimUsers(this.#session.client, namespace, { query, signal: this.#abort.signal });
-      return new Set(pods.flatMap(({ claims }) => claims));
+      const pods = await podsWithClaims(client, namespace, { query, signal });
+      const workloads = await workloadsWithClaims(client, namespace, signal);
+      return new Set([...pods, ...workloads].flatMap(({ claims }) => claims));
     } catch (error) {
       const { code, message } = toErrorData(error);
       this.#log(code === 'bug' ? 'error' : 'info', `Pods that use claims in ${namespace}: ${message}`);

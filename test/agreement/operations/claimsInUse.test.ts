@@ -29,10 +29,10 @@ function pod(name: string, namespace: string, volume: object, more: object = {})
   };
 }
 
-function deployment(name: string, namespace: string, claimName: string): Manifest {
+function deployment(name: string, namespace: string, claimName: string, replicas = 1): Manifest {
   const labels = { app: name };
   const template = { metadata: { labels }, spec: podSpec(mount(claimName)) };
-  const spec = { selector: { matchLabels: labels }, template };
+  const spec = { replicas, selector: { matchLabels: labels }, template };
   return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, namespace }, spec };
 }
 
@@ -119,26 +119,54 @@ test("doesn't delete the claim of a generic ephemeral volume", async () => {
   assert.deepEqual(product.changes(), []);
 });
 
-test("doesn't delete a claim between the runs of a CronJob, unless it is suspended or deleted too", async () => {
-  await using ns = await testNamespace(cluster, 'claims-cron');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  const cronJob = (name: string, suspend: boolean): Manifest => {
-    const template = { spec: { ...podSpec(mount('data-old-0')), restartPolicy: 'Never' } };
-    // February 31 never comes.
-    const spec = { schedule: '0 0 31 2 *', suspend, jobTemplate: { spec: { template } } };
-    return { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name, namespace: ns.name }, spec };
-  };
-  const [data, backup] = [claim('data-old-0', ns.name), cronJob('backup', false)];
-  await cluster.apply(data, backup, cronJob('paused', true));
-  const { plan } = await product.plan([written(data)]);
-  await assert.rejects(product.run(plan, 'delete'), {
-    code: 'conflict',
-    message: /data-old-0 .*CronJob backup/,
+/** Returns workloads that have no pods now, and whose pods will mount `data-<name>-0`. */
+function idleWorkloads(namespace: string): readonly Manifest[] {
+  const template = (name: string, more: object): object => ({
+    metadata: { labels: { app: name } },
+    spec: { ...podSpec(mount(`data-${name}-0`)), ...more },
   });
+  const job = (name: string): object => ({ template: template(name, { restartPolicy: 'Never' }) });
+  // February 31 never comes.
+  const cron = (name: string): object => ({ schedule: '0 0 31 2 *', jobTemplate: { spec: job(name) } });
+  const set = (name: string): object => ({
+    selector: { matchLabels: { app: name } },
+    template: template(name, { nodeSelector: { no: 'node' } }),
+  });
+  const object = (apiVersion: string, kind: string, name: string, spec: object): Manifest => ({ apiVersion, kind, metadata: { name, namespace }, spec });
+  return [
+    deployment('wiki', namespace, 'data-wiki-0', 0),
+    object('apps/v1', 'StatefulSet', 'reader', { ...set('reader'), replicas: 0 }),
+    object('apps/v1', 'DaemonSet', 'agent', set('agent')),
+    object('batch/v1', 'CronJob', 'backup', cron('backup')),
+    object('batch/v1', 'CronJob', 'paused', { ...cron('paused'), suspend: true }),
+    object('batch/v1', 'Job', 'queued', { ...job('queued'), suspend: true }),
+  ];
+}
+
+test('neither lists nor deletes the claim of a workload that has no pods now, unless it is deleted too', async () => {
+  await using ns = await testNamespace(cluster, 'claims-idle');
+  const pairs = idleWorkloads(ns.name).map((workload) => ({
+    workload,
+    data: claim(`data-${workload.metadata.name}-0`, ns.name),
+  }));
+  await cluster.apply(claim('data-old-0', ns.name), ...pairs.flatMap(({ workload, data }) => [workload, data]));
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  await product.worker.client.show('sets', true);
+  await eventually('only the unused claim is retained', async () => {
+    const rows = await product.worker.all('sets');
+    return rows.flatMap((row) => (row.kind === 'claim' && row.retained ? [row.name] : [])).join() === 'data-old-0';
+  });
+
+  for (const { workload, data } of pairs) {
+    const message = new RegExp(`${data.metadata.name} .*${workload.kind} ${workload.metadata.name} `);
+    const { plan } = await product.plan([written(data)]);
+    await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message });
+  }
   assert.deepEqual(product.changes(), []);
 
-  await product.run((await product.plan([data, backup].map(written))).plan, 'delete');
-  await exists(ns.name, 'pvc', 0);
+  const all = pairs.flatMap(({ workload, data }) => [workload, data]);
+  await product.run((await product.plan(all.map(written))).plan, 'delete');
+  await exists(ns.name, 'pvc', 1);
 });
 
 test('deletes workloads with their claims only if no other pod uses the claims', async () => {

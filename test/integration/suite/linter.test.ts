@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { after, afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
+import { registerDiagnostics, type DiagnosticsDeps } from '../../../src/features/editor/diagnostics/diagnostics.ui.ts';
 import { largestManifest } from '../../../src/features/editor/documents.ui.ts';
 import { openText } from '../../support/openText.ts';
+import { FakeClock } from '../../unit/features/forward/fakeClock.ts';
 
 const good = `apiVersion: apps/v1
 kind: StatefulSet
@@ -113,25 +115,29 @@ describe('the linter in the editor', () => {
     }
   });
 
-  it('shows findings quickly after typing pauses', async () => {
+  it('checks a document 100 ms after the last keystroke', async () => {
     const { document } = await openText(good);
-    // Even a valid manifest has hints.
-    await until('checked', () => codes(document).length > 0);
-    const times: number[] = [];
-    for (let n = 0; n < 7; n++) {
-      await replace(
-        document,
-        '- name: data\n              mountPath',
-        '- name: dat\n              mountPath',
-      );
-      const began = performance.now();
-      await until('the finding', () => codes(document).includes('mount-without-volume'));
-      times.push(performance.now() - began);
-      await replace(document, '- name: dat\n', '- name: data\n');
-      await until('no finding', () => !codes(document).includes('mount-without-volume'));
+    const clock = new FakeClock();
+    const checked: vscode.TextDocument[] = [];
+    const nothing = (): void => undefined;
+    const fakes = {
+      clock,
+      documents: { get: (one: vscode.TextDocument) => void checked.push(one) },
+      linter: { invalidate: nothing, onDidChange: new vscode.EventEmitter().event },
+      status: { showBusy: nothing, update: nothing },
+    };
+    const diagnostics = registerDiagnostics(fakes as unknown as DiagnosticsDeps);
+    try {
+      for (const port of [1, 2]) {
+        await replace(document, `port: ${port}`, `port: ${port + 1}`);
+        clock.advance(99);
+        assert.equal(checked.length, 0);
+      }
+      clock.advance(1);
+      assert.equal(checked[0], document);
+    } finally {
+      diagnostics.dispose();
     }
-    // The delay is 150 ms. A busy machine can only add to it, so check the fastest round.
-    assert.ok(Math.min(...times) < 250, `${times.map(Math.round).join(', ')} ms`);
   });
 
   it('skips a file while it is too large', async () => {

@@ -11,8 +11,8 @@ class FakeClient {
   requests = 0;
   isDown = false;
 
-  json(): Promise<object> {
-    this.requests++;
+  json({ path }: { path: string }): Promise<object> {
+    if (path.endsWith('/pods')) this.requests++;
     return this.isDown ? Promise.reject(new Error('down')) : Promise.resolve({ items: [] });
   }
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The entry point of all npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It finds or installs a newer Node.js,
+// The entry point of most npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It finds or installs a newer Node.js,
 // which runs the TypeScript.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

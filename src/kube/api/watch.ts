@@ -23,7 +23,7 @@ export interface WatchOptions<T> {
   /** The resource's list path, e.g. `/api/v1/pods` or `/apis/apps/v1/namespaces/x/statefulsets`. */
   readonly path: string;
   readonly query?: { readonly labelSelector?: string; readonly fieldSelector?: string };
-  /** The protobuf fields that `trim` needs. Set this for resources with long lists. See `ApiRequest`. */
+  /** The protobuf fields that `trim` needs. If set, every list is requested as protobuf. See `ApiRequest`. */
   readonly protobuf?: Message | undefined;
   /** Reduces a parsed object to the fields that are needed. Returns undefined for objects to ignore. */
   readonly trim: (raw: unknown) => T | undefined;

@@ -12,7 +12,7 @@ import type { Env } from './kube/auth/types.ts';
 import { serveApply } from './operations/apply/serve.worker.ts';
 import { serveDelete } from './operations/delete/serve.worker.ts';
 import { serveNodes } from './operations/nodes/nodes.worker.ts';
-import { servePlan } from './operations/plan/changeCheck.worker.ts';
+import { servePlan } from './operations/plan/serve.worker.ts';
 import { DeniedPermissions } from './operations/plan/deniedPermissions.worker.ts';
 import { servePods } from './operations/pods/serve.worker.ts';
 import { serveRollout } from './operations/rollout/serve.worker.ts';

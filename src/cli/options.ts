@@ -13,6 +13,7 @@ export interface Options {
   readonly format: Format;
   readonly stdinName: string;
   readonly version: Version | undefined;
+  /** The lowest severity to report. */
   readonly severity: Severity;
   readonly wants: 'help' | 'version' | undefined;
 }

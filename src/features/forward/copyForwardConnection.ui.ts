@@ -9,7 +9,8 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import type { NamesRow } from '../../state/rows/rows.ts';
 import { nameRequests } from './byName/protocol.ts';
-import { reachableAddress, singleForwardsOf } from './stopForward.ui.ts';
+import { reachableAddress } from './copyForwardAddress.ui.ts';
+import { singleForwardsOf } from './stopForward.ui.ts';
 import { type ConnectionString, forwardRequests } from './protocol.ts';
 
 /**

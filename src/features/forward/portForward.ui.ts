@@ -119,9 +119,10 @@ function portsOf(target: SelectedMember): readonly PortFacts[] {
 
 function identityOf(row: SelectedMember): Omit<Identity, 'remotePort'> {
   const ref = row.kind === 'nodePod' ? row.pod.ref : row.set;
+  // A forward to an ordinal or node waits for the list of sets, which the user may not be allowed to read.
   const member =
-    row.kind === 'nodePod'
-      ? row.member
-      : memberAt(row.set.kind, row.set.name, row.kind === 'ordinal' ? row.ordinal : row.node);
+    row.kind !== 'nodePod'
+      ? memberAt(row.set.kind, row.set.name, row.kind === 'ordinal' ? row.ordinal : row.node)
+      : row.set ? row.member : { kind: 'pod' as const, name: ref.name };
   return { ...clusterRef(ref), namespace: ref.namespace, member };
 }

@@ -28,7 +28,7 @@ interface PodLog {
   readonly suffix?: string;
   /** Called if a pod's log can't be read. Unless this callback rejects, the log continues with the pod's successor. */
   readonly onError?: (error: UserError, pod: PodRef) => Promise<void>;
-  readonly onSuccessor?: () => void;
+  readonly onSuccessor?: (pod: PodRef) => void;
   readonly onLines: (lines: readonly LogLine[]) => void | Promise<void>;
 }
 
@@ -53,8 +53,8 @@ export async function followMember(
     if (!error)
       await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its replacement…', pod.name))]);
     const next = await successor(session.store, pod, member, signal);
-    log.onSuccessor?.();
     pod = { ...pod, name: next.meta.name, uid: next.meta.uid };
+    log.onSuccessor?.(pod);
     await onLines([noticeLine(l10n.t('Pod {0} was re-created.', pod.name))]);
   }
 }
@@ -132,8 +132,8 @@ interface Deps {
 /** The log of one container, across all pods of a member. */
 interface LogSource {
   readonly key: string;
-  /** The first pod. */
-  readonly pod: PodRef;
+  /** The pod that is being followed. */
+  pod: PodRef;
   readonly container: string | undefined;
   /** Set only in the log of a whole set. */
   readonly member: Member | undefined;
@@ -146,7 +146,7 @@ export class LogStream implements Disposable {
   readonly #own = new DisposableStore();
   readonly #viewer: LogViewer;
   readonly #merge: LogMerge;
-  readonly #sources = new Map<string, LogSource & { readonly own: AbortController }>();
+  readonly #sources = new Map<string, { readonly source: LogSource; readonly own: AbortController }>();
   /** The logs that are still being followed. The merged log ends when none are left. */
   readonly #running = new Set<LogSource>();
   #error: UserError | undefined;
@@ -222,11 +222,15 @@ export class LogStream implements Disposable {
     const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
     const pods = set ? store.podsOf(set.meta.uid) : [];
     const current = currentPods(pods, (pod) => positionOf(memberOf(pod)));
-    this.#follow(
-      [...current].flatMap(([position, pod]) =>
-        sourcesOf(String(position), podRef(pod, store), containers, memberOf(pod)),
-      ),
+    const sources = [...current].flatMap(([position, pod]) =>
+      sourcesOf(String(position), podRef(pod, store), containers, memberOf(pod)),
     );
+    for (const { key } of sources) {
+      // An orphan may run forever, so don't wait for its end if the set has another pod on its node.
+      const followed = store.pod(this.#sources.get(key)?.source.pod.uid ?? '');
+      if (followed && !followed.meta.owner) this.#leave(key);
+    }
+    this.#follow(sources);
     if (this.#sources.size === 0) this.#report(whyEmpty(wanted, set, session));
   }
 
@@ -245,7 +249,7 @@ export class LogStream implements Disposable {
         return;
       }
       const own = new AbortController();
-      this.#sources.set(source.key, { ...source, own });
+      this.#sources.set(source.key, { source, own });
       void this.#run(source, tail, AbortSignal.any([this.#deps.signal, own.signal]));
     }
   }
@@ -253,11 +257,15 @@ export class LogStream implements Disposable {
   /** Stops waiting for pods on deleted nodes, to make room for other logs. */
   #leaveGone(present: readonly LogSource[]): void {
     const keys = new Set(present.map(({ key }) => key));
-    for (const { key, member, own } of this.#sources.values()) {
-      if (member?.kind !== 'node' || keys.has(key) || this.#deps.session.store.node(member.node)) continue;
-      own.abort(cancelled());
-      this.#sources.delete(key);
+    for (const [key, { source }] of this.#sources) {
+      if (source.member?.kind !== 'node' || keys.has(key)) continue;
+      if (!this.#deps.session.store.node(source.member.node)) this.#leave(key);
     }
+  }
+
+  #leave(key: string): void {
+    this.#sources.get(key)?.own.abort(cancelled());
+    this.#sources.delete(key);
   }
 
   async #run(source: LogSource, tail: number, signal: AbortSignal): Promise<void> {
@@ -266,7 +274,10 @@ export class LogStream implements Disposable {
     const { range, of } = this.#request;
     const input = this.#merge.add();
     const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
-    const begin = (): void => void this.#running.add(source);
+    const begin = (next: PodRef): void => {
+      source.pod = next;
+      this.#running.add(source);
+    };
     const end = (): void => {
       if (this.#running.delete(source) && this.#running.size === 0) this.#deps.onEnd(this.#error);
     };
@@ -276,7 +287,7 @@ export class LogStream implements Disposable {
       end();
     };
     const listener = { onLines: input.write, onError, onSuccessor: begin };
-    begin();
+    begin(pod);
     try {
       await followMember(session, { pod, container, tail, range, suffix, ...listener }, signal);
     } catch (error) {

@@ -58,6 +58,7 @@ export interface MapContent extends Changes {
 }
 
 export interface MapChange extends Changes {
+  /** New and changed tiles. */
   readonly tiles: readonly Tile[];
   readonly timelines: readonly Timeline[];
   readonly removed: readonly string[];

@@ -1,5 +1,6 @@
 /** Facts about the connected cluster. A fact is undefined when it is unknown, and rules then ignore it. */
 export interface ClusterFacts {
+  /** The default namespace of the kubeconfig context. */
   readonly namespace: string | undefined;
   /** Returns the names of objects. If `complete` is false, the cluster may have more. */
   names(

@@ -36,6 +36,7 @@ export interface AffectedPods {
 export interface TerminatingClaims {
   /** The names of the claims, as `namespace/name` if the pods are in several namespaces. */
   readonly names: readonly string[];
+  /** Why the list may be incomplete. */
   readonly error?: string;
 }
 

@@ -13,6 +13,7 @@ export interface VolumeTemplate {
 export interface GrowPlan {
   /** The new size in the server's canonical form. For example, 1.5Gi becomes 1536Mi. */
   readonly capacity: string;
+  /** The claims that don't have the new size yet. */
   readonly claims: readonly ClaimRef[];
   /** The StatefulSet with the new size, as JSON. */
   readonly manifest: string;

@@ -21,6 +21,7 @@ export type ObjectKeys =
 
 export interface NodeLabel {
   readonly key: string;
+  /** Number of nodes with this label. */
   readonly nodes: number;
   /** The label's values, most frequent first. */
   readonly values: Listing<{ readonly value: string; readonly nodes: number }>;
@@ -28,7 +29,9 @@ export interface NodeLabel {
 
 /** The nodes on which a DaemonSet would run. */
 export interface PlacementPreview {
+  /** Total number of nodes. */
   readonly nodes: number;
+  /** Number of nodes that get a pod. `reached` has their names. */
   readonly reaches: number;
   /** Number of excluded nodes that get a pod once they are ready. Absent if there are none. */
   readonly notReady?: number;

@@ -35,6 +35,7 @@ export interface TimedRow<R extends Row = Row> {
   readonly until: number;
 }
 
+/** Everything that rows depend on. */
 export interface RowSources {
   readonly view: StoreView;
   /** The current time (ms since 1970). */

@@ -19,7 +19,7 @@ import { given, integerIn } from '../../schema/given.ts';
 import { changeMaybe, without, nearest } from '../fixes.ts';
 import { imageFacts } from '../images.ts';
 import { problemAt, problemWithout, type Fix, type Rule } from '../rule.ts';
-import { mainContainers, portOf, probesOf } from '../services.ts';
+import { mainContainers, portOf, probesOf } from '../pods.ts';
 import { known } from '../startScript.ts';
 
 export const livenessLikeReadiness: Rule = {

@@ -144,3 +144,16 @@ test('Port Forward asks for a pod only if the set has several', async () => {
   assert.deepEqual(one.started[0]?.identity.member, { kind: 'ordinal', set: 'web', ordinal: 0 });
   await assert.rejects(portForward(deps(new Map(), ordinals).all, clicked), { code: 'cancelled' });
 });
+
+test("forwards to a pod by its name if the pod's set can't be listed", async () => {
+  const member = { kind: 'node', set: 'agent', node: 'n1' };
+  const pod = { ref: { ...set, name: 'agent-x' }, ports: declared(80) };
+  const row = { kind: 'nodePod', member, state: 'ready', reasons: [], pod };
+  const { all, started } = deps();
+  await portForward(all, { row: { ...row, set } });
+  await portForward(all, { row });
+  assert.deepEqual(
+    started.map(({ identity }) => identity.member),
+    [member, { kind: 'pod', name: 'agent-x' }],
+  );
+});

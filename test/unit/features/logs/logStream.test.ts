@@ -123,6 +123,24 @@ test('follows each node once, even if the set is applied again or has two pods o
   ]);
 });
 
+test("follows the new set's pod while an orphan of the old set keeps running on the node", async () => {
+  await using opened = await openSet();
+  const { store } = opened.session;
+  opened.show(['n1']);
+  opened.log.start();
+  await until('the first pod is followed', () => opened.received.text.includes('I am agent-n1.'));
+  opened.replacePods('agent-old', 'n1');
+  await until('its successor is followed', () => opened.received.text.includes('I am agent-old.'));
+  const old = store.pod('agent-old') ?? assert.fail();
+  const again = daemonSet({ name: 'agent', uid: 'again' });
+  const orphan = { ...old, meta: { ...old.meta, owner: undefined } };
+  store.apply('sets', 'daemonsets', { type: 'replace', objects: [again] });
+  const objects = [orphan, pod('agent-new', again, { uid: 'agent-new', node: 'n1' })];
+  store.apply('pods', 'pods', { type: 'replace', objects });
+  await until('the new pod is followed', () => opened.received.text.includes('I am agent-new.'));
+  assert.deepEqual(opened.received.ends, []);
+});
+
 test('ends if no log can be read, so that the command can open it again', async () => {
   await using opened = await openSet();
   opened.show(['denied-1', 'denied-2']);

@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { afterEach, beforeEach, test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { systemClock } from '../../../../src/base/timers.ts';
+import { systemClock, type Clock } from '../../../../src/base/timers.ts';
 import type { ForwardLimits } from '../../../../src/features/forward/connections.worker.ts';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
+import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready, until } from './support.ts';
 
@@ -50,6 +51,7 @@ async function start(
     connector?: PodConnector;
     localPort?: number;
     isExact?: boolean;
+    clock?: Clock;
   } = {},
 ): Promise<Forward> {
   const created = new Forward({
@@ -58,7 +60,7 @@ async function start(
     isExact: options.isExact ?? false,
     member,
     connector: options.connector ?? kubelet,
-    clock: systemClock,
+    clock: options.clock ?? systemClock,
     ...(options.limits ? { limits: options.limits } : {}),
   });
   forward = created;
@@ -345,12 +347,13 @@ test('stops connecting to a pod that has been replaced in the meantime', async (
 });
 
 test('applies the time limit to all attempts together', async () => {
+  const clock = new FakeClock();
   let dials = 0;
   const connect = (): Promise<never> => {
     // The last attempt never ends, so the error message comes from the previous one.
     if (++dials > 2) return new Promise(() => undefined);
     return new Promise((_resolve, reject) =>
-      setTimeout(() => reject(new UserError({ code: 'unreachable', message: 'No way there' })), 40).unref(),
+      clock.after(40, () => reject(new UserError({ code: 'unreachable', message: 'No way there' }))),
     );
   };
   const connector: PodConnector = {
@@ -359,9 +362,12 @@ test('applies the time limit to all attempts together', async () => {
     openTunnel: connect,
     openChannel: connect,
   };
-  const f = await start({ connector, limits: { dial: 400 } });
+  const f = await start({ connector, limits: { dial: 400 }, clock });
   const client = new Client(f.localPort);
-  await until(() => client.closed, 'closed');
+  await until(() => {
+    clock.advance(10);
+    return client.closed && f.counts().connections === 0;
+  }, 'closed');
   assert.ok(dials > 1, 'tried again');
   assert.deepEqual([client.error, f.lastError], ['ECONNRESET', 'No way there']);
 });

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
+import { systemClock } from '../../../../src/base/timers.ts';
 import { commands } from '../../../../src/commands.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
 import '../../../support/fakeVscode.ts';
 import type { RowChange, ViewName } from '../../../../src/state/protocol.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
 
 const { RowTree } = await import('../../../../src/features/tree/rowTree.ui.ts');
 
@@ -26,7 +28,14 @@ test('finds a set by its context, namespace and kind, not by its name alone', as
   assert.equal(tree.findSet({ ...wanted, kind: 'DaemonSet' }), undefined);
 });
 
-test('sends updates at least 200 ms apart, because VS Code delays updates that follow sooner', async () => {
+test('sends updates at least 200 ms apart, because VS Code delays updates that follow sooner', async (t) => {
+  const clock = new FakeClock();
+  t.mock.method(systemClock, 'now', () => clock.now());
+  t.mock.method(systemClock, 'after', (ms: number, run: () => void) => clock.after(ms, run));
+  const pass = async (ms: number): Promise<void> => {
+    await delay(0);
+    clock.advance(ms);
+  };
   const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
   let rows: readonly Row[] = [];
   const worker = {
@@ -37,15 +46,15 @@ test('sends updates at least 200 ms apart, because VS Code delays updates that f
   };
   const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   const updates: number[] = [];
-  tree.onDidChangeTreeData(() => void updates.push(performance.now()));
+  tree.onDidChangeTreeData(() => void updates.push(clock.now()));
   const change = (): void => changed.fire({ view: 'sets', changes: [{ key: '', children: true }] });
   change();
-  await delay(50);
+  await pass(50);
   assert.deepEqual(updates, [], 'nothing to show yet');
   rows = [setIn('shop')];
   for (let n = 0; n < 20; n++) {
     change();
-    await delay(50);
+    await pass(50);
   }
   assert.ok(updates.length >= 3, `${updates.length} updates in a second`);
   for (const [i, at] of updates.slice(1).entries()) assert.ok(at - (updates[i] ?? 0) > 200, String(at));

@@ -140,11 +140,14 @@ test('remains usable after a response of more than 128 MB', async () => {
 
 test('throws when a broken stream is read, even if the connection broke earlier', async () => {
   await using server = await new FakeApiServer().start();
+  let reset = (): unknown => undefined;
   server.handle = (_request, response) => {
-    response.write('one', () => setTimeout(() => response.socket?.resetAndDestroy(), 10));
+    response.write('one');
+    reset = () => response.socket?.resetAndDestroy();
   };
   const client = clientFor(server.url);
   const chunks = await client.stream({ path: '/' });
+  reset();
   await sleep(100);
   const read = async (): Promise<void> => {
     for await (const chunk of chunks) assert.equal(Buffer.from(chunk).toString(), 'one');

@@ -228,11 +228,9 @@ test('stops reading from the server until the listener has processed the text', 
   const onLines = (): Promise<void> => new Promise(() => undefined);
   void followLog(client, pod, 'main', { onLines, onEnd: () => undefined }, abort.signal);
   await until('the server has sent something', () => sent > 0);
-  await sleep(300);
-  const before = sent;
-  await sleep(300);
-  assert.equal(sent, before, 'the server waits');
-  assert.ok(sent < 20e6, `${sent} bytes fit into the sockets' buffers`);
+  // Wait until the server stops sending, or has sent more than the sockets can buffer.
+  for (let before = 0; sent !== before && sent < 20e6; await sleep(300)) before = sent;
+  assert.ok(sent < 20e6, `the server didn't wait, and sent ${sent} bytes`);
   abort.abort();
   client.dispose();
   await server[Symbol.asyncDispose]();

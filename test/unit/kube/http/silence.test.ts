@@ -6,6 +6,7 @@ import { setImmediate as turn, setTimeout as delay } from 'node:timers/promises'
 import { WebSocketServer, type WebSocket } from 'ws';
 import { destroyWhenDead } from '../../../../src/kube/http/dialer.ts';
 import { openWebSocket } from '../../../../src/kube/http/webSocket.ts';
+import { until } from '../support.ts';
 
 // Pings are sent every 20 ms instead of 4 s. A paused server behaves like a dead network.
 const INTERVAL = 20;
@@ -65,9 +66,9 @@ test('closes a connection if the network fails during a request', async () => {
 test('keeps a stalled upload open while the server is reachable', async () => {
   far.pause();
   near.send(Buffer.alloc(8 << 20));
+  await until('the server is checked', () => checks > 0);
   await delay(20 * INTERVAL);
   assert.equal(socket.destroyed, false);
-  assert.ok(checks > 0);
   reachable = false;
   await died();
 });

@@ -51,11 +51,12 @@ const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok'
 
 /**
  * Sends a request in parts to a pod that ignores `Connection: close`. After the response, sends `nextRequest` on the same
- * connection. Returns the data that the pod and the client received.
+ * connection. Returns the data that the pod and the client received. Waits for at least as much data as `expected` contains.
  */
 async function exchange(
   parts: Iterable<string>,
   responses: Iterable<string> = [ok.replace('close', 'keep-alive')],
+  expected = { pod: '', client: '' },
 ): Promise<{ pod: string; client: string }> {
   const received: Buffer[] = [];
   kubelet.behave = (stream) => stream.onData((bytes) => received.push(Buffer.from(bytes)));
@@ -65,9 +66,11 @@ async function exchange(
     await setImmediate();
   }
   await until(() => received.length > 0 || client.ended, 'a request or a rejection');
+  await until(() => Buffer.concat(received).length >= expected.pod.length, 'the whole request');
   if (!client.ended) await setTimeout(10);
   for (const part of responses) kubelet.streams.at(-1)?.data(part);
   await until(() => client.bytes > 0, 'a response');
+  await until(() => client.bytes >= expected.client.length, 'the whole response');
   client.socket.write(nextRequest);
   await setTimeout(10);
   client.socket.resetAndDestroy();
@@ -84,10 +87,11 @@ test('passes on only the first request of a connection, with its body', async ()
     ['POST', ['transfer-encoding:Chunked'], '0\r\n\r\n'],
   ] as const) {
     const all = head(`${method} http://a/`, ...headers) + body;
+    const expected = { pod: passed(`${method} /`, ...headers) + body, client: ok };
     for (const parts of [[all], [all + nextRequest], all]) {
-      const { pod, client } = await exchange(parts);
-      assert.equal(pod, passed(`${method} /`, ...headers) + body);
-      assert.equal(client, ok);
+      const { pod, client } = await exchange(parts, undefined, expected);
+      assert.equal(pod, expected.pod);
+      assert.equal(client, expected.client);
     }
   }
 });
@@ -167,7 +171,7 @@ test("passes on interim responses, and responses that aren't HTTP", async () => 
   ] as const) {
     const request = head('GET http://a/');
     for (const parts of response === endless ? [[response]] : [[response], response]) {
-      const { pod, client } = await exchange([request], parts);
+      const { pod, client } = await exchange([request], parts, { pod: passed('GET /'), client: expected });
       assert.ok(client === expected, client.slice(0, 200));
       assert.equal(pod, passed('GET /'));
     }

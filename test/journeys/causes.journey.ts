@@ -34,8 +34,6 @@ journey(
     await cluster.must(['-n', namespace, 'rollout', 'status', 'statefulset/web', '--timeout=60s']);
     await twistie.click();
     await window.until('web', '3/3 ready');
-    // Expanding the namespace reloads it a moment later, without a visible sign. A row that is expanded during the reload stays empty.
-    await window.page.waitForTimeout(3_000);
     // If a collapsed row has changed, VS Code also collapses the rows below it.
     await window.expand('web');
     await window.until('web-2', 'Ready');

@@ -22,6 +22,8 @@ export interface RowNode {
   readonly parent: RowNode | undefined;
   /** Whether the row was listed first when its parent was last loaded. */
   isFirst?: boolean;
+  /** When the children were last loaded (ms). */
+  loadedAt?: number;
 }
 
 export interface ActionNode {
@@ -32,6 +34,8 @@ export type TreeNode = RowNode | ActionNode;
 
 /** VS Code shows updates only after 200 ms without another update, so this interval must be longer. */
 const UPDATE_INTERVAL = 220;
+/** How long (ms) VS Code may need to show the rows that it has loaded. */
+const RELOAD_MS = 1_000;
 
 /** Displays rows from the worker and updates only those that change. */
 export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
@@ -40,6 +44,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #commands: Commands;
   readonly #onFailure: (error: unknown) => void;
   readonly #changed = new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>();
+  readonly #root: Pick<RowNode, 'loadedAt'> = {};
   readonly #nodes = new Map<string, RowNode>();
   /** The keys of each row's children. '' is the root. */
   readonly #childKeys = new Map<string, readonly string[]>();
@@ -95,6 +100,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
         rows.map((row) => row.key),
       );
       const nodes = rows.map((row) => this.#node(row, node));
+      (node ?? this.#root).loadedAt = systemClock.now();
       if (!node) this.#loaded(rows.length);
       if (!node && rows.length === 0) return [...this.#actions];
       this.#update(...this.#unsortedParents([node]));
@@ -169,7 +175,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   /** Reloads the children, which weren't updated while the row was collapsed. */
-  expanded(node: RowNode): void {
+  expanded(node: RowNode, expandAgain: () => void): void {
+    // When VS Code has reloaded a row, it collapses the children that the user expanded in the meantime.
+    if (systemClock.now() - ((node.parent ?? this.#root).loadedAt ?? 0) < RELOAD_MS) expandAgain();
     if (this.#collapsed.delete(node.row.key)) this.#update(node);
   }
 

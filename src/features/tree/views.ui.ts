@@ -168,7 +168,11 @@ export class Views implements Disposable {
       }),
     );
     this.#store.add(view.onDidCollapseElement((e) => 'row' in e.element && tree.collapsed(e.element)));
-    this.#store.add(view.onDidExpandElement((e) => 'row' in e.element && tree.expanded(e.element)));
+    const expand = (node: RowNode) => (): void =>
+      void view.reveal(node, { select: false, expand: true }).then(undefined, (e) => log.warn(String(e)));
+    this.#store.add(
+      view.onDidExpandElement(({ element }) => 'row' in element && tree.expanded(element, expand(element))),
+    );
     if (view.visible) this.#visible(name, true);
   }
 

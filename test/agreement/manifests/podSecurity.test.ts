@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { violations, type Profile } from '../../../src/manifests/lint/podSecurity.ts';
+import { violations, type Profile } from '../../../src/manifests/lint/objects/podSecurity.ts';
 import { mapAt } from '../../../src/manifests/yaml/nodes.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import {

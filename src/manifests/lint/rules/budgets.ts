@@ -3,12 +3,12 @@ import { insertDocumentAfter, putIn, removeKey, setScalar, inSteps } from '../..
 import { type Json, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import { type Portion, portionOf } from '../../schema/formats/percent.ts';
-import { budgetedSet, budgetsOf, scaled, votes } from '../budgets.ts';
+import { budgetedSet, budgetsOf, scaled, votes } from '../objects/budgets.ts';
 import { without } from '../fixes.ts';
-import { imageFacts, isVoter } from '../images.ts';
-import { staysAlone, autoscalerOf, replicasOf } from '../sets.ts';
+import { imageFacts, isVoter } from '../programs/images.ts';
+import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
-import { known } from '../startScript.ts';
+import { known } from '../programs/startScript.ts';
 
 export const budgetBlocksEvictions: Rule = {
   code: 'budget-blocks-evictions',

@@ -15,10 +15,10 @@ import { nano, quantityOf } from '../../schema/formats/quantity.ts';
 import { differences } from '../../schema/same.ts';
 import { templateOfClaim, type LocatedSet, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
 import type { ManifestFile } from '../../workspace/file.ts';
-import { accessModesOf, databasesOf, writableMounts } from '../claims.ts';
+import { accessModesOf, databasesOf, writableMounts } from '../objects/claims.ts';
 import { changeTo, withoutItem } from '../fixes.ts';
 import { problemAt, type Fix, type Rule } from '../rule.ts';
-import { replicasOf } from '../sets.ts';
+import { replicasOf } from '../objects/sets.ts';
 
 export const claimDiffers: Rule = {
   code: 'claim-differs',

@@ -1,5 +1,14 @@
-import { atMost, checkOf, forbids, maxItems, notAllowed, oneOf, requires, unique } from '../constraints.ts';
-import { format } from '../formats.ts';
+import {
+  atMost,
+  checkOf,
+  forbids,
+  maxItems,
+  notAllowed,
+  oneOf,
+  requires,
+  unique,
+} from '../schemaChecks/constraints.ts';
+import { format } from '../schemaChecks/formats.ts';
 import type { Rule } from '../rule.ts';
 
 // One rule for each form of constraint in schema/constraints.

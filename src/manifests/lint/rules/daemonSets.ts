@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { putIn } from '../../yaml/edits.ts';
 import { type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt, walk } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
-import { agentsOf, beforeContainers, isSystemAgent } from '../agents.ts';
+import { agentsOf, beforeContainers, isSystemAgent } from '../programs/agents.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const hostNetworkDns: Rule = {

@@ -3,13 +3,13 @@ import { trimEnd } from '../../../base/text.ts';
 import { insertKey, putIn, setScalar, type EditStep, inSteps } from '../../yaml/edits.ts';
 import { at, type Json, mapAt, type MapNode, scalarAt, type ScalarNode, seqAt } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
-import { beforeContainers, appendTo, freeVolumeName } from '../agents.ts';
-import { type Database, databasesOf, isFleeting, writableMounts } from '../claims.ts';
+import { beforeContainers, appendTo, freeVolumeName } from '../programs/agents.ts';
+import { type Database, databasesOf, isFleeting, writableMounts } from '../objects/claims.ts';
 import { changeTo } from '../fixes.ts';
-import { commandLine, imageFacts, type ImageFacts, versionOf } from '../images.ts';
+import { commandLine, imageFacts, type ImageFacts, versionOf } from '../programs/images.ts';
 import { problemAt, problemWithout, type Fix, type Rule, type RuleContext, type Severity } from '../rule.ts';
-import { addVariable, claimMounts, folderPath, known, type Known, literal } from '../startScript.ts';
-import { sameAs } from '../variables.ts';
+import { addVariable, claimMounts, folderPath, known, type Known, literal } from '../programs/startScript.ts';
+import { sameAs } from '../objects/variables.ts';
 
 export const databaseVersionChanged: Rule = {
   code: 'database-version-changed',

@@ -3,7 +3,7 @@ import { setScalar, inSteps } from '../../yaml/edits.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
 import type { EnvView } from '../../yaml/objects.ts';
 import { withoutItem } from '../fixes.ts';
-import { versionOf } from '../images.ts';
+import { versionOf } from '../programs/images.ts';
 import { problemAt, type Fix, type Rule } from '../rule.ts';
 import {
   addVariable,
@@ -15,8 +15,8 @@ import {
   problemOfEnv,
   startScriptRuns,
   variable,
-} from '../startScript.ts';
-import { withVariable } from '../variables.ts';
+} from '../programs/startScript.ts';
+import { withVariable } from '../objects/variables.ts';
 
 // The entrypoint treats any non-empty value as set, even "no".
 const passwordOptions =

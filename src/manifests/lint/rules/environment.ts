@@ -14,12 +14,12 @@ import {
 } from '../../yaml/nodes.ts';
 import { subdomainFault } from '../../schema/formats/names.ts';
 import { lengthIn, textsIn } from '../../schema/given.ts';
-import { isCredentialName, isLiteralCredential, passwordInUrl } from '../credentials.ts';
+import { isCredentialName, isLiteralCredential, passwordInUrl } from '../programs/credentials.ts';
 import { without, withoutItem, nearest } from '../fixes.ts';
-import { podFieldOf, withPodField } from '../podFields.ts';
+import { podFieldOf, withPodField } from '../objects/podFields.ts';
 import { podsOf, volumesOf } from '../pods.ts';
 import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
-import { sameAs } from '../variables.ts';
+import { sameAs } from '../objects/variables.ts';
 
 export const envDuplicate: Rule = {
   code: 'env-duplicate',

@@ -5,7 +5,7 @@ import { fieldsOf } from '../../schema/fields.ts';
 import { given } from '../../schema/given.ts';
 import { requiredFields } from '../../schema/required.ts';
 import { versionText } from '../../schema/versions.ts';
-import { decodedOf, type UnknownField } from '../decode.ts';
+import { decodedOf, type UnknownField } from '../schemaChecks/decode.ts';
 import { without } from '../fixes.ts';
 import {
   type Location,
@@ -14,10 +14,10 @@ import {
   longerField,
   meantField,
   otherKinds,
-} from '../misplaced.ts';
-import { moveKey } from '../move.ts';
+} from '../schemaChecks/misplaced.ts';
+import { moveKey } from '../schemaChecks/move.ts';
 import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
-import { missingRequired } from '../required.ts';
+import { missingRequired } from '../schemaChecks/required.ts';
 
 export const fieldIgnored: Rule = {
   code: 'field-ignored',

@@ -12,11 +12,11 @@ import {
   tokenOf,
   walk,
 } from '../../yaml/nodes.ts';
-import { beforeContainers } from '../agents.ts';
+import { beforeContainers } from '../programs/agents.ts';
 import { withoutItem, nearest } from '../fixes.ts';
-import type { ImageFacts } from '../images.ts';
+import type { ImageFacts } from '../programs/images.ts';
 import { problemAt, type Fix, type Rule } from '../rule.ts';
-import { known, type Known, startScriptRuns } from '../startScript.ts';
+import { known, type Known, startScriptRuns } from '../programs/startScript.ts';
 
 /** See `file_env` in the entrypoints. */
 export const envAndFile: Rule = {

@@ -4,7 +4,14 @@ import { at, type MapNode, scalarAt, type ScalarNode } from '../../yaml/nodes.ts
 import { imageOf } from '../../yaml/objects.ts';
 import { isInPod } from '../../schema/typed.ts';
 import { changeMaybe } from '../fixes.ts';
-import { compareVersions, knownTags, withTag, imageFacts, type ImageFacts, versionOf } from '../images.ts';
+import {
+  compareVersions,
+  knownTags,
+  withTag,
+  imageFacts,
+  type ImageFacts,
+  versionOf,
+} from '../programs/images.ts';
 import { problemAt, type Fix, type Rule, type Severity } from '../rule.ts';
 
 function* imagesIn<T extends { readonly node: MapNode }>(containers: readonly T[]) {

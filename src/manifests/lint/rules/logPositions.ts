@@ -3,7 +3,7 @@ import { putIn, type EditStep, inSteps } from '../../yaml/edits.ts';
 import { mapsAt, pathOf, stringAt, tokenOf } from '../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
 import { given, isTrue } from '../../schema/given.ts';
-import { type Agent, agentsOf, isWithin, appendTo, freeVolumeName } from '../agents.ts';
+import { type Agent, agentsOf, isWithin, appendTo, freeVolumeName } from '../programs/agents.ts';
 import type { Fix, Rule, RuleContext } from '../rule.ts';
 
 export const logPositionsLost: Rule = {

@@ -13,10 +13,10 @@ import {
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
-import { staysAlone, replicasOf } from '../sets.ts';
+import { staysAlone, replicasOf } from '../objects/sets.ts';
 import { problemAt, type Fix, type Rule } from '../rule.ts';
-import { addVariable, known, type Known, knowsVariables, problemOfEnv } from '../startScript.ts';
-import { addItem } from '../variables.ts';
+import { addVariable, known, type Known, knowsVariables, problemOfEnv } from '../programs/startScript.ts';
+import { addItem } from '../objects/variables.ts';
 
 export const elasticsearchMmap: Rule = {
   code: 'elasticsearch-mmap',

@@ -5,7 +5,7 @@ import { asName, type Check, labelFault, objectNameFault } from '../../schema/fo
 import { given, textIn } from '../../schema/given.ts';
 import { knownKind } from '../../schema/kinds.ts';
 import { changeMaybe, without } from '../fixes.ts';
-import { isMisspelled } from '../misplaced.ts';
+import { isMisspelled } from '../schemaChecks/misplaced.ts';
 import { problemAt, problemWithout, type Problem, type Rule } from '../rule.ts';
 
 const most = 256 * 1024;

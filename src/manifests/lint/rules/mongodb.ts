@@ -14,11 +14,11 @@ import {
 } from '../../yaml/nodes.ts';
 import type { ContainerView } from '../../yaml/objects.ts';
 import { freeName, textsUnder } from '../fixes.ts';
-import { commandLine } from '../images.ts';
-import { mongoProblems } from '../mongo.ts';
+import { commandLine } from '../programs/images.ts';
+import { mongoProblems } from '../programs/mongo.ts';
 import { problemAt, type Fix, type Rule } from '../rule.ts';
-import { known, type Known, startScriptRuns, variable } from '../startScript.ts';
-import { sameAs } from '../variables.ts';
+import { known, type Known, startScriptRuns, variable } from '../programs/startScript.ts';
+import { sameAs } from '../objects/variables.ts';
 
 /** See docker-library/mongo#475 and #504. */
 export const mongoKeyFileMissing: Rule = {

@@ -15,7 +15,14 @@ import {
 } from '../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../yaml/objects.ts';
 import { given } from '../../schema/given.ts';
-import { agentsOf, beforeContainers, isSystemAgent, isWithin, appendTo, freeVolumeName } from '../agents.ts';
+import {
+  agentsOf,
+  beforeContainers,
+  isSystemAgent,
+  isWithin,
+  appendTo,
+  freeVolumeName,
+} from '../programs/agents.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const nodeLogsNotMounted: Rule = {

@@ -13,11 +13,11 @@ import {
 } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
-import { staysAlone, autoscalerOf, replicasOf } from '../sets.ts';
+import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
 import { nearest } from '../fixes.ts';
 import type { Problem, Rule, RuleContext } from '../rule.ts';
-import { governedBy, isHeadless } from '../services.ts';
-import { known } from '../startScript.ts';
+import { governedBy, isHeadless } from '../objects/services.ts';
+import { known } from '../programs/startScript.ts';
 
 // <set>-<ordinal>.<service>, optionally followed by .<namespace>, .svc and the cluster's domain.
 const host =

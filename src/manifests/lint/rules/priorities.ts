@@ -3,7 +3,7 @@ import { putIn } from '../../yaml/edits.ts';
 import type { KeysOf } from '../../workspace/scope.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
 import { given, integerIn, isTrue, textIn } from '../../schema/given.ts';
-import { agentsOf, beforeContainers, infrastructureOf } from '../agents.ts';
+import { agentsOf, beforeContainers, infrastructureOf } from '../programs/agents.ts';
 import { changeMaybe, changeTo, without } from '../fixes.ts';
 import { podsOf } from '../pods.ts';
 import { problemAt, problemWithout, type Rule, type RuleContext } from '../rule.ts';

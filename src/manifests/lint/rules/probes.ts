@@ -17,10 +17,10 @@ import type { ContainerView } from '../../yaml/objects.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { given, integerIn } from '../../schema/given.ts';
 import { changeMaybe, without, nearest } from '../fixes.ts';
-import { imageFacts } from '../images.ts';
+import { imageFacts } from '../programs/images.ts';
 import { problemAt, problemWithout, type Fix, type Rule } from '../rule.ts';
 import { mainContainers, portOf, probesOf } from '../pods.ts';
-import { known } from '../startScript.ts';
+import { known } from '../programs/startScript.ts';
 
 export const livenessLikeReadiness: Rule = {
   code: 'liveness-like-readiness',

@@ -8,11 +8,11 @@ import { typedOf } from '../../schema/typed.ts';
 import { isCreated, isDefined, keysIn, type NamedObject, namedObjects } from '../../workspace/references.ts';
 import { type Located, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
 import { hasAll, labelsIn } from '../../workspace/workloads.ts';
-import { serviceAccount } from '../accounts.ts';
+import { serviceAccount } from '../programs/accounts.ts';
 import { changeTo, isSlip, nearest } from '../fixes.ts';
 import { isPatch, problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
-import { namesInCluster, requiredObjects } from '../references.ts';
-import { headlessService, isHeadless } from '../services.ts';
+import { namesInCluster, requiredObjects } from '../objects/references.ts';
+import { headlessService, isHeadless } from '../objects/services.ts';
 
 export const keyMissing: Rule = {
   code: 'key-missing',

@@ -5,7 +5,7 @@ import { labelKeyFault } from '../../schema/formats/labels.ts';
 import { nano, type Nanos, parseQuantity, quantityOf } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
 import { isInPod } from '../../schema/typed.ts';
-import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../amounts.ts';
+import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../objects/amounts.ts';
 import { scalarText, without, nearest } from '../fixes.ts';
 import { isSidecar, type PodParts, podsOf } from '../pods.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule } from '../rule.ts';

@@ -5,8 +5,8 @@ import type { SetView } from '../../yaml/objects.ts';
 import { groupOfResource, resourcesOfGroup } from '../../schema/apiGroups.ts';
 import { isFalse, lengthIn, textsIn } from '../../schema/given.ts';
 import type { KeysOf, Scope } from '../../workspace/scope.ts';
-import { clusterRights, serviceAccount } from '../accounts.ts';
-import { type Agent, agentsOf, beforeContainers } from '../agents.ts';
+import { clusterRights, serviceAccount } from '../programs/accounts.ts';
+import { type Agent, agentsOf, beforeContainers } from '../programs/agents.ts';
 import { changeTo, withoutItem, nearest } from '../fixes.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 

@@ -17,9 +17,9 @@ import type { ContainerView, SetView } from '../../yaml/objects.ts';
 import { given, isTrue } from '../../schema/given.ts';
 import { mayShareNamespace, type KeysOf } from '../../workspace/scope.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
-import { agentsOf, beforeContainers, isSystemAgent } from '../agents.ts';
-import { hardened, notDropped, type Profile, type Violation, violations } from '../podSecurity.ts';
-import { imageFacts } from '../images.ts';
+import { agentsOf, beforeContainers, isSystemAgent } from '../programs/agents.ts';
+import { hardened, notDropped, type Profile, type Violation, violations } from '../objects/podSecurity.ts';
+import { imageFacts } from '../programs/images.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 export const apiTokenUnused: Rule = {

@@ -20,7 +20,7 @@ import { mayShareNamespace } from '../../workspace/scope.ts';
 import { labelsIn, selects, type Workload, workloadOf } from '../../workspace/workloads.ts';
 import { textsUnder, withoutItem, nearest } from '../fixes.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
-import { matching, selectByTemplate } from '../relabel.ts';
+import { matching, selectByTemplate } from '../objects/relabel.ts';
 
 export const selectorMismatch: Rule = {
   code: 'selector-mismatch',

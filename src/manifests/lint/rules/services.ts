@@ -25,9 +25,9 @@ import type { SetView } from '../../yaml/objects.ts';
 import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../workspace/scope.ts';
 import { hasAll, labelsIn, selects } from '../../workspace/workloads.ts';
 import { isSlip, nearest } from '../fixes.ts';
-import { matching } from '../relabel.ts';
+import { matching } from '../objects/relabel.ts';
 import type { Fix, Rule, RuleContext } from '../rule.ts';
-import { governedBy, headlessService, isHeadless, isLabel } from '../services.ts';
+import { governedBy, headlessService, isHeadless, isLabel } from '../objects/services.ts';
 
 export const serviceNameMissing: Rule = {
   code: 'service-name-missing',

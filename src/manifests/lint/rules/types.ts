@@ -4,7 +4,7 @@ import { mapAt, type MapNode, scalarAt } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
 import { knownKind, successorOf } from '../../schema/kinds.ts';
 import { problemAt, type Rule } from '../rule.ts';
-import { selectByTemplate } from '../relabel.ts';
+import { selectByTemplate } from '../objects/relabel.ts';
 
 /** Creates a rule that checks whole documents. The check itself is in lint/typeMeta.ts. */
 const rule = (code: string): Rule => ({ code, severity: 'error', basis: 'api', kinds: [], check: () => [] });

@@ -4,12 +4,12 @@ import { at, mapAt, mapsAt, pathOf, scalarAt, type ScalarNode, stringAt, tokenOf
 import { defaults } from '../../schema/defaults.ts';
 import { given, integerIn } from '../../schema/given.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
-import { agentsOf, beforeContainers, isNetworkAgent } from '../agents.ts';
+import { agentsOf, beforeContainers, isNetworkAgent } from '../programs/agents.ts';
 import { changeTo } from '../fixes.ts';
-import { imageFacts } from '../images.ts';
+import { imageFacts } from '../programs/images.ts';
 import { problemAt, problemWithout, type Problem, type Rule, type RuleContext } from '../rule.ts';
-import { autoscalerOf, replicasOf } from '../sets.ts';
-import { known, type Known } from '../startScript.ts';
+import { autoscalerOf, replicasOf } from '../objects/sets.ts';
+import { known, type Known } from '../programs/startScript.ts';
 
 /** A pod keeps the old revision if its ordinal is less than `start` + `partition` (`stateful_set_control.go`). */
 export const partitionHoldsBack: Rule = {

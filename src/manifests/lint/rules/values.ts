@@ -5,9 +5,9 @@ import { type Choice, enums } from '../../schema/enums.ts';
 import { meantQuantity } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
 import { type Range, ranges } from '../../schema/ranges.ts';
-import { checkOf } from '../constraints.ts';
-import { boundsOf, decodedOf, type Mismatch, type Expected } from '../decode.ts';
-import { fitFixes } from '../fit.ts';
+import { checkOf } from '../schemaChecks/constraints.ts';
+import { boundsOf, decodedOf, type Mismatch, type Expected } from '../schemaChecks/decode.ts';
+import { fitFixes } from '../schemaChecks/fit.ts';
 import { changeMaybe, without, nearest } from '../fixes.ts';
 import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 

@@ -5,7 +5,7 @@ import {
   isCredentialName,
   isLiteralCredential,
   passwordInUrl,
-} from '../../../../src/manifests/lint/credentials.ts';
+} from '../../../../src/manifests/lint/programs/credentials.ts';
 import type { LintOptions } from '../../../../src/manifests/lint/lint.ts';
 import { setExample } from '../../../support/examples.ts';
 import { find, fixed, fixesOf } from './support.ts';

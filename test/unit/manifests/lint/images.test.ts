@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRuleDocs } from '../../../../scripts/lib/ruleDocs.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
-import { knownTags, withTag, imageFacts, isVoter, versionOf } from '../../../../src/manifests/lint/images.ts';
+import {
+  knownTags,
+  withTag,
+  imageFacts,
+  isVoter,
+  versionOf,
+} from '../../../../src/manifests/lint/programs/images.ts';
 import { containersOf } from '../../../../src/manifests/yaml/objects.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { databaseExample, secretItem } from '../../../support/databaseExample.ts';

@@ -1,8 +1,8 @@
-import { mapAt, stringAt, toJs, type Json } from '../yaml/nodes.ts';
-import type { SetView } from '../yaml/objects.ts';
-import type { KubeObject } from '../yaml/parse.ts';
-import { mayShareNamespace, type Located, type LocatedSet, type Scope } from '../workspace/scope.ts';
-import type { RuleContext } from './rule.ts';
+import { mapAt, stringAt, toJs, type Json } from '../../yaml/nodes.ts';
+import type { SetView } from '../../yaml/objects.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import { mayShareNamespace, type Located, type LocatedSet, type Scope } from '../../workspace/scope.ts';
+import type { RuleContext } from '../rule.ts';
 
 /** Returns whether `name` is a valid Service name (an RFC 1035 label). */
 export function isLabel(name: string): boolean {

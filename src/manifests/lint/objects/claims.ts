@@ -1,6 +1,6 @@
-import { at, mapAt, scalarAt, seqAt, stringAt, type MapNode } from '../yaml/nodes.ts';
-import type { ContainerView, SetView } from '../yaml/objects.ts';
-import { imageFacts, type ImageFacts } from './images.ts';
+import { at, mapAt, scalarAt, seqAt, stringAt, type MapNode } from '../../yaml/nodes.ts';
+import type { ContainerView, SetView } from '../../yaml/objects.ts';
+import { imageFacts, type ImageFacts } from '../programs/images.ts';
 
 export interface Database {
   readonly container: ContainerView;

@@ -6,12 +6,12 @@ import {
   type Path,
   type Step,
   type YamlNode,
-} from '../yaml/nodes.ts';
-import type { KubeObject } from '../yaml/parse.ts';
-import { fieldsOf, type Field } from '../schema/fields.ts';
-import { held, type Typed } from '../schema/typed.ts';
+} from '../../yaml/nodes.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import { fieldsOf, type Field } from '../../schema/fields.ts';
+import { held, type Typed } from '../../schema/typed.ts';
 import { decodedOf } from './decode.ts';
-import { nearest } from './fixes.ts';
+import { nearest } from '../fixes.ts';
 
 export interface Location {
   /** The path from the document's root. If a list has several items, `[]` replaces the index. */

@@ -9,12 +9,12 @@ import {
   at,
   stepsOf,
   type Json,
-} from '../yaml/nodes.ts';
-import { given, isFalse, isTrue } from '../schema/given.ts';
-import type { Version } from '../schema/versions.ts';
-import type { TextEdit } from '../../base/text.ts';
-import { putIn, insertItem, inSteps, type EditStep } from '../yaml/edits.ts';
-import type { RuleContext } from './rule.ts';
+} from '../../yaml/nodes.ts';
+import { given, isFalse, isTrue } from '../../schema/given.ts';
+import type { Version } from '../../schema/versions.ts';
+import type { TextEdit } from '../../../base/text.ts';
+import { putIn, insertItem, inSteps, type EditStep } from '../../yaml/edits.ts';
+import type { RuleContext } from '../rule.ts';
 
 /** The Pod Security Standards that restrict pods. */
 export type Profile = 'baseline' | 'restricted';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { TextEdit } from '../../base/text.ts';
-import { putIn, endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../yaml/edits.ts';
-import { entryOf, toJs, type Json, type MapNode, type ScalarNode, type SeqNode } from '../yaml/nodes.ts';
-import { fieldsOf } from '../schema/fields.ts';
+import type { TextEdit } from '../../../base/text.ts';
+import { putIn, endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../../yaml/edits.ts';
+import { entryOf, toJs, type Json, type MapNode, type ScalarNode, type SeqNode } from '../../yaml/nodes.ts';
+import { fieldsOf } from '../../schema/fields.ts';
 import type { Mismatch } from './decode.ts';
-import type { Fix } from './rule.ts';
+import type { Fix } from '../rule.ts';
 
 /** The main field of a type. If the manifest has a scalar instead of a map, the scalar is probably meant for this field. */
 const mainFields: Readonly<Record<string, string>> = {

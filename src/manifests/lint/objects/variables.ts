@@ -1,6 +1,6 @@
-import type { TextEdit } from '../../base/text.ts';
-import { insertItem, insertKey, putIn } from '../yaml/edits.ts';
-import { at, mapAt, seqAt, stepsOf, type Json, type MapNode } from '../yaml/nodes.ts';
+import type { TextEdit } from '../../../base/text.ts';
+import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
+import { at, mapAt, seqAt, stepsOf, type Json, type MapNode } from '../../yaml/nodes.ts';
 
 /** Adds a variable to a container. `object` includes earlier edits, but `container` is from the original text. */
 export function withVariable(

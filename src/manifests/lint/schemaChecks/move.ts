@@ -1,8 +1,8 @@
-import type { TextEdit } from '../../base/text.ts';
-import { putIn, removeKey, inSteps, scalarText } from '../yaml/edits.ts';
-import { at, stepsOf, toJs, walk, type MapEntry, type MapNode, type Path } from '../yaml/nodes.ts';
-import type { KubeObject } from '../yaml/parse.ts';
-import { given } from '../schema/given.ts';
+import type { TextEdit } from '../../../base/text.ts';
+import { putIn, removeKey, inSteps, scalarText } from '../../yaml/edits.ts';
+import { at, stepsOf, toJs, walk, type MapEntry, type MapNode, type Path } from '../../yaml/nodes.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import { given } from '../../schema/given.ts';
 
 /**
  * Moves a key to the map at `target`, a path from the document's root, and creates any missing maps. Returns no edits if the key already

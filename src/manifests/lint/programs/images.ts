@@ -1,5 +1,5 @@
-import { stringAt, walk } from '../yaml/nodes.ts';
-import { imageOf, type ContainerView } from '../yaml/objects.ts';
+import { stringAt, walk } from '../../yaml/nodes.ts';
+import { imageOf, type ContainerView } from '../../yaml/objects.ts';
 
 // Tags and end-of-life dates as of 2026-11-23, from endoflife.date, the projects' websites and the sources of their images.
 

@@ -1,4 +1,4 @@
-import type { Json } from '../yaml/nodes.ts';
+import type { Json } from '../../yaml/nodes.ts';
 import type { Rights } from './agents.ts';
 
 function metadata(name: string, namespace: string | undefined): Json {

@@ -1,5 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { at, pathOf, scalarAt, seqAt, toJs, type Json, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import {
+  at,
+  pathOf,
+  scalarAt,
+  seqAt,
+  toJs,
+  type Json,
+  type MapNode,
+  type YamlNode,
+} from '../../yaml/nodes.ts';
 import type {
   AtMost,
   Constraint,
@@ -10,16 +19,16 @@ import type {
   Requires,
   Unique,
   Values,
-} from '../schema/constraints/constraint.ts';
-import { constraints } from '../schema/constraints/constraints.ts';
-import { defaultOf } from '../schema/defaults.ts';
-import { fieldsOf } from '../schema/fields.ts';
-import { given, textsIn } from '../schema/given.ts';
-import { requiredFields } from '../schema/required.ts';
-import { unordered } from '../schema/same.ts';
-import { within, type Typed } from '../schema/typed.ts';
-import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from './fixes.ts';
-import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from './rule.ts';
+} from '../../schema/constraints/constraint.ts';
+import { constraints } from '../../schema/constraints/constraints.ts';
+import { defaultOf } from '../../schema/defaults.ts';
+import { fieldsOf } from '../../schema/fields.ts';
+import { given, textsIn } from '../../schema/given.ts';
+import { requiredFields } from '../../schema/required.ts';
+import { unordered } from '../../schema/same.ts';
+import { within, type Typed } from '../../schema/typed.ts';
+import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from '../fixes.ts';
+import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from '../rule.ts';
 import { missingRequired } from './required.ts';
 
 export type Checker<C extends Constraint> = (

@@ -1,17 +1,24 @@
 import * as l10n from '@vscode/l10n';
-import { formatPath, mapAt, stepsOf, type ScalarNode, type MapEntry, type MapNode } from '../yaml/nodes.ts';
-import type { Scalar } from '../yaml/scalars.ts';
-import type { Format } from '../schema/constraints/constraint.ts';
-import { fieldsOf } from '../schema/fields.ts';
-import { asLabelKey, labelKeyFault } from '../schema/formats/labels.ts';
-import { asName, labelFault, portNameFault, subdomainFault, type Check } from '../schema/formats/names.ts';
-import { jsonNumber } from '../schema/formats/quantity.ts';
-import { given } from '../schema/given.ts';
-import { held, type Typed } from '../schema/typed.ts';
+import {
+  formatPath,
+  mapAt,
+  stepsOf,
+  type ScalarNode,
+  type MapEntry,
+  type MapNode,
+} from '../../yaml/nodes.ts';
+import type { Scalar } from '../../yaml/scalars.ts';
+import type { Format } from '../../schema/constraints/constraint.ts';
+import { fieldsOf } from '../../schema/fields.ts';
+import { asLabelKey, labelKeyFault } from '../../schema/formats/labels.ts';
+import { asName, labelFault, portNameFault, subdomainFault, type Check } from '../../schema/formats/names.ts';
+import { jsonNumber } from '../../schema/formats/quantity.ts';
+import { given } from '../../schema/given.ts';
+import { held, type Typed } from '../../schema/typed.ts';
 import { removal, type Checker } from './constraints.ts';
-import { changeMaybe, without, withoutItem, nearest } from './fixes.ts';
-import { problemAt, type Problem, type Fix } from './rule.ts';
-import { setKey } from '../yaml/edits.ts';
+import { changeMaybe, without, withoutItem, nearest } from '../fixes.ts';
+import { problemAt, type Problem, type Fix } from '../rule.ts';
+import { setKey } from '../../yaml/edits.ts';
 
 export const format: Checker<Format> = function* (constraint, part, context) {
   const { text } = context.file.manifest;

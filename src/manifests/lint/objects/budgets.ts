@@ -1,11 +1,11 @@
-import { mapAt, type MapNode } from '../yaml/nodes.ts';
-import { setOf, type SetView } from '../yaml/objects.ts';
-import type { KubeObject } from '../yaml/parse.ts';
-import type { Portion } from '../schema/formats/percent.ts';
-import { mayShareNamespace, type KeysOf, type Located } from '../workspace/scope.ts';
-import { labelsIn, selects } from '../workspace/workloads.ts';
-import { isVoter } from './images.ts';
-import type { RuleContext } from './rule.ts';
+import { mapAt, type MapNode } from '../../yaml/nodes.ts';
+import { setOf, type SetView } from '../../yaml/objects.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import type { Portion } from '../../schema/formats/percent.ts';
+import { mayShareNamespace, type KeysOf, type Located } from '../../workspace/scope.ts';
+import { labelsIn, selects } from '../../workspace/workloads.ts';
+import { isVoter } from '../programs/images.ts';
+import type { RuleContext } from '../rule.ts';
 
 export function* budgetsOf({ scope }: Pick<RuleContext, 'scope'>, set: SetView): Generator<Located> {
   const labels = labelsIn(set.templateLabels);

@@ -1,9 +1,9 @@
-import type { TextEdit } from '../../base/text.ts';
-import { insertKey, putIn, removeKey, inSteps, type EditStep } from '../yaml/edits.ts';
-import { at, mapAt, toJs, type MapNode } from '../yaml/nodes.ts';
-import type { KubeObject } from '../yaml/parse.ts';
-import { labelValueFault } from '../schema/formats/labels.ts';
-import { labelsIn } from '../workspace/workloads.ts';
+import type { TextEdit } from '../../../base/text.ts';
+import { insertKey, putIn, removeKey, inSteps, type EditStep } from '../../yaml/edits.ts';
+import { at, mapAt, toJs, type MapNode } from '../../yaml/nodes.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import { labelValueFault } from '../../schema/formats/labels.ts';
+import { labelsIn } from '../../workspace/workloads.ts';
 import { sameAs } from './variables.ts';
 
 /** Edits `map[key]` to match `labels` by correcting values and removing unknown keys. If no keys remain, copies the labels from `own`. */

@@ -1,6 +1,6 @@
-import type { TextEdit } from '../../base/text.ts';
-import { insertKey, blockText, columnOf, lineStart, styleOf } from '../yaml/edits.ts';
-import { at, seqAt, type Json, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import type { TextEdit } from '../../../base/text.ts';
+import { insertKey, blockText, columnOf, lineStart, styleOf } from '../../yaml/edits.ts';
+import { at, seqAt, type Json, type MapNode, type YamlNode } from '../../yaml/nodes.ts';
 
 // Maps common environment variable names to the pod fields that usually supply their values.
 const fields: ReadonlyMap<string, string> = new Map([

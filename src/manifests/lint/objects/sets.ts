@@ -1,11 +1,11 @@
-import { mapAt, stringAt, at, mapsAt } from '../yaml/nodes.ts';
-import type { SetView } from '../yaml/objects.ts';
-import { defaults } from '../schema/defaults.ts';
-import { integerIn } from '../schema/given.ts';
-import { mayShareNamespace, type KeysOf, type Located } from '../workspace/scope.ts';
-import type { RuleContext } from './rule.ts';
-import { commandLine } from './images.ts';
-import { knowsVariables, type Known } from './startScript.ts';
+import { mapAt, stringAt, at, mapsAt } from '../../yaml/nodes.ts';
+import type { SetView } from '../../yaml/objects.ts';
+import { defaults } from '../../schema/defaults.ts';
+import { integerIn } from '../../schema/given.ts';
+import { mayShareNamespace, type KeysOf, type Located } from '../../workspace/scope.ts';
+import type { RuleContext } from '../rule.ts';
+import { commandLine } from '../programs/images.ts';
+import { knowsVariables, type Known } from '../programs/startScript.ts';
 
 /** Returns a StatefulSet's replica count, which defaults to 1. Returns undefined if the value isn't an integer. */
 export function replicasOf({ kind, spec }: SetView): number | undefined {

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { putIn } from '../yaml/edits.ts';
-import { at, type YamlNode, mapAt, mapsAt, stringAt, type Json, type MapNode } from '../yaml/nodes.ts';
-import { given, integerIn, textsIn } from '../schema/given.ts';
-import type { Typed } from '../schema/typed.ts';
-import { withKey, freeName, textsUnder } from './fixes.ts';
+import { putIn } from '../../yaml/edits.ts';
+import { at, type YamlNode, mapAt, mapsAt, stringAt, type Json, type MapNode } from '../../yaml/nodes.ts';
+import { given, integerIn, textsIn } from '../../schema/given.ts';
+import type { Typed } from '../../schema/typed.ts';
+import { withKey, freeName, textsUnder } from '../fixes.ts';
 import { isMisspelled } from './misplaced.ts';
-import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from './rule.ts';
-import { imageOf } from '../yaml/objects.ts';
-import { groupOfResource } from '../schema/apiGroups.ts';
-import { asName, labelFault } from '../schema/formats/names.ts';
-import { labelsIn } from '../workspace/workloads.ts';
+import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from '../rule.ts';
+import { imageOf } from '../../yaml/objects.ts';
+import { groupOfResource } from '../../schema/apiGroups.ts';
+import { asName, labelFault } from '../../schema/formats/names.ts';
+import { labelsIn } from '../../workspace/workloads.ts';
 
 /** Reports missing and empty fields, except in patches. */
 export function* missingRequired(

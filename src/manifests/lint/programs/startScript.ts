@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { trimEnd } from '../../base/text.ts';
-import { insertItem, insertKey, putIn } from '../yaml/edits.ts';
-import { at, mapAt, scalarAt, seqAt, stringAt, toJs, type Json } from '../yaml/nodes.ts';
-import type { ContainerView, EnvView, SetView } from '../yaml/objects.ts';
-import type { Scope } from '../workspace/scope.ts';
+import { trimEnd } from '../../../base/text.ts';
+import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
+import { at, mapAt, scalarAt, seqAt, stringAt, toJs, type Json } from '../../yaml/nodes.ts';
+import type { ContainerView, EnvView, SetView } from '../../yaml/objects.ts';
+import type { Scope } from '../../workspace/scope.ts';
 import { imageFacts, type ImageFacts } from './images.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type RuleContext } from './rule.ts';
+import { problemAt, problemWithout, type Fix, type Problem, type RuleContext } from '../rule.ts';
 
 export interface Known {
   readonly set: SetView;

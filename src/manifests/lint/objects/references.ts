@@ -1,7 +1,7 @@
-import { isTrue } from '../schema/given.ts';
-import { isClusterWide } from '../workspace/occurrence.ts';
-import { namedObjects, type NamedObject } from '../workspace/references.ts';
-import type { RuleContext } from './rule.ts';
+import { isTrue } from '../../schema/given.ts';
+import { isClusterWide } from '../../workspace/occurrence.ts';
+import { namedObjects, type NamedObject } from '../../workspace/references.ts';
+import type { RuleContext } from '../rule.ts';
 
 export function requiredObjects({
   object,

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { insertItem } from '../yaml/edits.ts';
-import { at, pathOf, scalarAt, seqAt, tokenOf } from '../yaml/nodes.ts';
-import { imageOf, type ContainerView, type EnvView, type SetView } from '../yaml/objects.ts';
-import type { Scope } from '../workspace/scope.ts';
-import type { Fix, Problem, RuleContext } from './rule.ts';
+import { insertItem } from '../../yaml/edits.ts';
+import { at, pathOf, scalarAt, seqAt, tokenOf } from '../../yaml/nodes.ts';
+import { imageOf, type ContainerView, type EnvView, type SetView } from '../../yaml/objects.ts';
+import type { Scope } from '../../workspace/scope.ts';
+import type { Fix, Problem, RuleContext } from '../rule.ts';
 import { fromSecret, secretKeys, type Source } from './startScript.ts';
 
 type Variable = 'MONGO_INITDB_ROOT_USERNAME' | 'MONGO_INITDB_ROOT_PASSWORD';

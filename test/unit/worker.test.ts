@@ -4,9 +4,10 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 
-/** Starts the worker thread, and throws an uncaught exception in it. */
+/** Starts the worker thread, and throws an uncaught exception in it as soon as it has a handler. */
 function throwing(code: string): Worker {
-  const script = `setTimeout(() => { throw Object.assign(new Error('other side closed'), { code: '${code}' }); }, 50)`;
+  const fail = `() => { throw Object.assign(new Error('other side closed'), { code: '${code}' }); }`;
+  const script = `process.on('newListener', (event) => event === 'uncaughtException' && setTimeout(${fail}))`;
   return new Worker(new URL('../../src/worker.ts', import.meta.url), {
     execArgv: [
       '--disable-warning=ExperimentalWarning',

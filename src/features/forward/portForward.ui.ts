@@ -123,6 +123,8 @@ function identityOf(row: SelectedMember): Omit<Identity, 'remotePort'> {
   const member =
     row.kind !== 'nodePod'
       ? memberAt(row.set.kind, row.set.name, row.kind === 'ordinal' ? row.ordinal : row.node)
-      : row.set ? row.member : { kind: 'pod' as const, name: ref.name };
+      : row.set
+        ? row.member
+        : { kind: 'pod' as const, name: ref.name };
   return { ...clusterRef(ref), namespace: ref.namespace, member };
 }

@@ -85,7 +85,9 @@ function claimCheck(
       const owners = new Owners({ client, doomed, signal }, namespace);
       const isEmptied = [...doomed.values()].some((one) => isNamespace(one) && one.name === namespace);
       const pods = await podsWithClaims(client, namespace, signal ? { signal } : {});
-      for (const user of isEmptied ? pods : [...pods, ...(await workloadsWithClaims(client, namespace, signal))]) {
+      for (const user of isEmptied
+        ? pods
+        : [...pods, ...(await workloadsWithClaims(client, namespace, signal))]) {
         const claim = user.claims.find((name) => names.has(name));
         if (claim === undefined || leaving.has(user.uid)) continue;
         if ((await owners.doomed(user.owners)).length === 0) throw inUse(`${namespace}/${claim}`, user);

@@ -79,7 +79,9 @@ export async function workloadsWithClaims(
 function workloadUser(kind: string, raw: unknown): ClaimUser | undefined {
   const { metadata, spec, status } = raw as V1Job;
   const { name = '', uid = '', ownerReferences: owners = [] } = metadata ?? {};
-  const isFinished = status?.conditions?.some((c) => c.status === 'True' && /^(?:Complete|Failed)$/.test(c.type));
+  const isFinished = status?.conditions?.some(
+    (c) => c.status === 'True' && /^(?:Complete|Failed)$/.test(c.type),
+  );
   const pod = (kind === 'CronJob' ? (raw as V1CronJob).spec?.jobTemplate.spec : spec)?.template.spec;
   const claims = (pod?.volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
   return isFinished || claims.length === 0 ? undefined : { kind, name, uid, owners, claims };

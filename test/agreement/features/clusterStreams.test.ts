@@ -184,7 +184,7 @@ test('loses no output of a shell if the reader is slow', posix, async () => {
   client.dispose();
 });
 
-test('interrupts a command immediately, even if the reader is slow', posix, async () => {
+test('interrupts a command even if the reader is slow', posix, async () => {
   await using ns = await testNamespace(cluster, 'interrupt');
   const client = await clientOf(cluster.kubeconfig);
   const pod = await runningPod(ns.name);

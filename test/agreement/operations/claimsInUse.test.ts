@@ -132,7 +132,12 @@ function idleWorkloads(namespace: string): readonly Manifest[] {
     selector: { matchLabels: { app: name } },
     template: template(name, { nodeSelector: { no: 'node' } }),
   });
-  const object = (apiVersion: string, kind: string, name: string, spec: object): Manifest => ({ apiVersion, kind, metadata: { name, namespace }, spec });
+  const object = (apiVersion: string, kind: string, name: string, spec: object): Manifest => ({
+    apiVersion,
+    kind,
+    metadata: { name, namespace },
+    spec,
+  });
   return [
     deployment('wiki', namespace, 'data-wiki-0', 0),
     object('apps/v1', 'StatefulSet', 'reader', { ...set('reader'), replicas: 0 }),
@@ -149,12 +154,17 @@ test('neither lists nor deletes the claim of a workload that has no pods now, un
     workload,
     data: claim(`data-${workload.metadata.name}-0`, ns.name),
   }));
-  await cluster.apply(claim('data-old-0', ns.name), ...pairs.flatMap(({ workload, data }) => [workload, data]));
+  await cluster.apply(
+    claim('data-old-0', ns.name),
+    ...pairs.flatMap(({ workload, data }) => [workload, data]),
+  );
   await using product = await RecordedWorker.start(cluster, ns.name);
   await product.worker.client.show('sets', true);
   await eventually('only the unused claim is retained', async () => {
     const rows = await product.worker.all('sets');
-    return rows.flatMap((row) => (row.kind === 'claim' && row.retained ? [row.name] : [])).join() === 'data-old-0';
+    return (
+      rows.flatMap((row) => (row.kind === 'claim' && row.retained ? [row.name] : [])).join() === 'data-old-0'
+    );
   });
 
   for (const { workload, data } of pairs) {

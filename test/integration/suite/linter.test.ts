@@ -6,7 +6,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { after, afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import { registerDiagnostics, type DiagnosticsDeps } from '../../../src/features/editor/diagnostics/diagnostics.ui.ts';
+import {
+  registerDiagnostics,
+  type DiagnosticsDeps,
+} from '../../../src/features/editor/diagnostics/diagnostics.ui.ts';
 import { largestManifest } from '../../../src/features/editor/documents.ui.ts';
 import { openText } from '../../support/openText.ts';
 import { FakeClock } from '../../unit/features/forward/fakeClock.ts';

@@ -133,7 +133,7 @@ test("follows the new set's pod while an orphan of the old set keeps running on 
   await until('its successor is followed', () => opened.received.text.includes('I am agent-old.'));
   const old = store.pod('agent-old') ?? assert.fail();
   const again = daemonSet({ name: 'agent', uid: 'again' });
-  const orphan = { ...old, meta: { ...old.meta, owner: undefined } };
+  const orphan = { ...old, meta: { ...old.meta, owner: undefined, resourceVersion: '2' } };
   store.apply('sets', 'daemonsets', { type: 'replace', objects: [again] });
   const objects = [orphan, pod('agent-new', again, { uid: 'agent-new', node: 'n1' })];
   store.apply('pods', 'pods', { type: 'replace', objects });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 
 /** Starts the worker thread, and throws an uncaught exception in it as soon as it has a handler. */
@@ -18,13 +17,10 @@ function throwing(code: string): Worker {
 }
 
 test('survives an uncaught exception that undici throws when a connection is lost, and ends after any other exception', async () => {
-  const survivor = throwing('UND_ERR_SOCKET');
-  const ended = throwing('ERR_BUG');
-  const [error] = (await once(ended, 'error')) as [NodeJS.ErrnoException];
+  const [error] = (await once(throwing('ERR_BUG'), 'error')) as [NodeJS.ErrnoException];
   assert.equal(error.code, 'ERR_BUG');
-  let exited = false;
-  survivor.once('exit', () => (exited = true)).once('error', () => undefined);
-  await sleep(1000);
-  assert.equal(exited, false);
+  const survivor = throwing('UND_ERR_SOCKET');
+  // If the worker ends with an error instead, `once` rejects.
+  assert.match(JSON.stringify(await once(survivor, 'message')), /A connection broke/);
   await survivor.terminate();
 });

@@ -35,6 +35,7 @@ export class Views implements Disposable {
   #connection: ConnectionState | undefined;
   #notice: string | undefined;
   #onlyProblems = false;
+  #isRevealing = false;
   #ticker: NodeJS.Timeout | undefined;
   #noticeTimer: NodeJS.Timeout | undefined;
   #connecting: NodeJS.Timeout | undefined;
@@ -130,8 +131,14 @@ export class Views implements Disposable {
     if (!entry) return false;
     if (this.#onlyProblems) this.showOnlyProblems(false);
     const node = await poll(() => entry.view.visible && entry.tree.load(path), ROW_POLLING);
-    if (node) await entry.view.reveal(node, { select: true, focus: false, expand });
-    return node !== undefined;
+    if (!node) return false;
+    this.#isRevealing = true;
+    try {
+      await entry.view.reveal(node, { select: true, focus: false, expand });
+    } finally {
+      this.#isRevealing = false;
+    }
+    return true;
   }
 
   /** Expands sets when they appear. Stops waiting after a few seconds. */
@@ -168,8 +175,11 @@ export class Views implements Disposable {
       }),
     );
     this.#store.add(view.onDidCollapseElement((e) => 'row' in e.element && tree.collapsed(e.element)));
-    const expand = (node: RowNode) => (): void =>
-      void view.reveal(node, { select: false, expand: true }).then(undefined, (e) => log.warn(String(e)));
+    const expand = (node: RowNode) => (): void => {
+      // Revealing the parent of a row could scroll that row out of view.
+      if (this.#isRevealing) return;
+      view.reveal(node, { select: false, expand: true }).then(undefined, (e) => log.warn(String(e)));
+    };
     this.#store.add(
       view.onDidExpandElement(({ element }) => 'row' in element && tree.expanded(element, expand(element))),
     );

@@ -9,7 +9,7 @@ import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimsIn } from '../plan/claims.worker.ts';
-import { podsWithClaims, workloadsWithClaims, type ClaimUser } from '../../state/session/claimUsers.ts';
+import { podsWithClaims, workloadsUsing, type ClaimUser } from '../../state/session/claimUsers.ts';
 import { isWorkload } from './deleteOrder.ts';
 import { isNamespace, Owners, type Doomed } from './deletePlan.worker.ts';
 import { type Step, type Workload, podsLeft, selectorOf, deletionTimeout } from './podsLeft.worker.ts';
@@ -85,9 +85,8 @@ function claimCheck(
       const owners = new Owners({ client, doomed, signal }, namespace);
       const isEmptied = [...doomed.values()].some((one) => isNamespace(one) && one.name === namespace);
       const pods = await podsWithClaims(client, namespace, signal ? { signal } : {});
-      for (const user of isEmptied
-        ? pods
-        : [...pods, ...(await workloadsWithClaims(client, namespace, signal))]) {
+      const workloads = await workloadsUsing(client, namespace, isEmptied ? [] : [...names], signal);
+      for (const user of [...pods, ...workloads]) {
         const claim = user.claims.find((name) => names.has(name));
         if (claim === undefined || leaving.has(user.uid)) continue;
         if ((await owners.doomed(user.owners)).length === 0) throw inUse(`${namespace}/${claim}`, user);
@@ -98,11 +97,10 @@ function claimCheck(
 }
 
 function inUse(claim: string, { kind, name }: ClaimUser): UserError {
-  const user = kind === 'Pod' ? l10n.t('pod {0}', name) : `${kind} ${name}`;
   return new UserError({
     code: 'conflict',
-    message: l10n.t("Volume claim {0} wasn't deleted: {1} uses it.", claim, user),
-    remedy: l10n.t('Keep the claim, or first change or delete the workload that uses it.'),
+    message: l10n.t("{0} {1} uses volume claim {2}. The claim wasn't deleted.", kind, name, claim),
+    remedy: l10n.t('Keep the claim, or first change or delete the pod or workload that uses it.'),
   });
 }
 

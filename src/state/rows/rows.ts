@@ -233,7 +233,7 @@ export interface ClaimRow extends RowBase {
   readonly size: string;
   readonly storageClass?: string;
   readonly deleting: boolean;
-  /** The claim's UID. Set only if no pod uses the claim anymore. */
+  /** The claim's UID. Set only if nothing uses the claim anymore. */
   readonly retained?: string;
 }
 

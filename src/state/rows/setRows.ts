@@ -113,7 +113,7 @@ export function retainedClaims(
   );
 }
 
-/** Returns the claims that no pod uses, according to the server. */
+/** Returns the claims that nothing uses, according to the server. */
 export function unused(claims: readonly Claim[], sources: RowSources): readonly Claim[] {
   return claims.filter((claim) => sources.isUnused?.(claim));
 }

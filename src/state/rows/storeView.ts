@@ -54,6 +54,6 @@ export interface RowSources {
   /** Returns the error if a resource, such as `pods`, can't be listed. */
   problem?(what: string): ErrorData | undefined;
   hasSets?(namespace: string): boolean;
-  /** Returns whether the server has confirmed that no pod uses the claim. A call also requests this confirmation. */
+  /** Returns whether the server has confirmed that nothing uses the claim. A call also requests this confirmation. */
   isUnused?(claim: Claim): boolean;
 }

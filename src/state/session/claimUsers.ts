@@ -1,9 +1,10 @@
-import type { V1CronJob, V1Job, V1OwnerReference, V1Pod } from '@kubernetes/client-node';
+import type { V1CronJob, V1Job, V1OwnerReference, V1Pod, V1StatefulSetSpec } from '@kubernetes/client-node';
 import { ifForbidden } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
+import { claimBase, parseOrdinal } from '../objects/names.ts';
 
 /** A pod that uses volume claims, or a workload whose next pod will use them. */
 export interface ClaimUser {
@@ -60,29 +61,45 @@ const WORKLOADS = {
 } as const;
 
 /**
- * Lists the workloads of a namespace whose pod templates name claims. No pod protects these claims while a workload is scaled to zero,
- * suspended or between runs. Skips finished Jobs, and the kinds that the user can't list.
+ * Lists the workloads whose next pods will use some of the claims `names`. No pod protects these claims while a workload is scaled to zero,
+ * suspended, between runs or still starting. Skips finished Jobs, workloads that are being deleted, and the kinds that the user can't list.
  */
-export async function workloadsWithClaims(
+export async function workloadsUsing(
   client: Api,
   namespace: string,
+  names: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<readonly ClaimUser[]> {
+  if (names.length === 0) return [];
   const lists = Object.entries(WORKLOADS).map(([kind, [apiVersion, plural]]) => {
     const path = apiPath(apiVersion, plural, { namespace });
-    const list = listAll({ client, path, signal, trim: (raw) => workloadUser(kind, raw) });
+    const list = listAll({ client, path, signal, trim: (raw) => workloadUser(kind, raw, names) });
     return list.then(({ objects }) => objects, ifForbidden([]));
   });
   return (await Promise.all(lists)).flat();
 }
 
-function workloadUser(kind: string, raw: unknown): ClaimUser | undefined {
-  const { metadata, spec, status } = raw as V1Job;
-  const { name = '', uid = '', ownerReferences: owners = [] } = metadata ?? {};
+function workloadUser(kind: string, raw: unknown, names: readonly string[]): ClaimUser | undefined {
+  const { metadata = {}, status } = raw as V1Job;
+  const { name = '', uid = '', ownerReferences: owners = [] } = metadata;
   const isFinished = status?.conditions?.some(
     (c) => c.status === 'True' && /^(?:Complete|Failed)$/.test(c.type),
   );
-  const pod = (kind === 'CronJob' ? (raw as V1CronJob).spec?.jobTemplate.spec : spec)?.template.spec;
-  const claims = (pod?.volumes ?? []).flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
-  return isFinished || claims.length === 0 ? undefined : { kind, name, uid, owners, claims };
+  if (isFinished || metadata.deletionTimestamp) return undefined;
+  const spec = kind === 'CronJob' ? (raw as V1CronJob).spec?.jobTemplate.spec : (raw as V1Job).spec;
+  const claims = spec ? names.filter(isMountedBy(name, spec)) : [];
+  return claims.length === 0 ? undefined : { kind, name, uid, owners, claims };
+}
+
+/** A StatefulSet also mounts the claims of its current ordinals. They replace volumes of the same name (`updateStorage` in its controller). */
+function isMountedBy(workload: string, spec: Partial<V1StatefulSetSpec>): (claim: string) => boolean {
+  const { replicas = 1, ordinals: { start = 0 } = {}, volumeClaimTemplates = [] } = spec;
+  const templates = volumeClaimTemplates.map(({ metadata }) => metadata?.name ?? '');
+  const volumes = (spec.template?.spec?.volumes ?? []).filter(({ name }) => !templates.includes(name));
+  return (claim) =>
+    volumes.some((volume) => volume.persistentVolumeClaim?.claimName === claim) ||
+    templates.some((template) => {
+      const ordinal = parseOrdinal(claimBase(template, workload), claim) ?? -1;
+      return ordinal >= start && ordinal < start + replicas;
+    });
 }

@@ -116,7 +116,7 @@ interface Shown {
   /** When the first of these rows becomes outdated (ms since 1970), for example because it shows an age. */
   readonly until: number;
   readonly unready: readonly Unready[];
-  /** The claims that these rows show or count if no pod uses them. */
+  /** The claims that these rows show or count if nothing uses them. */
   readonly claims: readonly Claim[];
 }
 

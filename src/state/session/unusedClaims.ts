@@ -2,7 +2,7 @@ import type { Disposable } from '../../base/disposable.ts';
 import { cancelled, toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
-import { podsWithClaims, workloadsWithClaims } from './claimUsers.ts';
+import { podsWithClaims, workloadsUsing } from './claimUsers.ts';
 import type { Claim } from '../objects/objects.ts';
 import { SET_POD_LABEL } from '../store/resources.ts';
 import type { Session } from './session.ts';
@@ -82,7 +82,7 @@ export class UnusedClaims implements Disposable {
   }
 
   async #ask(namespace: string, claims: readonly Claim[]): Promise<void> {
-    const used = await this.#usedIn(namespace);
+    const used = await this.#usedIn(namespace, claims);
     if (this.#abort.signal.aborted) return;
     let isChanged = false;
     for (const claim of claims) {
@@ -93,17 +93,19 @@ export class UnusedClaims implements Disposable {
     if (isChanged) this.#changed();
   }
 
-  /** Returns the names of the claims that workloads and unwatched pods use, or undefined if pods can't be listed. */
-  async #usedIn(namespace: string): Promise<ReadonlySet<string> | undefined> {
+  /** Returns the names of the claims that workloads and unwatched pods use, or undefined if a request fails. */
+  async #usedIn(namespace: string, wanted: readonly Claim[]): Promise<ReadonlySet<string> | undefined> {
     const query = { labelSelector: `!${SET_POD_LABEL}` };
     const [{ client }, { signal }] = [this.#session, this.#abort];
     try {
       const pods = await podsWithClaims(client, namespace, { query, signal });
-      const workloads = await workloadsWithClaims(client, namespace, signal);
-      return new Set([...pods, ...workloads].flatMap(({ claims }) => claims));
+      const used = new Set(pods.flatMap(({ claims }) => claims));
+      const others = wanted.map(({ meta }) => meta.name).filter((name) => !used.has(name));
+      const workloads = await workloadsUsing(client, namespace, others, signal);
+      return new Set([...used, ...workloads.flatMap(({ claims }) => claims)]);
     } catch (error) {
       const { code, message } = toErrorData(error);
-      this.#log(code === 'bug' ? 'error' : 'info', `Pods that use claims in ${namespace}: ${message}`);
+      this.#log(code === 'bug' ? 'error' : 'info', `Can't check the claims in ${namespace}: ${message}`);
       return undefined;
     }
   }

@@ -101,7 +101,7 @@ test("doesn't delete a claim that a pod started to use while the confirmation wa
   await cluster.apply(data);
   const { plan } = await product.plan([written(data)]);
   await cluster.apply(pod('rescue', ns.name, mount('data-old-0'), { nodeSelector: { no: 'node' } }));
-  const refusal = { code: 'conflict', message: /data-old-0 .*pod rescue/ };
+  const refusal = { code: 'conflict', message: /^Pod rescue uses .*data-old-0/ };
   const dryRun = { plan, claims: 'delete', id: '', dryRun: true } as const;
   await assert.rejects(product.worker.client.request(deleteRequests.delete, dryRun), refusal);
   await assert.rejects(product.run(plan, 'delete'), refusal);
@@ -115,7 +115,10 @@ test("doesn't delete the claim of a generic ephemeral volume", async () => {
   await cluster.apply(pod('job', ns.name, { ephemeral: { volumeClaimTemplate: { spec: data['spec'] } } }));
   await exists(ns.name, 'pvc', 1);
   const { plan } = await product.plan([written(data)]);
-  await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /job-data .*pod job/ });
+  await assert.rejects(product.run(plan, 'delete'), {
+    code: 'conflict',
+    message: /^Pod job uses .*job-data/,
+  });
   assert.deepEqual(product.changes(), []);
 });
 
@@ -168,7 +171,7 @@ test('neither lists nor deletes the claim of a workload that has no pods now, un
   });
 
   for (const { workload, data } of pairs) {
-    const message = new RegExp(`${data.metadata.name} .*${workload.kind} ${workload.metadata.name} `);
+    const message = new RegExp(`^${workload.kind} ${workload.metadata.name} uses .*${data.metadata.name}`);
     const { plan } = await product.plan([written(data)]);
     await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message });
   }
@@ -177,6 +180,53 @@ test('neither lists nor deletes the claim of a workload that has no pods now, un
   const all = pairs.flatMap(({ workload, data }) => [workload, data]);
   await product.run((await product.plan(all.map(written))).plan, 'delete');
   await exists(ns.name, 'pvc', 1);
+});
+
+test("doesn't delete a claim that a StatefulSet was scaled up to, even if the pod doesn't exist yet", async () => {
+  await using ns = await testNamespace(cluster, 'claims-scaled');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  const [needed, spare] = [claim('data-db-2', ns.name), claim('data-db-3', ns.name)];
+  await cluster.apply(needed, spare);
+  const { plan } = await product.plan([written(needed)]);
+  // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of the same name.
+  const db = statefulSet('db', { namespace: ns.name, replicas: 3 });
+  const template = {
+    metadata: { labels: { app: 'db' } },
+    spec: { ...podSpec(mount('data-db-3')), nodeSelector: { no: 'node' } },
+  };
+  await cluster.apply({
+    ...db,
+    spec: { ...(db['spec'] as object), podManagementPolicy: 'OrderedReady', template },
+  });
+  await assert.rejects(product.run(plan, 'delete'), {
+    code: 'conflict',
+    message: /^StatefulSet db uses .*data-db-2/,
+  });
+  await product.run((await product.plan([written(spare)])).plan, 'delete');
+  assert.deepEqual(product.changes(), [`DELETE PersistentVolumeClaim ${ns.name}/data-db-3`]);
+});
+
+test('deletes the claim of a failed Job, and of a workload that is being deleted', async () => {
+  await using ns = await testNamespace(cluster, 'claims-done');
+  await using product = await RecordedWorker.start(cluster, ns.name);
+  const data = claim('data-old-0', ns.name);
+  const template = { spec: { ...podSpec(mount('data-old-0')), restartPolicy: 'Never' } };
+  const metadata = { name: 'old', namespace: ns.name, finalizers: ['test.example/hold'] };
+  await cluster.apply(
+    data,
+    {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: { name: 'old', namespace: ns.name },
+      spec: { parallelism: 0, activeDeadlineSeconds: 1, template },
+    },
+    { ...deployment('old', ns.name, 'data-old-0', 0), metadata },
+  );
+  await cluster.must(['-n', ns.name, 'delete', 'deployment/old', '--wait=false']);
+  await cluster.must(['-n', ns.name, 'wait', 'job/old', '--for=condition=Failed', '--timeout=60s']);
+  await product.run((await product.plan([written(data)])).plan, 'delete');
+  await exists(ns.name, 'pvc', 0);
+  await cluster.must(['-n', ns.name, 'patch', 'deployment/old', '-p', '{"metadata":{"finalizers":null}}']);
 });
 
 test('deletes workloads with their claims only if no other pod uses the claims', async () => {
@@ -188,7 +238,10 @@ test('deletes workloads with their claims only if no other pod uses the claims',
   await cluster.apply(db, backup);
   await exists(ns.name, 'pods', 2);
   const { plan } = await product.plan([written(db)]);
-  await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /data-db-0 .*pod backup-/ });
+  await assert.rejects(product.run(plan, 'delete'), {
+    code: 'conflict',
+    message: /^Pod backup-\S+ uses .*data-db-0/,
+  });
   assert.deepEqual(product.changes(), []);
 
   await product.run((await product.plan([db, backup].map(written))).plan, 'delete');
@@ -202,7 +255,10 @@ test('checks a claim again after waiting for earlier objects to be deleted', asy
   const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
   await cluster.apply(...objects);
   const { plan } = await product.plan(objects.map(written));
-  const refused = assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /pod rescue/ });
+  const refused = assert.rejects(product.run(plan, 'delete'), {
+    code: 'conflict',
+    message: /^Pod rescue uses/,
+  });
   await eventually('the deletion has started', () =>
     product.proxy.changes.some((c) => c.method === 'DELETE'),
   );
@@ -238,6 +294,16 @@ test("doesn't delete a claim if pods can't be listed", async () => {
       message: /pods/,
     });
     await exists(ns.name, 'pvc', 1);
+
+    // Workloads that can't be listed don't prevent the deletion.
+    await cluster.must(['-n', ns.name, 'create', 'role', 'pods', '--verb=list', '--resource=pods']);
+    await cluster.must(['-n', ns.name, 'create', 'rolebinding', 'pods', '--role=pods', `--user=${ns.name}`]);
+    await eventually('pods can be listed', async () => {
+      const { code } = await cluster.kubectl(['-n', ns.name, 'get', 'pods', `--as=${ns.name}`]);
+      return code === 0;
+    });
+    await deleteInOrder(client, plan, { claims: 'delete', onProgress: () => undefined });
+    await exists(ns.name, 'pvc', 0);
   } finally {
     client.dispose();
   }

@@ -125,3 +125,20 @@ test('lists problems first, but keeps workloads in place while their pods start'
   await delay(300);
   assert.deepEqual(updates, []);
 });
+
+test('expands a row again only if its parent has just been loaded', async (t) => {
+  let now = 5_000;
+  t.mock.method(systemClock, 'now', () => now);
+  const never = () => ({ dispose: () => undefined });
+  const worker = {
+    running: true,
+    request: () => Promise.resolve([setIn('shop')]),
+    on: never,
+    onDidDie: never,
+  };
+  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
+  await tree.getChildren();
+  const again: number[] = [];
+  for (now of [5_999, 6_000]) tree.expanded(tree.find('shop') ?? assert.fail(), () => again.push(now));
+  assert.deepEqual(again, [5_999]);
+});

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../base/memo.ts';
 import type { Manifest, ManifestDocument } from '../yaml/parse.ts';
 import { isKnown, kindNamed } from '../schema/kinds.ts';
 import { appliesTo, newestVersion, versionText, type Version } from '../schema/versions.ts';
@@ -91,13 +92,10 @@ function withVersion(problem: Problem, target: Version | undefined): Problem {
 const byKind = new Map<string, readonly Rule[]>();
 
 function rulesOf(kind: string): readonly Rule[] {
-  let those = byKind.get(kind);
-  if (!those) {
+  return memo(byKind, kind, () => {
     const validated = kindNamed(kind)?.validated ?? true;
-    those = rules.filter((rule) => (rule.kinds === 'any' ? validated : rule.kinds.includes(kind)));
-    byKind.set(kind, those);
-  }
-  return those;
+    return rules.filter((rule) => (rule.kinds === 'any' ? validated : rule.kinds.includes(kind)));
+  });
 }
 
 /** Returns whether a file contains Kubernetes objects, even if they have syntax errors. */

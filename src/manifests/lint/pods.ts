@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { at, mapsAt, stringAt, type MapNode, scalarAt, type ScalarNode } from '../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../yaml/objects.ts';
 import { within, type Typed } from '../schema/typed.ts';
@@ -19,11 +20,7 @@ export interface PodParts {
 const computed = new WeakMap<Typed, PodParts>();
 
 export function podsOf(context: Pick<RuleContext, 'typed'>): readonly PodParts[] {
-  return context.typed('PodSpec').map((spec) => {
-    let pod = computed.get(spec);
-    if (!pod) computed.set(spec, (pod = podOf(context, spec)));
-    return pod;
-  });
+  return context.typed('PodSpec').map((spec) => memo(computed, spec, () => podOf(context, spec)));
 }
 
 function podOf(context: Pick<RuleContext, 'typed'>, spec: Typed): PodParts {

@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { fieldsOf, typeNames } from './fields.ts';
 import gates from './gates.json' with { type: 'json' };
 import { textIn } from './given.ts';
@@ -19,9 +20,7 @@ type Gaps = ReadonlyMap<string, ReadonlyMap<string, Gap>>;
 const computed = new Map<Version, Gaps>();
 
 function gapsOf(version: Version): Gaps {
-  let known = computed.get(version);
-  if (!known) computed.set(version, (known = findGaps(version)));
-  return known;
+  return memo(computed, version, () => findGaps(version));
 }
 
 export function gapOf(type: string, field: string, version: Version): Gap | undefined {

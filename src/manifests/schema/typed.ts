@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import type { MapNode, YamlNode } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import { fieldsOf, type Field } from './fields.ts';
@@ -25,9 +26,7 @@ const computed = new WeakMap<KubeObject, TypedObject>();
 
 /** Returns the object's maps with their Kubernetes types; none for unknown kinds. The result is cached. */
 export function typedOf(object: KubeObject): TypedObject {
-  let known = computed.get(object);
-  if (!known) computed.set(object, (known = compute(object)));
-  return known;
+  return memo(computed, object, () => compute(object));
 }
 
 function compute(object: KubeObject): TypedObject {

@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import type { KubeObject, Manifest } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
 import { Collector } from './mentions/collector.ts';
@@ -12,14 +13,12 @@ const collected = new WeakMap<KubeObject, readonly Mention[]>();
 
 /** Returns the names in an object. `text` is the text of its file. The result is cached. */
 export function mentionsIn(object: KubeObject, text: string): readonly Mention[] {
-  let known = collected.get(object);
-  if (!known) {
+  return memo(collected, object, () => {
     const into = new Collector(object, text);
     for (const collect of [collectObjects, collectConfig, collectPods, collectLabels, collectHosts])
       collect(into);
-    collected.set(object, (known = into.mentions));
-  }
-  return known;
+    return into.mentions;
+  });
 }
 
 export interface FileNames {

@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { mapsAt, scalarAt, type MapNode } from '../yaml/nodes.ts';
 import { setOf } from '../yaml/objects.ts';
 import type { KubeObject } from '../yaml/parse.ts';
@@ -242,12 +243,6 @@ export class Names {
   #closest<T extends { readonly file: ManifestFile }>(file: ManifestFile, found: readonly T[]): readonly T[] {
     return closest(found, file.uri, this.kustomizations);
   }
-}
-
-function memo<K, V>(known: Map<K, V>, key: K, find: () => V): V {
-  let value = known.get(key);
-  if (value === undefined) known.set(key, (value = find()));
-  return value;
 }
 
 function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {

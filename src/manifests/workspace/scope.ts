@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { addTo } from '../../base/multiMap.ts';
 import { isKustomization } from '../yaml/kustomization.ts';
 import { mapAt, stringAt, walk, type MapNode, type YamlNode } from '../yaml/nodes.ts';
@@ -105,15 +106,13 @@ class Index {
   ): ReadonlyMap<string, readonly number[]> {
     const known = this.#positions.get(kind) ?? new Map<KeysOf, ReadonlyMap<string, readonly number[]>>();
     this.#positions.set(kind, known);
-    let found = known.get(keysOf);
-    if (!found) {
+    return memo(known, keysOf, () => {
       const built = new Map<string, number[]>();
       all.forEach(({ object }, position) => {
         for (const key of keysOf(object)) if (key !== undefined) addTo(built, key, position);
       });
-      known.set(keysOf, (found = built));
-    }
-    return found;
+      return built;
+    });
   }
 
   #add(located: Located): void {
@@ -231,13 +230,10 @@ export class Scope {
    */
   named(kind: string, namespace: string | undefined, name: string, from = this.#uri): readonly Located[] {
     const asked = [kind, name, namespace, from].join(' ');
-    let found = this.#named.get(asked);
-    if (!found) {
+    return memo(this.#named, asked, () => {
       const own = this.#namespaceIn(from, namespace);
-      found = this.anywhere(kind, name).filter((one) => mayShareNamespace(this.namespaceOf(one), own));
-      this.#named.set(asked, found);
-    }
-    return found;
+      return this.anywhere(kind, name).filter((one) => mayShareNamespace(this.namespaceOf(one), own));
+    });
   }
 
   /** Returns the objects with this kind and name in all namespaces. */
@@ -280,16 +276,13 @@ export class Scope {
   labelled(labels: ReadonlyMap<string, string>): readonly LocatedWorkload[] {
     const pairs = [...labels].map(([key, value]) => `${key}=${value}`);
     const asked = pairs.join();
-    let found = this.#labelled.get(asked);
-    if (!found) {
-      found = this.#both(({ byLabel }) => {
+    return memo(this.#labelled, asked, () => {
+      return this.#both(({ byLabel }) => {
         const those = pairs.map((pair) => byLabel.get(pair) ?? []);
         const [fewest = []] = those.sort((a, b) => a.length - b.length);
         return fewest.filter(({ workload }) => hasAll(workload.labels, labels));
       });
-      this.#labelled.set(asked, found);
-    }
-    return found;
+    });
   }
 
   selected(selector: MapNode | undefined): readonly LocatedWorkload[] {
@@ -304,8 +297,7 @@ export class Scope {
    */
   ownUnlike(labels: ReadonlyMap<string, string> = new Map()): readonly LocatedWorkload[] {
     const asked = [...labels].map((pair) => pair.join('=')).join();
-    let found = this.#ownUnlike.get(asked);
-    if (!found) {
+    return memo(this.#ownUnlike, asked, () => {
       const those = labels.size > 0 ? this.labelled(labels) : this.#own.workloads;
       const firsts = new Map<string, LocatedWorkload>();
       for (const one of those) {
@@ -313,10 +305,8 @@ export class Scope {
         const identity = identityOf(one.workload);
         if (!firsts.has(identity)) firsts.set(identity, one);
       }
-      found = [...firsts.values()];
-      this.#ownUnlike.set(asked, found);
-    }
-    return found;
+      return [...firsts.values()];
+    });
   }
 
   /** Returns the StatefulSets with this `serviceName` in all namespaces. */

@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { at, mapAt, toJs, type MapNode, type Path, mapsAt, seqAt, stringAt } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 
@@ -26,33 +27,27 @@ const computed = new WeakMap<KubeObject, Workload>();
 export function workloadOf(object: KubeObject): Workload | undefined {
   const path = Object.hasOwn(templates, object.kind) ? templates[object.kind] : undefined;
   if (!path) return undefined;
-  let workload = computed.get(object);
-  if (!workload) {
+  return memo(computed, object, () => {
     const template = at(object.node, ...path);
     const labelsNode = mapAt(template, 'metadata', 'labels');
-    workload = {
+    return {
       object,
       selector: object.kind === 'Pod' ? undefined : mapAt(object.node, 'spec', 'selector'),
       labelsNode,
       labels: labelsIn(labelsNode),
       podSpec: mapAt(template, 'spec'),
     };
-    computed.set(object, workload);
-  }
-  return workload;
+  });
 }
 
 const identities = new WeakMap<Workload, string>();
 
 export function identityOf(workload: Workload): string {
-  let identity = identities.get(workload);
-  if (identity === undefined) {
+  return memo(identities, workload, () => {
     const { object, selector, labels } = workload;
     const { kind, namespace = null, name = null } = object;
-    identity = JSON.stringify([kind, namespace, name, [...labels], selector ? toJs(selector) : null]);
-    identities.set(workload, identity);
-  }
-  return identity;
+    return JSON.stringify([kind, namespace, name, [...labels], selector ? toJs(selector) : null]);
+  });
 }
 
 /** Returns the labels in a map. Treats null as an empty value, like the API server. Skips values that aren't strings. */

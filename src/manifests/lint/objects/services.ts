@@ -1,3 +1,4 @@
+import { memo } from '../../../base/memo.ts';
 import { mapAt, stringAt, toJs, type Json } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
@@ -35,17 +36,15 @@ const governed = new WeakMap<Scope, Map<string, readonly LocatedSet[]>>();
 export function governedBy({ object, scope, file }: RuleContext): readonly LocatedSet[] {
   const { name, namespace } = object;
   if (name === undefined) return [];
-  let known = governed.get(scope);
-  if (!known) governed.set(scope, (known = new Map<string, readonly LocatedSet[]>()));
+  const known = memo(governed, scope, () => new Map<string, readonly LocatedSet[]>());
   const key = [name, namespace, file.uri].join(' ');
-  let found = known.get(key);
-  if (!found) {
+  return memo(known, key, () => {
     const own = scope.namespaceOf({ object, file });
     const sets = [...scope.governed(name)].filter(({ set, file: other }) =>
       mayShareNamespace(scope.namespaceOf({ object: set.object, file: other }), own),
     );
     const meant = new Map<string, boolean>();
-    found = sets.filter(({ set, file: other }) => {
+    return sets.filter(({ set, file: other }) => {
       const place = [set.namespace, other.uri].join(' ');
       const is =
         meant.get(place) ??
@@ -53,9 +52,7 @@ export function governedBy({ object, scope, file }: RuleContext): readonly Locat
       meant.set(place, is);
       return is;
     });
-    known.set(key, found);
-  }
-  return found;
+  });
 }
 
 function isMeant(object: KubeObject, services: readonly Located[]): boolean {

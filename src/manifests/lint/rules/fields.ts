@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../../base/memo.ts';
 import { removeKey } from '../../yaml/edits.ts';
 import { at, formatPath, mapAt, type MapEntry, type Path, stepsOf, tokenOf, walk } from '../../yaml/nodes.ts';
 import { fieldsOf } from '../../schema/fields.ts';
@@ -84,14 +85,12 @@ const lists = new Map<string, ReadonlyMap<string, string>>();
 
 /** Returns the list fields of `type`, each with its item type. Skips lists whose items have no required fields. */
 function listsOf(type: string): ReadonlyMap<string, string> {
-  let known = lists.get(type);
-  if (!known) {
+  return memo(lists, type, () => {
     const all = [...(fieldsOf(type) ?? [])].filter(([, { holds, type: of }]) => {
       return holds === 'list' && of in requiredFields;
     });
-    lists.set(type, (known = new Map(all.map(([name, field]) => [name, field.type]))));
-  }
-  return known;
+    return new Map(all.map(([name, field]) => [name, field.type]));
+  });
 }
 
 const podSpecs: Readonly<Record<string, Path>> = {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../../base/memo.ts';
 import { insertDocumentBefore, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
 import { type Json, mapAt, scalarAt, type ScalarNode, tokenOf } from '../../yaml/nodes.ts';
 import { objectNameFault } from '../../schema/formats/names.ts';
@@ -167,15 +168,13 @@ function selects(service: Located['object']['node'], labels: Parameters<typeof l
 const used = new WeakMap<Scope, ReadonlySet<string>>();
 
 function namesUsed(scope: Scope, { manifest }: RuleContext['file']): ReadonlySet<string> {
-  let names = used.get(scope);
-  if (!names) {
+  return memo(used, scope, () => {
     const objects = manifest.documents.flatMap((document) => document.objects);
     const all = objects.flatMap((object) => [
       ...namedObjects(object, (type) => typedOf(object).byType.get(type) ?? []),
     ]);
-    used.set(scope, (names = new Set(all.map((named) => idOf(named)))));
-  }
-  return names;
+    return new Set(all.map((named) => idOf(named)));
+  });
 }
 
 function idOf({ kind, field, name }: NamedObject, other = name): string {

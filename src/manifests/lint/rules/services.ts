@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../../base/memo.ts';
 import {
   insertDocumentBefore,
   insertKey,
@@ -220,8 +221,7 @@ const compared = new WeakMap<readonly LocatedSet[], Comparable>();
 
 /** Returns the StatefulSets to compare with the Service. Skips any that don't select their own pods, because their labels may be wrong. */
 function comparable(governed: readonly LocatedSet[]): Comparable {
-  let known = compared.get(governed);
-  if (!known) {
+  return memo(compared, governed, () => {
     const byLabels = new Map<string, Comparable['byLabels'][number]>();
     let count = 0;
     for (const located of governed) {
@@ -232,9 +232,8 @@ function comparable(governed: readonly LocatedSet[]): Comparable {
       const key = JSON.stringify([...labels]);
       if (!byLabels.has(key)) byLabels.set(key, { ...located, labels });
     }
-    compared.set(governed, (known = { count, byLabels: [...byLabels.values()] }));
-  }
-  return known;
+    return { count, byLabels: [...byLabels.values()] };
+  });
 }
 
 // Labels that controllers add to pods.

@@ -1,3 +1,4 @@
+import { memo } from '../../../base/memo.ts';
 import { type MapEntry, type MapNode, type ScalarNode, type YamlNode, isNull } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { fieldsOf, type Field } from '../../schema/fields.ts';
@@ -31,9 +32,7 @@ const computed = new WeakMap<KubeObject, Decoded>();
 
 /** Returns the decoding errors of an object, if its kind is known. The result is cached. */
 export function decodedOf(object: KubeObject): Decoded {
-  let decoded = computed.get(object);
-  if (!decoded) computed.set(object, (decoded = decode(typedOf(object).all)));
-  return decoded;
+  return memo(computed, object, () => decode(typedOf(object).all));
 }
 
 function decode(all: readonly Typed[]): Decoded {

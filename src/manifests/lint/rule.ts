@@ -5,9 +5,9 @@ import type { Missing } from '../schema/gaps.ts';
 import type { Typed } from '../schema/typed.ts';
 import type { Version, Versioned } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
-import type { Scope } from '../workspace/scope.ts';
+import type { Located, Scope } from '../workspace/scope.ts';
 import type { ClusterFacts } from './facts.ts';
-import { mapAt, pathOf, tokenOf, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import { mapAt, pathOf, scalarAt, tokenOf, type MapNode, type YamlNode } from '../yaml/nodes.ts';
 
 export type Severity = 'error' | 'warning' | 'info' | 'hint';
 /** A value of the setting `kubesets.lint.severity`. */
@@ -90,6 +90,15 @@ type More = Pick<Problem, 'severity' | 'related' | 'tags' | 'fixes' | 'since' | 
 
 export function problemAt(node: YamlNode, message: string, more: More = {}): Problem {
   return { range: tokenOf(node), path: pathOf(node), message, ...more };
+}
+
+export function relatedAt({ uri }: ManifestFile, node: YamlNode, message: string): Related {
+  return { uri, range: tokenOf(node), message };
+}
+
+/** Points to the name of an object, or to the object itself if it has no name. */
+export function relatedObject({ object, file }: Located, message: string): Related {
+  return relatedAt(file, scalarAt(object.node, 'metadata', 'name') ?? object.node, message);
 }
 
 /** Reports a missing field. The problem is shown at the innermost existing map on the field's path. */

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { insertItem } from '../../yaml/edits.ts';
-import { at, pathOf, scalarAt, seqAt, tokenOf } from '../../yaml/nodes.ts';
+import { at, scalarAt, seqAt } from '../../yaml/nodes.ts';
 import { imageOf, type ContainerView, type EnvView, type SetView } from '../../yaml/objects.ts';
 import type { Scope } from '../../workspace/scope.ts';
-import type { Fix, Problem, RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type Problem, type RuleContext } from '../rule.ts';
 import { fromSecret, secretKeys, type Source } from './startScript.ts';
 
 type Variable = 'MONGO_INITDB_ROOT_USERNAME' | 'MONGO_INITDB_ROOT_PASSWORD';
@@ -25,10 +25,8 @@ export function* mongoProblems(
     const env = envOf(container, given);
     const name = env && scalarAt(env.node, 'name');
     if (!env || !name || envOf(container, missing)) continue;
-    yield {
-      range: tokenOf(name),
-      path: pathOf(name),
-      message: l10n.t('{0} requires {1}. Otherwise, the container exits.', env.name ?? given, missing),
+    const message = l10n.t('{0} requires {1}. Otherwise, the container exits.', env.name ?? given, missing);
+    yield problemAt(name, message, {
       fixes: () => {
         const list = seqAt(container.node, 'env');
         const source = list && sourceOf(scope, set, env, missing);
@@ -41,7 +39,7 @@ export function* mongoProblems(
           },
         ] satisfies Fix[];
       },
-    };
+    });
   }
 }
 

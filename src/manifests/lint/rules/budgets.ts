@@ -7,7 +7,7 @@ import { budgetedSet, budgetsOf, scaled, votes } from '../objects/budgets.ts';
 import { without } from '../fixes.ts';
 import { imageFacts, isVoter } from '../programs/images.ts';
 import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
-import { problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
 import { known } from '../programs/startScript.ts';
 
 export const budgetBlocksEvictions: Rule = {
@@ -212,13 +212,7 @@ export const replicasBesideAutoscaler: Rule = {
         found.object.name ?? '',
       ),
       {
-        related: [
-          {
-            uri: found.file.uri,
-            range: tokenOf(scalarAt(found.object.node, 'metadata', 'name') ?? found.object.node),
-            message: l10n.t('The autoscaler'),
-          },
-        ],
+        related: [relatedObject(found, l10n.t('The autoscaler'))],
         fixes: () => [without(file.manifest.text, spec, 'replicas')],
       },
     );

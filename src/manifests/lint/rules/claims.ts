@@ -17,7 +17,7 @@ import { templateOfClaim, type LocatedSet, mayShareNamespace, type Scope } from 
 import type { ManifestFile } from '../../workspace/file.ts';
 import { accessModesOf, databasesOf, writableMounts } from '../objects/claims.ts';
 import { changeTo, withoutItem } from '../fixes.ts';
-import { problemAt, type Fix, type Rule } from '../rule.ts';
+import { problemAt, relatedAt, relatedObject, type Fix, type Rule } from '../rule.ts';
 import { replicasOf } from '../objects/sets.ts';
 
 export const claimDiffers: Rule = {
@@ -52,13 +52,7 @@ export const claimDiffers: Rule = {
                 found.name,
                 found.set.name ?? '',
               ),
-        related: [
-          {
-            uri: found.file.uri,
-            range: tokenOf(before ?? found.spec),
-            message: l10n.t('The claim template'),
-          },
-        ],
+        related: [relatedAt(found.file, before ?? found.spec, l10n.t('The claim template'))],
         fixes: () =>
           before?.kind === 'scalar' && after?.kind === 'scalar'
             ? [
@@ -103,11 +97,7 @@ export const claimSharedByReplicas: Rule = {
       if (!database && modes.includes('ReadWriteMany')) continue;
       yield problemAt(claim, l10n.t('All replicas write to the same claim. Use a claim template.'), {
         ...(database || modes.length > 0 ? {} : { severity: 'info' }),
-        related: found.map(({ object, file }) => ({
-          uri: file.uri,
-          range: tokenOf(scalarAt(object.node, 'metadata', 'name') ?? object.node),
-          message: l10n.t('The claim ({0})', modes.join(', ')),
-        })),
+        related: found.map((one) => relatedObject(one, l10n.t('The claim ({0})', modes.join(', ')))),
       });
     }
   },
@@ -128,11 +118,7 @@ export const claimTemplateDuplicate: Rule = {
       if (!before || !token || before === node) continue;
       yield problemAt(token, l10n.t('Duplicate claim template "{0}". Only the last one is used.', name), {
         related: [
-          {
-            uri: file.uri,
-            range: tokenOf(scalarAt(node, 'metadata', 'name') ?? node),
-            message: l10n.t('This claim template is used.'),
-          },
+          relatedAt(file, scalarAt(node, 'metadata', 'name') ?? node, l10n.t('This claim template is used.')),
         ],
         fixes: () => withoutItem(file.manifest.text, before),
       });

@@ -15,7 +15,7 @@ import {
 import { beforeContainers } from '../programs/agents.ts';
 import { withoutItem, nearest } from '../fixes.ts';
 import type { ImageFacts } from '../programs/images.ts';
-import { problemAt, type Fix, type Rule } from '../rule.ts';
+import { problemAt, relatedObject, type Fix, type Rule } from '../rule.ts';
 import { known, type Known, startScriptRuns } from '../programs/startScript.ts';
 
 /** See `file_env` in the entrypoints. */
@@ -231,13 +231,7 @@ export const serviceLinksClash: Rule = {
           prefix ?? '',
           `${(prefix ?? '').toUpperCase()}_PORT`,
         ),
-        related: [
-          {
-            uri: clash.file.uri,
-            range: tokenOf(scalarAt(clash.object.node, 'metadata', 'name') ?? clash.object.node),
-            message: l10n.t('This Service adds the variable.'),
-          },
-        ],
+        related: [relatedObject(clash, l10n.t('This Service adds the variable.'))],
         fixes: () => [
           {
             title: l10n.t('Set {0} to {1}', 'enableServiceLinks', 'false'),

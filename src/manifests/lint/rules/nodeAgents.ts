@@ -5,12 +5,10 @@ import {
   mapAt,
   type MapNode,
   mapsAt,
-  pathOf,
   scalarAt,
   seqAt,
   stringAt,
   toJs,
-  tokenOf,
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../yaml/objects.ts';
@@ -57,15 +55,13 @@ function* missingLogs(
   const fixes = (): readonly Fix[] => [mountLogs(context, set, container)];
   if (docker) {
     const path = pathNode(docker.node) ?? docker.node;
-    yield {
-      range: tokenOf(path),
-      path: pathOf(path),
-      message: l10n.t('Only Docker stores logs in {0}. Mount /var/log.', docker.path),
+    const message = l10n.t('Only Docker stores logs in {0}. Mount /var/log.', docker.path);
+    yield problemAt(path, message, {
       fixes: () => fixes().map((fix) => ({ ...fix, preferred: true })),
-    };
+    });
   } else if (mounted.length === 0) {
     const message = l10n.t("{0} can't read container logs. Mount /var/log.", agent);
-    yield { range: tokenOf(image), path: pathOf(image), message, severity: 'info', fixes };
+    yield problemAt(image, message, { severity: 'info', fixes });
   }
 }
 

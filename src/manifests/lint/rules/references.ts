@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
 import { insertDocumentBefore, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
-import { type Json, mapAt, scalarAt, type ScalarNode, tokenOf } from '../../yaml/nodes.ts';
+import { type Json, mapAt, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { objectNameFault } from '../../schema/formats/names.ts';
 import { kinds } from '../../schema/kinds.ts';
 import type { Reference } from '../../schema/references.ts';
@@ -11,7 +11,15 @@ import { type Located, mayShareNamespace, type Scope } from '../../workspace/sco
 import { hasAll, labelsIn } from '../../workspace/workloads.ts';
 import { serviceAccount } from '../programs/accounts.ts';
 import { changeTo, isSlip, nearest } from '../fixes.ts';
-import { isPatch, problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import {
+  isPatch,
+  problemAt,
+  relatedObject,
+  type Fix,
+  type Problem,
+  type Rule,
+  type RuleContext,
+} from '../rule.ts';
 import { namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, isHeadless } from '../objects/services.ts';
 
@@ -37,11 +45,9 @@ export const keyMissing: Rule = {
           key,
           l10n.t('No key "{0}" in {1} "{2}". Pods can\'t start without it.', key.value, kind, name),
           {
-            related: found.map(({ object, file }) => ({
-              uri: file.uri,
-              range: tokenOf(scalarAt(object.node, 'metadata', 'name') ?? object.node),
-              message: l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', ')),
-            })),
+            related: found.map((one) =>
+              relatedObject(one, l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', '))),
+            ),
             fixes: () => [...keyFixes(context, named, key, key.text, known, found)],
           },
         );
@@ -112,11 +118,12 @@ function missing(context: RuleContext, named: NamedObject, live: ReturnType<type
     : l10n.t('No {0} "{1}" in these files.', kind, name);
   return problemAt(scalarAt(holder, field) ?? holder, `${message} ${advice(reference, meant)}`.trimEnd(), {
     ...(live?.complete || meant ? { severity: 'warning' } : {}),
-    related: (meant ? [meant] : context.scope.anywhere(kind, name)).map(({ object, file }) => ({
-      uri: file.uri,
-      range: tokenOf(scalarAt(object.node, 'metadata', 'name') ?? object.node),
-      message: l10n.t('{0} "{1}" in namespace {2}', kind, object.name ?? '', object.namespace ?? 'default'),
-    })),
+    related: (meant ? [meant] : context.scope.anywhere(kind, name)).map((one) =>
+      relatedObject(
+        one,
+        l10n.t('{0} "{1}" in namespace {2}', kind, one.object.name ?? '', one.object.namespace ?? 'default'),
+      ),
+    ),
     fixes: () => [...referenceFixes(context, named, meant, live?.items ?? [])],
   });
 }

@@ -19,7 +19,15 @@ import { type Typed, within } from '../../schema/typed.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
 import { labelsIn, selects, type Workload, workloadOf } from '../../workspace/workloads.ts';
 import { textsUnder, withoutItem, nearest } from '../fixes.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import {
+  problemAt,
+  problemWithout,
+  relatedAt,
+  type Fix,
+  type Problem,
+  type Rule,
+  type RuleContext,
+} from '../rule.ts';
 import { matching, selectByTemplate } from '../objects/relabel.ts';
 
 export const selectorMismatch: Rule = {
@@ -168,20 +176,18 @@ export const selectorsOverlap: Rule = {
     const wanted = labelsIn(mapAt(workload.selector, 'matchLabels'));
     for (const located of scope.ownUnlike(wanted)) {
       if (!overlap(workload, located.workload)) continue;
-      yield {
-        range: tokenOf(label),
-        path: pathOf(label),
-        message: l10n.t(
-          'Also selects the pods of {0} "{1}". Use unique labels.',
-          located.object.kind,
-          located.object.name ?? '',
-        ),
+      const message = l10n.t(
+        'Also selects the pods of {0} "{1}". Use unique labels.',
+        located.object.kind,
+        located.object.name ?? '',
+      );
+      yield problemAt(label, message, {
         related: [
-          {
-            uri: file.uri,
-            range: tokenOf(firstLabel(located.workload.selector) ?? located.object.node),
-            message: l10n.t('The other selector'),
-          },
+          relatedAt(
+            file,
+            firstLabel(located.workload.selector) ?? located.object.node,
+            l10n.t('The other selector'),
+          ),
         ],
         fixes: () => {
           const { name } = object;
@@ -206,7 +212,7 @@ export const selectorsOverlap: Rule = {
             },
           ];
         },
-      };
+      });
       return;
     }
   },
@@ -260,13 +266,7 @@ function* spreadProblems(
     message: selector
       ? l10n.t("The selector doesn't match these pods, so they aren't spread.")
       : l10n.t("No labelSelector: pods aren't spread."),
-    related: [
-      {
-        uri: file.uri,
-        range: tokenOf(workload.labelsNode ?? node),
-        message: l10n.t('Labels of the pods'),
-      },
-    ],
+    related: [relatedAt(file, workload.labelsNode ?? node, l10n.t('Labels of the pods'))],
     fixes: () => {
       const labels = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
       if (!labels || labels.entries.length === 0) return [];

@@ -15,7 +15,6 @@ import {
   mapAt,
   type MapNode,
   mapsAt,
-  pathOf,
   scalarAt,
   type ScalarNode,
   stepsOf,
@@ -27,7 +26,7 @@ import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../
 import { hasAll, labelsIn, selects } from '../../workspace/workloads.ts';
 import { isSlip, nearest } from '../fixes.ts';
 import { matching } from '../objects/relabel.ts';
-import type { Fix, Rule, RuleContext } from '../rule.ts';
+import { problemAt, relatedAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
 import { governedBy, headlessService, isHeadless, isLabel } from '../objects/services.ts';
 
 export const serviceNameMissing: Rule = {
@@ -91,14 +90,12 @@ export const serviceNotHeadless: Rule = {
       scalarAt(object.node, 'metadata', 'name') ??
       spec;
     const type = stringAt(spec, 'type');
-    yield {
-      range: tokenOf(node),
-      path: pathOf(node),
+    const message = l10n.t(
+      'Not headless: pods of StatefulSet "{0}" might not find each other.',
+      governed.set.name ?? '',
+    );
+    yield problemAt(node, message, {
       ...(replicasOf(governed.set) < 2 ? { severity: 'info' } : {}),
-      message: l10n.t(
-        'Not headless: pods of StatefulSet "{0}" might not find each other.',
-        governed.set.name ?? '',
-      ),
       related: [
         {
           uri: governed.file.uri,
@@ -120,7 +117,7 @@ export const serviceNotHeadless: Rule = {
           },
         ];
       },
-    };
+    });
   },
 };
 
@@ -189,11 +186,11 @@ export const serviceSelectorMismatch: Rule = {
               `${wrong}=${wanted.get(wrong) ?? ''}`,
             ),
       related: [
-        {
-          uri: missed.file.uri,
-          range: tokenOf(missed.set.templateLabels ?? missed.set.object.node),
-          message: l10n.t('Labels of the pods'),
-        },
+        relatedAt(
+          missed.file,
+          missed.set.templateLabels ?? missed.set.object.node,
+          l10n.t('Labels of the pods'),
+        ),
       ],
       fixes: () => {
         if (governed.count > 1) return [];
@@ -256,23 +253,17 @@ export const serviceSelectsNothing: Rule = {
     const wrong = meant && [...wanted].find(([key, value]) => meant.workload.labels.get(key) !== value);
     if (!meant || !wrong) return;
     const node = scalarAt(selector, wrong[0]) ?? selector;
-    yield {
-      range: tokenOf(node),
-      path: pathOf(node),
-      message: l10n.t(
-        'No pods with label {0}. Did you mean {1}?',
-        wrong.join('='),
-        `${wrong[0]}=${meant.workload.labels.get(wrong[0]) ?? ''}`,
-      ),
+    const message = l10n.t(
+      'No pods with label {0}. Did you mean {1}?',
+      wrong.join('='),
+      `${wrong[0]}=${meant.workload.labels.get(wrong[0]) ?? ''}`,
+    );
+    yield problemAt(node, message, {
       related: [
-        {
-          uri: meant.file.uri,
-          range: tokenOf(meant.workload.labelsNode ?? meant.object.node),
-          message: l10n.t('Labels of the pods'),
-        },
+        relatedAt(meant.file, meant.workload.labelsNode ?? meant.object.node, l10n.t('Labels of the pods')),
       ],
       fixes: () => labelFixes(selector, wanted, meant),
-    };
+    });
   },
 };
 
@@ -333,22 +324,16 @@ export const targetPortUnknown: Rule = {
     const names = new Set(pods.flatMap(({ workload }) => [...portNames(workload.podSpec)]));
     for (const target of targets) {
       if (names.has(target.text)) continue;
-      yield {
-        range: tokenOf(target),
-        path: pathOf(target),
-        message: l10n.t(
-          'No port named "{0}" in {1} "{2}".',
-          target.text,
-          pods[0]?.object.kind ?? '',
-          pods[0]?.object.name ?? '',
-        ),
-        related: pods.slice(0, 3).map((pod) => ({
-          uri: pod.file.uri,
-          range: tokenOf(scalarAt(pod.object.node, 'metadata', 'name') ?? pod.object.node),
-          message: l10n.t('The Service selects these pods.'),
-        })),
+      const message = l10n.t(
+        'No port named "{0}" in {1} "{2}".',
+        target.text,
+        pods[0]?.object.kind ?? '',
+        pods[0]?.object.name ?? '',
+      );
+      yield problemAt(target, message, {
+        related: pods.slice(0, 3).map((pod) => relatedObject(pod, l10n.t('The Service selects these pods.'))),
         fixes: () => portFixes(target, names, file.uri === pods[0]?.file.uri),
-      };
+      });
     }
   },
 };

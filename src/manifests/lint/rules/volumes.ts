@@ -6,12 +6,10 @@ import {
   mapAt,
   type MapNode,
   mapsAt,
-  pathOf,
   scalarAt,
   type ScalarNode,
   stepsOf,
   stringAt,
-  tokenOf,
 } from '../../yaml/nodes.ts';
 import type { MountView, VolumeView } from '../../yaml/objects.ts';
 import { quantityOf } from '../../schema/formats/quantity.ts';
@@ -21,7 +19,7 @@ import { agentOf } from '../programs/agents.ts';
 import { databasesOf, writableMounts } from '../objects/claims.ts';
 import { changeTo, without, withoutItem } from '../fixes.ts';
 import { type PodParts, podsOf } from '../pods.ts';
-import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, relatedAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
@@ -204,18 +202,16 @@ export const hostpathWritable: Rule = {
         if (path === undefined || container.init) continue;
         if (path === '/var/log' && agentOf(container)?.reads === 'logs') continue;
         const node = scalarAt(mount.node, 'readOnly') ?? scalarAt(mount.node, 'mountPath') ?? mount.node;
-        yield {
-          range: tokenOf(node),
-          path: pathOf(node),
+        const message = l10n.t('The pod can write to {0} on its node.', path);
+        yield problemAt(node, message, {
           severity: dangerous.test(path) && !privileged ? 'warning' : 'info',
-          message: l10n.t('The pod can write to {0} on its node.', path),
           fixes: () => [
             {
               title: l10n.t('Mount read-only'),
               edits: putIn(file.manifest.text, mount.node, ['readOnly'], true, { after: 'mountPath' }),
             },
           ],
-        };
+        });
       }
     }
   },
@@ -256,11 +252,7 @@ export const volumeHidden: Rule = {
         {
           tags: ['unnecessary'],
           related: [
-            {
-              uri: file.uri,
-              range: tokenOf(scalarAt(template, 'metadata', 'name') ?? template),
-              message: l10n.t('The claim template'),
-            },
+            relatedAt(file, scalarAt(template, 'metadata', 'name') ?? template, l10n.t('The claim template')),
           ],
           fixes: () => withoutItem(file.manifest.text, node, true),
         },

@@ -38,13 +38,7 @@ function compute(object: KubeObject): TypedObject {
 }
 
 export function groupByType(all: readonly Typed[]): TypedObject {
-  const byType = new Map<string, Typed[]>();
-  for (const typed of all) {
-    const same = byType.get(typed.type);
-    if (same) same.push(typed);
-    else byType.set(typed.type, [typed]);
-  }
-  return { all, byType };
+  return { all, byType: Map.groupBy(all, ({ type }) => type) };
 }
 
 function collect(typed: Typed, all: Typed[], seen: Set<MapNode>): void {

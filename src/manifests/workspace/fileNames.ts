@@ -32,19 +32,11 @@ const indexed = new WeakMap<Manifest, FileNames>();
 export function namesIn(file: ManifestFile): FileNames {
   const known = indexed.get(file.manifest);
   if (known?.file.uri === file.uri) return known;
-  const all: Occurrence[] = [];
-  const byKey = new Map<string, Occurrence[]>();
-  for (const { objects } of file.manifest.documents) {
-    for (const mention of objects.flatMap((object) => mentionsIn(object, file.manifest.text))) {
-      const occurrence = { ...mention, file };
-      all.push(occurrence);
-      const key = keyOf(mention);
-      const same = byKey.get(key);
-      if (same) same.push(occurrence);
-      else byKey.set(key, [occurrence]);
-    }
-  }
-  const names = { file, all, byKey };
+  const all = file.manifest.documents
+    .flatMap(({ objects }) => objects)
+    .flatMap((object) => mentionsIn(object, file.manifest.text))
+    .map((mention): Occurrence => ({ ...mention, file }));
+  const names = { file, all, byKey: Map.groupBy(all, (one) => keyOf(one)) };
   indexed.set(file.manifest, names);
   return names;
 }

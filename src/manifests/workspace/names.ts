@@ -1,3 +1,4 @@
+import { addTo } from '../../base/multiMap.ts';
 import { memo } from '../../base/memo.ts';
 import { mapsAt, scalarAt, type MapNode } from '../yaml/nodes.ts';
 import { setOf } from '../yaml/objects.ts';
@@ -68,9 +69,7 @@ export class Names {
         if (pod && one.pod !== pod) continue;
         if (of !== undefined && one.of !== of) continue;
         if (!isClusterWide(kind) && !mayShareNamespace(one.namespace, namespace)) continue;
-        const same = byName.get(one.name);
-        if (same) same.push(one);
-        else byName.set(one.name, [one]);
+        addTo(byName, one.name, one);
       }
     }
     return [...byName.values()].flatMap((same) => this.#closest(file, same));

@@ -155,15 +155,10 @@ export function manifestOf(document: ManifestDocument): Manifest | undefined {
 }
 
 class KnownDocuments {
-  readonly #byText = new Map<string, ManifestDocument[]>();
+  readonly #byText: Map<string, ManifestDocument[]>;
 
   constructor({ text, documents }: Manifest) {
-    for (const document of documents) {
-      const own = text.slice(document.range.start, document.range.end);
-      const same = this.#byText.get(own);
-      if (same) same.push(document);
-      else this.#byText.set(own, [document]);
-    }
+    this.#byText = Map.groupBy(documents, ({ range }) => text.slice(range.start, range.end));
   }
 
   /** Finds a document with this text, removes it from the cache and returns it. */

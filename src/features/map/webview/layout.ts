@@ -44,12 +44,8 @@ const CELLS: readonly Cell[] = [
 
 /** Groups the tiles and sorts each group by name. Tiles without a group come last. */
 export function groupTiles(tiles: Iterable<Tile>): ReadonlyMap<string, readonly Tile[]> {
-  const groups = new Map<string, Tile[]>();
-  for (const tile of [...tiles].sort((a, b) => compareNames(a.name, b.name))) {
-    const group = groups.get(tile.group ?? '');
-    if (group) group.push(tile);
-    else groups.set(tile.group ?? '', [tile]);
-  }
+  const sorted = [...tiles].sort((a, b) => compareNames(a.name, b.name));
+  const groups = Map.groupBy(sorted, (tile) => tile.group ?? '');
   const rank = (name: string): number => (name === '' ? 1 : 0);
   return new Map([...groups].sort(([a], [b]) => rank(a) - rank(b) || compareNames(a, b)));
 }

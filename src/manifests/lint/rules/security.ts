@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { addTo } from '../../../base/multiMap.ts';
 import { insertDocumentAfter, putIn, removeItem, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
@@ -328,9 +329,7 @@ export const privilegesNotDropped: Rule = {
     for (const one of notDropped(podSpec)) {
       // Explicit values are probably intentional, and so are privileged containers.
       if (!one.missing || isTrue(one.node, 'securityContext', 'privileged')) continue;
-      const same = byContainer.get(one.node);
-      if (same) same.push(one);
-      else byContainer.set(one.node, [one]);
+      addTo(byContainer, one.node, one);
     }
     const found = [...byContainer.values()].flat();
     const [first] = byContainer.keys();

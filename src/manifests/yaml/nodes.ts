@@ -174,6 +174,11 @@ export function* walk(node: YamlNode): Generator<YamlNode> {
   }
 }
 
+/** Returns the scalars that `walk` yields. */
+export function scalarsIn(node: YamlNode | undefined): ScalarNode[] {
+  return node ? [...walk(node)].filter((one) => one.kind === 'scalar') : [];
+}
+
 export function isNull(node: YamlNode): boolean {
   return node.kind === 'scalar' && node.value === null;
 }

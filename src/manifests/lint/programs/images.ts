@@ -1,4 +1,4 @@
-import { stringAt, walk } from '../../yaml/nodes.ts';
+import { scalarsIn, stringAt } from '../../yaml/nodes.ts';
 import { imageOf, type ContainerView } from '../../yaml/objects.ts';
 
 // Tags and end-of-life dates as of 2026-11-23, from endoflife.date, the projects' websites and the sources of their images.
@@ -383,13 +383,9 @@ export function isVoter(container: ContainerView): boolean {
 
 /** Joins the container's command, arguments and environment variable values into one string. */
 export function commandLine({ node, env }: ContainerView): string {
-  const texts: string[] = [];
-  for (const key of ['command', 'args']) {
-    const list = node.byKey.get(key)?.value;
-    if (list) for (const part of walk(list)) if (part.kind === 'scalar') texts.push(part.text);
-  }
-  for (const variable of env) texts.push(stringAt(variable.node, 'value') ?? '');
-  return texts.join(' ');
+  const words = ['command', 'args'].flatMap((key) => scalarsIn(node.byKey.get(key)?.value));
+  const values = env.map((variable) => stringAt(variable.node, 'value') ?? '');
+  return [...words.map(({ text }) => text), ...values].join(' ');
 }
 
 // Current tags of common stateless images, as of the same date.

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { putIn } from '../../yaml/edits.ts';
-import { type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt, walk } from '../../yaml/nodes.ts';
+import { scalarsIn, type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
 import { agentsOf, beforeContainers, isSystemAgent } from '../programs/agents.ts';
 import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
@@ -71,10 +71,7 @@ function* textsOf(container: MapNode): Generator<ScalarNode> {
     const value = scalarAt(map, 'value');
     if (value && stringAt(map, 'value') !== undefined) yield value;
   }
-  for (const key of ['command', 'args']) {
-    const list = container.byKey.get(key)?.value;
-    if (list) for (const node of walk(list)) if (node.kind === 'scalar') yield node;
-  }
+  for (const key of ['command', 'args']) yield* scalarsIn(container.byKey.get(key)?.value);
 }
 
 export const osNotSelected: Rule = {

@@ -3,6 +3,7 @@ import { type TextEdit, wholeWord } from '../../../base/text.ts';
 import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
 import {
   at,
+  scalarsIn,
   type MapNode,
   pathOf,
   scalarAt,
@@ -10,7 +11,6 @@ import {
   seqAt,
   stringAt,
   tokenOf,
-  walk,
 } from '../../yaml/nodes.ts';
 import { beforeContainers } from '../programs/agents.ts';
 import { withoutItem, nearest } from '../fixes.ts';
@@ -139,10 +139,8 @@ function isMisspelled(name: string, meant: string): boolean {
 /** Returns whether anything else in the pod refers to the variable. */
 function isUsed({ set, container }: Known, name: string, own: ScalarNode): boolean {
   const pattern = wholeWord(name);
-  for (const part of walk(set.podSpec ?? container.node)) {
-    if (part.kind === 'scalar' && part !== own && pattern.test(part.text) && !isKey(part)) return true;
-  }
-  return false;
+  const parts = scalarsIn(set.podSpec ?? container.node);
+  return parts.some((part) => part !== own && pattern.test(part.text) && !isKey(part));
 }
 
 /** Returns whether the scalar is the value of a `key` or `name` field. Such a value doesn't count as a use of the variable. */

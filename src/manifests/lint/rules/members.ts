@@ -3,14 +3,13 @@ import { putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   mapAt,
+  scalarsIn,
   type MapNode,
   mapsAt,
   scalarAt,
   type ScalarNode,
   stepsOf,
   stringAt,
-  walk,
-  type YamlNode,
 } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import { staysAlone, replicasOf } from '../objects/sets.ts';
@@ -50,12 +49,8 @@ function isConfigured({ set, container }: Known): boolean {
     )
   )
     return true;
-  const node: YamlNode | undefined = set.podSpec;
-  if (!node || at(container.node, 'envFrom')) return true;
-  for (const part of walk(node)) {
-    if (part.kind === 'scalar' && /max_map_count|allow_mmap/.test(part.text)) return true;
-  }
-  return false;
+  if (!set.podSpec || at(container.node, 'envFrom')) return true;
+  return scalarsIn(set.podSpec).some(({ text }) => /max_map_count|allow_mmap/.test(text));
 }
 
 export const elasticsearchSingleNode: Rule = {

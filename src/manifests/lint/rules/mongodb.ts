@@ -3,6 +3,7 @@ import { type TextEdit, trimEnd } from '../../../base/text.ts';
 import { insertItem, putIn, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
+  scalarsIn,
   type Json,
   type MapNode,
   mapsAt,
@@ -10,7 +11,6 @@ import {
   type ScalarNode,
   seqAt,
   stringAt,
-  walk,
 } from '../../yaml/nodes.ts';
 import type { ContainerView } from '../../yaml/objects.ts';
 import { freeName, textsUnder } from '../fixes.ts';
@@ -47,12 +47,7 @@ export const mongoKeyFileMissing: Rule = {
 };
 
 function replSetOption({ node }: ContainerView): ScalarNode | undefined {
-  const args = seqAt(node, 'args');
-  if (!args) return undefined;
-  for (const part of walk(args)) {
-    if (part.kind === 'scalar' && /^--replSet(?:=|$)/.test(part.text)) return part;
-  }
-  return undefined;
+  return scalarsIn(seqAt(node, 'args')).find(({ text }) => /^--replSet(?:=|$)/.test(text));
 }
 
 /** See `pkg/volume/volume_linux.go` in Kubernetes and `readSecurityFile` in MongoDB. */

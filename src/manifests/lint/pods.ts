@@ -1,3 +1,4 @@
+import { isReplaced } from '../schema/constraints/pod.ts';
 import { memo } from '../../base/memo.ts';
 import { at, mapsAt, stringAt, type MapNode, scalarAt, type ScalarNode } from '../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../yaml/objects.ts';
@@ -64,12 +65,7 @@ export function isSidecar(container: Typed): boolean {
  */
 export function isHidden(part: Typed): boolean {
   const volume = within(part, 'Volume');
-  const set = volume && within(volume, 'StatefulSetSpec');
-  if (!volume || !set) return false;
-  const name = stringAt(volume.node, 'name');
-  return mapsAt(set.node, 'volumeClaimTemplates').some(
-    ({ map }) => stringAt(map, 'metadata', 'name') === name,
-  );
+  return volume !== undefined && isReplaced(volume.node, volume);
 }
 
 export interface HostPort {

@@ -1,4 +1,4 @@
-import { at, type MapNode, type Path, type ScalarNode, type YamlNode } from '../yaml/nodes.ts';
+import { at, scalarAt, type MapNode, type Path, type ScalarNode, type YamlNode } from '../yaml/nodes.ts';
 
 // These functions treat `null` as a missing field, as the API server does.
 
@@ -23,13 +23,11 @@ export function integerIn(node: YamlNode | undefined, key: string, unset: number
 }
 
 export function isTrue(node: YamlNode | undefined, ...path: Path): boolean {
-  const found = at(node, ...path);
-  return found?.kind === 'scalar' && found.value === true;
+  return scalarAt(node, ...path)?.value === true;
 }
 
 export function isFalse(node: YamlNode | undefined, ...path: Path): boolean {
-  const found = at(node, ...path);
-  return found?.kind === 'scalar' && found.value === false;
+  return scalarAt(node, ...path)?.value === false;
 }
 
 /** Returns the length of a list. Returns 0 if the field is missing, and undefined if it isn't a list. */

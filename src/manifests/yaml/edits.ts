@@ -2,6 +2,8 @@ import { dump } from 'js-yaml';
 import { type TextEdit, applyEdits, difference } from '../../base/text.ts';
 import {
   entryOf,
+  mapAt,
+  type Path,
   type Json,
   type MapEntry,
   type MapNode,
@@ -346,4 +348,12 @@ export function scalarText(value: string | number | boolean | null, flow: boolea
   const text = flow || /[\r\n]/.test(value) ? flowText(value) : dump(value, { lineWidth: -1 }).trim();
   const plain = !/^['"]/.test(text);
   return plain && resolvePlain(text) !== value ? `'${value.replaceAll("'", "''")}'` : text;
+}
+
+/** Returns a step that removes a key from the map at `path`, if both exist. */
+export function removing(path: Path, key: string): EditStep {
+  return (text, root) => {
+    const map = mapAt(root, ...path);
+    return map ? removeKey(text, map, key) : [];
+  };
 }

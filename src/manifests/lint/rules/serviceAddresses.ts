@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removeKey, inSteps } from '../../yaml/edits.ts';
-import { entryOf, type Json, mapAt, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
+import { insertDocumentAfter, putIn, inSteps, removing } from '../../yaml/edits.ts';
+import { entryOf, type Json, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
 import { addressFault, addressOf, strictSince } from '../../schema/formats/address.ts';
 import { given, textIn, textsIn } from '../../schema/given.ts';
 import { type ServiceParts, servicesOf } from '../../schema/service.ts';
@@ -176,14 +176,8 @@ const notHeadless = [
 
 function fixes({ file, object, document }: RuleContext, spec: MapNode): readonly Fix[] {
   const { text } = file.manifest;
-  const drop = (key: string) => (now: string, root: MapNode) => {
-    const own = mapAt(root, 'spec');
-    return own?.byKey.has(key) ? removeKey(now, own, key) : [];
-  };
-  const dropNodePort = (index: number) => (now: string, root: MapNode) => {
-    const port = mapAt(root, 'spec', 'ports', index);
-    return port?.byKey.has('nodePort') ? removeKey(now, port, 'nodePort') : [];
-  };
+  const drop = (key: string) => removing(['spec'], key);
+  const dropNodePort = (index: number) => removing(['spec', 'ports', index], 'nodePort');
   const count = spec.byKey.get('ports')?.value;
   const ports = count?.kind === 'seq' ? count.items.map((_, i) => dropNodePort(i)) : [];
   const headless = inSteps(text, object, [...notHeadless.map(drop), ...ports]);

@@ -4,7 +4,7 @@ import {
   insertDocumentBefore,
   insertKey,
   putIn,
-  removeKey,
+  removing,
   setScalar,
   type EditStep,
   inSteps,
@@ -128,23 +128,12 @@ function replicasOf({ spec }: SetView): number {
 
 function headlessSteps(spec: MapNode): EditStep[] {
   const first = spec.entries[0]?.key;
-  const steps: EditStep[] = [
+  return [
     (text, root) =>
       putIn(text, root, ['spec', 'clusterIP'], 'None', first === undefined ? {} : { after: first }),
+    ...notHeadless.map((key) => removing(['spec'], key)),
+    ...mapsAt(spec, 'ports').map(({ index }) => removing(['spec', 'ports', index], 'nodePort')),
   ];
-  for (const key of notHeadless) {
-    steps.push((text, root) => {
-      const now = mapAt(root, 'spec');
-      return now ? removeKey(text, now, key) : [];
-    });
-  }
-  for (const { index } of mapsAt(spec, 'ports')) {
-    steps.push((text, root) => {
-      const port = mapAt(root, 'spec', 'ports', index);
-      return port ? removeKey(text, port, 'nodePort') : [];
-    });
-  }
-  return steps;
 }
 
 function mapsPorts(spec: MapNode): boolean {

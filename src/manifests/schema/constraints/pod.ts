@@ -12,7 +12,7 @@ import type { Constraint } from './constraint.ts';
 // Names that refer to other parts of the same pod.
 
 /** Returns whether a volume is replaced by a claim template with the same name. */
-function isReplaced(volume: YamlNode, spec: Typed): boolean {
+export function isReplaced(volume: YamlNode, spec: Typed): boolean {
   const name = stringAt(volume, 'name');
   return mapsAt(within(spec, 'StatefulSetSpec')?.node, 'volumeClaimTemplates').some(
     ({ map }) => stringAt(map, 'metadata', 'name') === name,

@@ -209,7 +209,6 @@ export function strandedSince(pod: Pod, node: Node | undefined): number | undefi
 /** `updated` means that the pod was created from the latest template of its set. */
 export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFacts {
   const { status, ready, total, restarts } = podStatus(pod);
-  const since = readySince(pod);
   const { created, deleting } = pod.meta;
   return {
     ref: podRef(pod, target),
@@ -220,7 +219,6 @@ export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFac
     ...(pod.nodeName === undefined ? {} : { node: pod.nodeName }),
     created,
     ...(deleting === undefined ? {} : { deleting }),
-    ...(since === undefined ? {} : { readySince: since }),
     containers: [...pod.containers].sort((a, b) => Number(a.init) - Number(b.init)).map((c) => c.name),
     ports: pod.ports,
     updated,

@@ -96,7 +96,6 @@ export interface PodFacts {
   /** When the pod was created (ms since 1970). */
   readonly created: number;
   readonly deleting?: number;
-  readonly readySince?: number;
   readonly containers: readonly string[];
   readonly ports: readonly PortFacts[];
   readonly updated: boolean;

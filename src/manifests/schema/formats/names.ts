@@ -156,13 +156,13 @@ export function searchDomainFault(text: string): string | undefined {
 }
 
 /** Returns the valid name that was probably meant, or undefined if nothing valid remains. */
-export function asName(text: string, check: Check, most = 253): string | undefined {
+export function asName(text: string, check: Check): string | undefined {
   let name = text
     .toLowerCase()
     .replace(/[^-.a-z0-9]+/g, '-')
     .replace(check === subdomainFault ? /\.{2,}/g : /\.+/g, check === subdomainFault ? '.' : '-');
   if (check === portNameFault) name = name.replace(/-{2,}/g, '-');
-  const length = check === portNameFault ? 15 : check === subdomainFault ? most : Math.min(most, 63);
+  const length = check === portNameFault ? 15 : check === subdomainFault ? 253 : 63;
   name = name
     .slice(0, length)
     .split('.')

@@ -31,10 +31,6 @@ export class LineMap {
     this.#length = text.length;
   }
 
-  get lineCount(): number {
-    return this.#starts.length;
-  }
-
   positionAt(offset: number): TextPosition {
     const at = Math.max(0, Math.min(offset, this.#length));
     let low = 0;
@@ -49,10 +45,6 @@ export class LineMap {
 
   lineStart(line: number): number {
     return this.#starts[line] ?? this.#length;
-  }
-
-  offsetAt(position: TextPosition): number {
-    return Math.min(this.lineStart(position.line) + position.character, this.lineStart(position.line + 1));
   }
 }
 

@@ -8,7 +8,6 @@ export interface SetView {
   readonly name: string | undefined;
   readonly namespace: string | undefined;
   readonly spec: MapNode | undefined;
-  readonly template: MapNode | undefined;
   /** `spec.template.spec`. */
   readonly podSpec: MapNode | undefined;
   readonly selector: MapNode | undefined;
@@ -33,7 +32,6 @@ export interface ContainerView {
 }
 
 export interface PortView {
-  readonly node: MapNode;
   readonly name: string | undefined;
   readonly port: number | undefined;
   readonly protocol: string | undefined;
@@ -89,7 +87,6 @@ function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
     name: object.name,
     namespace: object.namespace,
     spec,
-    template,
     podSpec,
     selector,
     templateLabels,
@@ -134,7 +131,6 @@ function containerOf(node: MapNode, init: boolean): ContainerView {
 function portOf(node: MapNode): PortView {
   const port = scalarAt(node, 'containerPort')?.value;
   return {
-    node,
     name: stringAt(node, 'name'),
     port: typeof port === 'number' ? port : undefined,
     protocol: stringAt(node, 'protocol'),

@@ -114,7 +114,6 @@ export interface DaemonSet {
     readonly current: number;
     readonly ready: number;
     readonly updated: number;
-    readonly available: number;
     readonly misscheduled: number;
   };
 }

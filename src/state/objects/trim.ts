@@ -303,7 +303,6 @@ export function trimDaemonSet(raw: unknown): DaemonSet {
       current: status?.currentNumberScheduled ?? 0,
       ready: status?.numberReady ?? 0,
       updated: status?.updatedNumberScheduled ?? 0,
-      available: status?.numberAvailable ?? 0,
       misscheduled: status?.numberMisscheduled ?? 0,
     },
   };

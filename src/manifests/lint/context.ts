@@ -121,10 +121,7 @@ function isPartialWorkload(object: KubeObject): boolean {
 /** Returns the object with the same kind, namespace and name from another version of the file. */
 function sameObject(manifest: Manifest, { kind, name, namespace }: KubeObject): KubeObject | undefined {
   if (name === undefined || manifest.templated) return undefined;
-  for (const document of manifest.documents) {
-    for (const object of document.error ? [] : document.objects) {
-      if (object.kind === kind && object.name === name && object.namespace === namespace) return object;
-    }
-  }
-  return undefined;
+  return manifest.documents
+    .flatMap((document) => (document.error ? [] : document.objects))
+    .find((object) => object.kind === kind && object.name === name && object.namespace === namespace);
 }

@@ -93,8 +93,7 @@ export class Names {
       return all.filter((other) => this.definitions(other).length === 0 && isNearby(one, other));
     }
     // Most occurrences share the same list of definitions, so compare each list only once.
-    const groups = new Map<readonly Occurrence[], Occurrence[]>();
-    for (const other of all) listIn(groups, this.definitions(other)).push(other);
+    const groups = Map.groupBy(all, (other) => this.definitions(other));
     const found = new Set<Occurrence>();
     for (let before = -1; before < found.size;) {
       before = found.size;
@@ -137,11 +136,7 @@ export class Names {
   }
 
   #inPod(of: MapNode, key: string): readonly Occurrence[] {
-    const byPod = memo(this.#byPod, key, () => {
-      const pods = new Map<MapNode | undefined, Occurrence[]>();
-      for (const one of this.#definitionsOf(key)) listIn(pods, one.pod).push(one);
-      return pods;
-    });
+    const byPod = memo(this.#byPod, key, () => Map.groupBy(this.#definitionsOf(key), ({ pod }) => pod));
     return byPod.get(of) ?? [];
   }
 
@@ -242,10 +237,6 @@ export class Names {
   #closest<T extends { readonly file: ManifestFile }>(file: ManifestFile, found: readonly T[]): readonly T[] {
     return closest(found, file.uri, this.kustomizations);
   }
-}
-
-function listIn<K, V>(lists: Map<K, V[]>, key: K): V[] {
-  return memo(lists, key, () => []);
 }
 
 function isNearby(one: Occurrence, other: Occurrence): boolean {

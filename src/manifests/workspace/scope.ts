@@ -276,13 +276,13 @@ export class Scope {
   labelled(labels: ReadonlyMap<string, string>): readonly LocatedWorkload[] {
     const pairs = [...labels].map(([key, value]) => `${key}=${value}`);
     const asked = pairs.join();
-    return memo(this.#labelled, asked, () => {
-      return this.#both(({ byLabel }) => {
+    return memo(this.#labelled, asked, () =>
+      this.#both(({ byLabel }) => {
         const those = pairs.map((pair) => byLabel.get(pair) ?? []);
         const [fewest = []] = those.sort((a, b) => a.length - b.length);
         return fewest.filter(({ workload }) => hasAll(workload.labels, labels));
-      });
-    });
+      }),
+    );
   }
 
   selected(selector: MapNode | undefined): readonly LocatedWorkload[] {

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../../base/memo.ts';
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter, type Event } from '../../../base/emitter.ts';
 import { toErrorData } from '../../../base/errors.ts';
@@ -157,11 +158,8 @@ export class NameProxy implements Disposable {
   #serve(socket: Socket, request: ProxyRequest, { namespace, member, remotePort }: NamedMember): void {
     const { host } = this.#rejected ?? {};
     if (host === undefined || host === request.host) this.#setRejected(undefined);
-    let carriers = this.#carriers.get(namespace);
-    if (!carriers) {
-      carriers = new Carriers(this.#options.connector, namespace, this.#clock);
-      this.#carriers.set(namespace, carriers);
-    }
+    const { connector } = this.#options;
+    const carriers = memo(this.#carriers, namespace, () => new Carriers(connector, namespace, this.#clock));
     const occupancy = new Occupancy(member, this.#clock);
     const connection = this.#connections.serve(socket, { remotePort, occupancy, carriers, request }, () =>
       member.dispose(),

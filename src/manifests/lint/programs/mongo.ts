@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { insertItem } from '../../yaml/edits.ts';
 import { at, scalarAt, seqAt } from '../../yaml/nodes.ts';
-import { imageOf, type ContainerView, type EnvView, type SetView } from '../../yaml/objects.ts';
+import { imageOf, type EnvView, type SetView } from '../../yaml/objects.ts';
 import type { Scope } from '../../workspace/scope.ts';
 import { problemAt, type Fix, type Problem, type RuleContext } from '../rule.ts';
-import { fromSecret, secretKeys, type Source } from './startScript.ts';
+import { fromSecret, secretKeys, variable, type Source } from './startScript.ts';
 
 type Variable = 'MONGO_INITDB_ROOT_USERNAME' | 'MONGO_INITDB_ROOT_PASSWORD';
 
@@ -22,9 +22,9 @@ export function* mongoProblems(
     if (container.init || imageOf(container.image ?? '').repository !== 'docker.io/library/mongo') continue;
     // `command` replaces the script, and `envFrom` can contain the missing variable.
     if (at(container.node, 'command') || at(container.node, 'envFrom')) continue;
-    const env = envOf(container, given);
+    const env = variable(container, given);
     const name = env && scalarAt(env.node, 'name');
-    if (!env || !name || envOf(container, missing)) continue;
+    if (!env || !name || variable(container, missing)) continue;
     const message = l10n.t('{0} requires {1}. Otherwise, the container exits.', env.name ?? given, missing);
     yield problemAt(name, message, {
       fixes: () => {
@@ -41,11 +41,6 @@ export function* mongoProblems(
       },
     });
   }
-}
-
-/** Finds a variable or its `_FILE` variant. Like the start script, ignores empty variables. */
-function envOf({ env }: ContainerView, name: Variable): EnvView | undefined {
-  return env.find((one) => (one.name === name || one.name === `${name}_FILE`) && one.value?.value !== '');
 }
 
 /** Suggests a value for the missing variable. Prefers the Secret that the existing variable uses. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
+import { insertDocumentAfter, putIn, removing, setScalar, inSteps } from '../../yaml/edits.ts';
 import { type Json, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import { type Portion, portionOf } from '../../schema/formats/percent.ts';
@@ -70,10 +70,7 @@ function related({ scope }: RuleContext, node: MapNode) {
 function fixesOf({ object, file }: RuleContext, preferred: boolean): readonly Fix[] {
   const edits = inSteps(file.manifest.text, object, [
     (text, root) => putIn(text, root, ['spec', 'maxUnavailable'], 1, { after: 'minAvailable' }),
-    (text, root) => {
-      const spec = mapAt(root, 'spec');
-      return spec ? removeKey(text, spec, 'minAvailable') : [];
-    },
+    removing(['spec'], 'minAvailable'),
   ]);
   return [{ title: l10n.t('Use maxUnavailable: 1'), edits, preferred }];
 }

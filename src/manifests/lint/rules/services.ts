@@ -257,10 +257,9 @@ export const serviceSelectsNothing: Rule = {
 };
 
 function selectsPods({ scope, object }: RuleContext, wanted: ReadonlyMap<string, string>): boolean {
-  for (const { workload } of scope.labelled(wanted)) {
-    if (mayShareNamespace(workload.object.namespace, object.namespace)) return true;
-  }
-  return false;
+  return scope
+    .labelled(wanted)
+    .some(({ workload }) => mayShareNamespace(workload.object.namespace, object.namespace));
 }
 
 /** Finds a workload in the same file whose labels differ from the selector only by typos. */

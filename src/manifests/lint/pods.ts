@@ -1,3 +1,5 @@
+import { isReplaced } from '../schema/constraints/pod.ts';
+import { memo } from '../../base/memo.ts';
 import { at, mapsAt, stringAt, type MapNode, scalarAt, type ScalarNode } from '../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../yaml/objects.ts';
 import { within, type Typed } from '../schema/typed.ts';
@@ -19,11 +21,7 @@ export interface PodParts {
 const computed = new WeakMap<Typed, PodParts>();
 
 export function podsOf(context: Pick<RuleContext, 'typed'>): readonly PodParts[] {
-  return context.typed('PodSpec').map((spec) => {
-    let pod = computed.get(spec);
-    if (!pod) computed.set(spec, (pod = podOf(context, spec)));
-    return pod;
-  });
+  return context.typed('PodSpec').map((spec) => memo(computed, spec, () => podOf(context, spec)));
 }
 
 function podOf(context: Pick<RuleContext, 'typed'>, spec: Typed): PodParts {
@@ -67,12 +65,7 @@ export function isSidecar(container: Typed): boolean {
  */
 export function isHidden(part: Typed): boolean {
   const volume = within(part, 'Volume');
-  const set = volume && within(volume, 'StatefulSetSpec');
-  if (!volume || !set) return false;
-  const name = stringAt(volume.node, 'name');
-  return mapsAt(set.node, 'volumeClaimTemplates').some(
-    ({ map }) => stringAt(map, 'metadata', 'name') === name,
-  );
+  return volume !== undefined && isReplaced(volume.node, volume);
 }
 
 export interface HostPort {

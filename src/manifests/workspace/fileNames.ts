@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import type { KubeObject, Manifest } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
 import { Collector } from './mentions/collector.ts';
@@ -12,14 +13,12 @@ const collected = new WeakMap<KubeObject, readonly Mention[]>();
 
 /** Returns the names in an object. `text` is the text of its file. The result is cached. */
 export function mentionsIn(object: KubeObject, text: string): readonly Mention[] {
-  let known = collected.get(object);
-  if (!known) {
+  return memo(collected, object, () => {
     const into = new Collector(object, text);
     for (const collect of [collectObjects, collectConfig, collectPods, collectLabels, collectHosts])
       collect(into);
-    collected.set(object, (known = into.mentions));
-  }
-  return known;
+    return into.mentions;
+  });
 }
 
 export interface FileNames {
@@ -33,19 +32,11 @@ const indexed = new WeakMap<Manifest, FileNames>();
 export function namesIn(file: ManifestFile): FileNames {
   const known = indexed.get(file.manifest);
   if (known?.file.uri === file.uri) return known;
-  const all: Occurrence[] = [];
-  const byKey = new Map<string, Occurrence[]>();
-  for (const { objects } of file.manifest.documents) {
-    for (const mention of objects.flatMap((object) => mentionsIn(object, file.manifest.text))) {
-      const occurrence = { ...mention, file };
-      all.push(occurrence);
-      const key = keyOf(mention);
-      const same = byKey.get(key);
-      if (same) same.push(occurrence);
-      else byKey.set(key, [occurrence]);
-    }
-  }
-  const names = { file, all, byKey };
+  const all = file.manifest.documents
+    .flatMap(({ objects }) => objects)
+    .flatMap((object) => mentionsIn(object, file.manifest.text))
+    .map((mention): Occurrence => ({ ...mention, file }));
+  const names = { file, all, byKey: Map.groupBy(all, (one) => keyOf(one)) };
   indexed.set(file.manifest, names);
   return names;
 }

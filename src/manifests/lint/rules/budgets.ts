@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
+import { insertDocumentAfter, putIn, removing, setScalar, inSteps } from '../../yaml/edits.ts';
 import { type Json, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import { type Portion, portionOf } from '../../schema/formats/percent.ts';
@@ -7,7 +7,7 @@ import { budgetedSet, budgetsOf, scaled, votes } from '../objects/budgets.ts';
 import { without } from '../fixes.ts';
 import { imageFacts, isVoter } from '../programs/images.ts';
 import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
-import { problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
 import { known } from '../programs/startScript.ts';
 
 export const budgetBlocksEvictions: Rule = {
@@ -70,10 +70,7 @@ function related({ scope }: RuleContext, node: MapNode) {
 function fixesOf({ object, file }: RuleContext, preferred: boolean): readonly Fix[] {
   const edits = inSteps(file.manifest.text, object, [
     (text, root) => putIn(text, root, ['spec', 'maxUnavailable'], 1, { after: 'minAvailable' }),
-    (text, root) => {
-      const spec = mapAt(root, 'spec');
-      return spec ? removeKey(text, spec, 'minAvailable') : [];
-    },
+    removing(['spec'], 'minAvailable'),
   ]);
   return [{ title: l10n.t('Use maxUnavailable: 1'), edits, preferred }];
 }
@@ -212,13 +209,7 @@ export const replicasBesideAutoscaler: Rule = {
         found.object.name ?? '',
       ),
       {
-        related: [
-          {
-            uri: found.file.uri,
-            range: tokenOf(scalarAt(found.object.node, 'metadata', 'name') ?? found.object.node),
-            message: l10n.t('The autoscaler'),
-          },
-        ],
+        related: [relatedObject(found, l10n.t('The autoscaler'))],
         fixes: () => [without(file.manifest.text, spec, 'replicas')],
       },
     );

@@ -3,6 +3,7 @@ import { type TextEdit, wholeWord } from '../../../base/text.ts';
 import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
 import {
   at,
+  scalarsIn,
   type MapNode,
   pathOf,
   scalarAt,
@@ -10,12 +11,11 @@ import {
   seqAt,
   stringAt,
   tokenOf,
-  walk,
 } from '../../yaml/nodes.ts';
 import { beforeContainers } from '../programs/agents.ts';
 import { withoutItem, nearest } from '../fixes.ts';
 import type { ImageFacts } from '../programs/images.ts';
-import { problemAt, type Fix, type Rule } from '../rule.ts';
+import { problemAt, relatedObject, type Fix, type Rule } from '../rule.ts';
 import { known, type Known, startScriptRuns } from '../programs/startScript.ts';
 
 /** See `file_env` in the entrypoints. */
@@ -139,10 +139,8 @@ function isMisspelled(name: string, meant: string): boolean {
 /** Returns whether anything else in the pod refers to the variable. */
 function isUsed({ set, container }: Known, name: string, own: ScalarNode): boolean {
   const pattern = wholeWord(name);
-  for (const part of walk(set.podSpec ?? container.node)) {
-    if (part.kind === 'scalar' && part !== own && pattern.test(part.text) && !isKey(part)) return true;
-  }
-  return false;
+  const parts = scalarsIn(set.podSpec ?? container.node);
+  return parts.some((part) => part !== own && pattern.test(part.text) && !isKey(part));
 }
 
 /** Returns whether the scalar is the value of a `key` or `name` field. Such a value doesn't count as a use of the variable. */
@@ -231,13 +229,7 @@ export const serviceLinksClash: Rule = {
           prefix ?? '',
           `${(prefix ?? '').toUpperCase()}_PORT`,
         ),
-        related: [
-          {
-            uri: clash.file.uri,
-            range: tokenOf(scalarAt(clash.object.node, 'metadata', 'name') ?? clash.object.node),
-            message: l10n.t('This Service adds the variable.'),
-          },
-        ],
+        related: [relatedObject(clash, l10n.t('This Service adds the variable.'))],
         fixes: () => [
           {
             title: l10n.t('Set {0} to {1}', 'enableServiceLinks', 'false'),

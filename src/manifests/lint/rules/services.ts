@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../../base/memo.ts';
 import {
   insertDocumentBefore,
   insertKey,
   putIn,
-  removeKey,
+  removing,
   setScalar,
   type EditStep,
   inSteps,
@@ -14,7 +15,6 @@ import {
   mapAt,
   type MapNode,
   mapsAt,
-  pathOf,
   scalarAt,
   type ScalarNode,
   stepsOf,
@@ -26,7 +26,7 @@ import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../
 import { hasAll, labelsIn, selects } from '../../workspace/workloads.ts';
 import { isSlip, nearest } from '../fixes.ts';
 import { matching } from '../objects/relabel.ts';
-import type { Fix, Rule, RuleContext } from '../rule.ts';
+import { problemAt, relatedAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
 import { governedBy, headlessService, isHeadless, isLabel } from '../objects/services.ts';
 
 export const serviceNameMissing: Rule = {
@@ -90,14 +90,12 @@ export const serviceNotHeadless: Rule = {
       scalarAt(object.node, 'metadata', 'name') ??
       spec;
     const type = stringAt(spec, 'type');
-    yield {
-      range: tokenOf(node),
-      path: pathOf(node),
+    const message = l10n.t(
+      'Not headless: pods of StatefulSet "{0}" might not find each other.',
+      governed.set.name ?? '',
+    );
+    yield problemAt(node, message, {
       ...(replicasOf(governed.set) < 2 ? { severity: 'info' } : {}),
-      message: l10n.t(
-        'Not headless: pods of StatefulSet "{0}" might not find each other.',
-        governed.set.name ?? '',
-      ),
       related: [
         {
           uri: governed.file.uri,
@@ -119,7 +117,7 @@ export const serviceNotHeadless: Rule = {
           },
         ];
       },
-    };
+    });
   },
 };
 
@@ -130,23 +128,12 @@ function replicasOf({ spec }: SetView): number {
 
 function headlessSteps(spec: MapNode): EditStep[] {
   const first = spec.entries[0]?.key;
-  const steps: EditStep[] = [
+  return [
     (text, root) =>
       putIn(text, root, ['spec', 'clusterIP'], 'None', first === undefined ? {} : { after: first }),
+    ...notHeadless.map((key) => removing(['spec'], key)),
+    ...mapsAt(spec, 'ports').map(({ index }) => removing(['spec', 'ports', index], 'nodePort')),
   ];
-  for (const key of notHeadless) {
-    steps.push((text, root) => {
-      const now = mapAt(root, 'spec');
-      return now ? removeKey(text, now, key) : [];
-    });
-  }
-  for (const { index } of mapsAt(spec, 'ports')) {
-    steps.push((text, root) => {
-      const port = mapAt(root, 'spec', 'ports', index);
-      return port ? removeKey(text, port, 'nodePort') : [];
-    });
-  }
-  return steps;
 }
 
 function mapsPorts(spec: MapNode): boolean {
@@ -188,11 +175,11 @@ export const serviceSelectorMismatch: Rule = {
               `${wrong}=${wanted.get(wrong) ?? ''}`,
             ),
       related: [
-        {
-          uri: missed.file.uri,
-          range: tokenOf(missed.set.templateLabels ?? missed.set.object.node),
-          message: l10n.t('Labels of the pods'),
-        },
+        relatedAt(
+          missed.file,
+          missed.set.templateLabels ?? missed.set.object.node,
+          l10n.t('Labels of the pods'),
+        ),
       ],
       fixes: () => {
         if (governed.count > 1) return [];
@@ -220,8 +207,7 @@ const compared = new WeakMap<readonly LocatedSet[], Comparable>();
 
 /** Returns the StatefulSets to compare with the Service. Skips any that don't select their own pods, because their labels may be wrong. */
 function comparable(governed: readonly LocatedSet[]): Comparable {
-  let known = compared.get(governed);
-  if (!known) {
+  return memo(compared, governed, () => {
     const byLabels = new Map<string, Comparable['byLabels'][number]>();
     let count = 0;
     for (const located of governed) {
@@ -232,9 +218,8 @@ function comparable(governed: readonly LocatedSet[]): Comparable {
       const key = JSON.stringify([...labels]);
       if (!byLabels.has(key)) byLabels.set(key, { ...located, labels });
     }
-    compared.set(governed, (known = { count, byLabels: [...byLabels.values()] }));
-  }
-  return known;
+    return { count, byLabels: [...byLabels.values()] };
+  });
 }
 
 // Labels that controllers add to pods.
@@ -257,31 +242,24 @@ export const serviceSelectsNothing: Rule = {
     const wrong = meant && [...wanted].find(([key, value]) => meant.workload.labels.get(key) !== value);
     if (!meant || !wrong) return;
     const node = scalarAt(selector, wrong[0]) ?? selector;
-    yield {
-      range: tokenOf(node),
-      path: pathOf(node),
-      message: l10n.t(
-        'No pods with label {0}. Did you mean {1}?',
-        wrong.join('='),
-        `${wrong[0]}=${meant.workload.labels.get(wrong[0]) ?? ''}`,
-      ),
+    const message = l10n.t(
+      'No pods with label {0}. Did you mean {1}?',
+      wrong.join('='),
+      `${wrong[0]}=${meant.workload.labels.get(wrong[0]) ?? ''}`,
+    );
+    yield problemAt(node, message, {
       related: [
-        {
-          uri: meant.file.uri,
-          range: tokenOf(meant.workload.labelsNode ?? meant.object.node),
-          message: l10n.t('Labels of the pods'),
-        },
+        relatedAt(meant.file, meant.workload.labelsNode ?? meant.object.node, l10n.t('Labels of the pods')),
       ],
       fixes: () => labelFixes(selector, wanted, meant),
-    };
+    });
   },
 };
 
 function selectsPods({ scope, object }: RuleContext, wanted: ReadonlyMap<string, string>): boolean {
-  for (const { workload } of scope.labelled(wanted)) {
-    if (mayShareNamespace(workload.object.namespace, object.namespace)) return true;
-  }
-  return false;
+  return scope
+    .labelled(wanted)
+    .some(({ workload }) => mayShareNamespace(workload.object.namespace, object.namespace));
 }
 
 /** Finds a workload in the same file whose labels differ from the selector only by typos. */
@@ -334,22 +312,16 @@ export const targetPortUnknown: Rule = {
     const names = new Set(pods.flatMap(({ workload }) => [...portNames(workload.podSpec)]));
     for (const target of targets) {
       if (names.has(target.text)) continue;
-      yield {
-        range: tokenOf(target),
-        path: pathOf(target),
-        message: l10n.t(
-          'No port named "{0}" in {1} "{2}".',
-          target.text,
-          pods[0]?.object.kind ?? '',
-          pods[0]?.object.name ?? '',
-        ),
-        related: pods.slice(0, 3).map((pod) => ({
-          uri: pod.file.uri,
-          range: tokenOf(scalarAt(pod.object.node, 'metadata', 'name') ?? pod.object.node),
-          message: l10n.t('The Service selects these pods.'),
-        })),
+      const message = l10n.t(
+        'No port named "{0}" in {1} "{2}".',
+        target.text,
+        pods[0]?.object.kind ?? '',
+        pods[0]?.object.name ?? '',
+      );
+      yield problemAt(target, message, {
+        related: pods.slice(0, 3).map((pod) => relatedObject(pod, l10n.t('The Service selects these pods.'))),
         fixes: () => portFixes(target, names, file.uri === pods[0]?.file.uri),
-      };
+      });
     }
   },
 };

@@ -54,6 +54,8 @@ export async function nodeTests(files: readonly string[], options: NodeTestOptio
       const seconds = ((performance.now() - began) / 1000).toFixed(1);
       const result = made.failed > 0 ? `${made.failed} FAILED` : `${made.passed} passed`;
       progress(`${next.name}: ${result}, ${seconds} s (${counts.length} of ${total})`);
+      // The complete output appears only when the layer has ended.
+      for (const failure of made.failures ?? []) progress(`✖ ${failure}`);
     };
     while (waiting.length > 0) await job(runNext);
   };

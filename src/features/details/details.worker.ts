@@ -1,6 +1,6 @@
 import type { KubernetesObject, V1ListMeta } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { dump } from 'js-yaml';
+import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
 import { until, delay } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
@@ -64,7 +64,7 @@ export function serveDetails({ router, ...deps }: Services): void {
     const raw = object && (await getObject(session.client, object.path, signal));
     if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });
     const { managedFields: _, ...metadata } = raw.metadata ?? {};
-    return dump({ ...raw, metadata }, { lineWidth: -1, noRefs: true });
+    return toYaml({ ...raw, metadata });
   });
 }
 

@@ -1,4 +1,3 @@
-import { dump } from 'js-yaml';
 import { type TextEdit, applyEdits, difference } from '../../base/text.ts';
 import {
   entryOf,
@@ -15,7 +14,7 @@ import {
   type SeqItem,
 } from './nodes.ts';
 import { type ManifestDocument, manifestOf, parse, type KubeObject } from './parse.ts';
-import { type Scalar, skipTrivia, resolvePlain } from './scalars.ts';
+import { type Scalar, skipTrivia, toYaml } from './scalars.ts';
 
 // Each edit preserves the surrounding comments, quotes, order and indentation. `text` is always the whole file, and nodes must
 // have been parsed from exactly this text.
@@ -334,20 +333,18 @@ export function styleOf(text: string, root: YamlNode): Style {
 
 /** Formats a value in block style. Every line except the first is indented to `column`. */
 export function blockText(value: Json, column: number, style: Style): string {
-  const text = dump(value, { indent: 2, seqNoIndent: style.atKey, lineWidth: -1, noRefs: true });
+  const text = toYaml(value, { seqNoIndent: style.atKey });
   return text.trimEnd().replaceAll('\n', style.eol + ' '.repeat(column));
 }
 
 export function flowText(value: Json): string {
-  return dump([value], { flowLevel: 0, lineWidth: -1, noRefs: true }).trim().slice(1, -1);
+  return toYaml([value], { flowLevel: 0 }).trim().slice(1, -1);
 }
 
 /** Formats a scalar on one line, with quotes only if necessary. */
 export function scalarText(value: string | number | boolean | null, flow: boolean): string {
   if (typeof value !== 'string') return String(value);
-  const text = flow || /[\r\n]/.test(value) ? flowText(value) : dump(value, { lineWidth: -1 }).trim();
-  const plain = !/^['"]/.test(text);
-  return plain && resolvePlain(text) !== value ? `'${value.replaceAll("'", "''")}'` : text;
+  return flow || /[\r\n]/.test(value) ? flowText(value) : toYaml(value).trim();
 }
 
 /** Returns a step that removes a key from the map at `path`, if both exist. */

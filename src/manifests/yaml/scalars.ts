@@ -1,3 +1,5 @@
+import { defineScalarTag, dump, DUMP_SCHEMA, NOT_RESOLVED, type DumpOptions } from 'js-yaml';
+
 export type Scalar = string | number | boolean | null;
 
 const words = new Map<string, Scalar>();
@@ -47,6 +49,21 @@ export function resolvePlain(text: string): Scalar {
   if ((first < '0' || first > '9') && first !== '+' && first !== '-') return text;
   const plain = text.replaceAll('_', '');
   return integerOf(plain) ?? floatOf(plain) ?? text;
+}
+
+/** js-yaml quotes the strings that match a tag. Kubernetes reads more of them as numbers than YAML does, such as `0X1F` and `1_e3`. */
+const schema = DUMP_SCHEMA.withTags(
+  defineScalarTag('!kubernetes', {
+    implicit: true,
+    resolve: () => NOT_RESOLVED,
+    checkPattern: (text) => resolvePlain(text) !== text,
+    identify: () => false,
+  }),
+);
+
+/** Formats a value so that Kubernetes reads the same value back. Doesn't fold lines or use anchors. */
+export function toYaml(value: unknown, options: DumpOptions = {}): string {
+  return dump(value, { schema, lineWidth: -1, noRefs: true, ...options });
 }
 
 /** Resolves a scalar with an explicit tag such as `!!int`. Returns undefined if the text doesn't match the tag. */

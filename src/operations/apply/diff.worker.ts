@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
-import { load, YAML11_SCHEMA, YAMLException, dump } from 'js-yaml';
+import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
+import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
@@ -97,7 +98,7 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 export function diffText(object: RawObject, mask: Mask): string {
   const { apiVersion, kind, metadata, status: _status, ...rest } = object;
   const shown = { apiVersion, kind, metadata: cleanMetadata(metadata ?? {}), ...rest };
-  return dump(kind === 'Secret' ? masked(shown, mask) : shown, { lineWidth: -1, noRefs: true });
+  return toYaml(kind === 'Secret' ? masked(shown, mask) : shown);
 }
 
 function cleanMetadata(metadata: NonNullable<RawObject['metadata']>): object {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { V1ControllerRevision, V1Pod, V1PodTemplateSpec } from '@kubernetes/client-node';
-import { dump } from 'js-yaml';
+import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
 import { poll } from '../../base/waiting.ts';
 import { MERGE_PATCH, type Api, STRATEGIC_MERGE_PATCH } from '../../kube/api/api.ts';
@@ -103,7 +103,7 @@ export async function listRevisions(
       images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
       changes: before ? explainChange({ ...before }, { ...data }) : [],
       pods: pods.filter((pod) => labels.includes(revisionOf(pod))).map((pod) => pod.metadata?.name ?? ''),
-      template: dump(template, { lineWidth: -1, noRefs: true }),
+      template: toYaml(template),
     };
   });
 }

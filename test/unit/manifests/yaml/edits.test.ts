@@ -269,6 +269,16 @@ test('inserts a value that can be read back, and changes nothing else', () => {
   );
 });
 
+test('quotes nested strings and keys that only Kubernetes reads as numbers', () => {
+  for (const text of ['0E_0', '1_e3', '0X1F', '0B1', '0O7', '+_1', '0_8']) {
+    for (const before of ['m:\n  k: 1\n', 'm: {k: 1}\n']) {
+      const value = { [text]: [text] };
+      const after = edited(before, (node) => edits.putIn(before, node, ['m', 'new'], value));
+      assert.deepEqual(toJs(root(after)), { m: { k: 1, new: value } }, after);
+    }
+  }
+});
+
 test('sets a scalar that can be read back', () => {
   const texts = fc.constantFrom(
     'a: x\n',

@@ -24,6 +24,8 @@ export interface RowNode {
   isFirst?: boolean;
   /** When the children were last loaded (ms). */
   loadedAt?: number;
+  /** Whether VS Code has dropped the children, as it does for each update, and hasn't asked for them again. */
+  isDropped?: boolean;
 }
 
 export interface ActionNode {
@@ -44,7 +46,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #commands: Commands;
   readonly #onFailure: (error: unknown) => void;
   readonly #changed = new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>();
-  readonly #root: Pick<RowNode, 'loadedAt'> = {};
+  readonly #root: Pick<RowNode, 'loadedAt' | 'isDropped'> = {};
   readonly #nodes = new Map<string, RowNode>();
   /** The keys of each row's children. '' is the root. */
   readonly #childKeys = new Map<string, readonly string[]>();
@@ -89,7 +91,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       return [];
     }
     const key = node?.row.key ?? '';
+    const parent = node ?? this.#root;
     this.#collapsed.delete(key);
+    parent.isDropped = false;
     try {
       const rows = await this.#worker.request(stateRequests.children, {
         view: this.#view,
@@ -100,7 +104,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
         rows.map((row) => row.key),
       );
       const nodes = rows.map((row) => this.#node(row, node));
-      (node ?? this.#root).loadedAt = systemClock.now();
+      parent.loadedAt = systemClock.now();
+      parent.isDropped = false;
       if (!node) this.#loaded(rows.length);
       if (!node && rows.length === 0) return [...this.#actions];
       this.#update(...this.#unsortedParents([node]));
@@ -139,6 +144,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
   getTreeItem(node: TreeNode): vscode.TreeItem {
     if ('action' in node) return actionItem(node.action);
+    node.isDropped = true;
     const p = present(node.row);
     const item = new vscode.TreeItem(
       p.label,
@@ -178,7 +184,11 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   expanded(node: RowNode, expandAgain: () => void): void {
     // When VS Code has reloaded a row, it collapses the children that the user expanded in the meantime.
     if (systemClock.now() - ((node.parent ?? this.#root).loadedAt ?? 0) < RELOAD_MS) expandAgain();
-    if (this.#collapsed.delete(node.row.key)) this.#update(node);
+    const { key } = node.row;
+    // VS Code loads dropped children by itself. If an update overtakes them, it shows them, but can neither expand nor update them.
+    if (this.#collapsed.delete(key) && !node.isDropped) this.#update(node);
+    else
+      systemClock.after(RELOAD_MS, () => node.isDropped && !this.#collapsed.has(key) && this.#update(node));
   }
 
   /** Shows actions while there are no rows. */

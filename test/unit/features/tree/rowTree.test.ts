@@ -142,3 +142,33 @@ test('expands a row again only if its parent has just been loaded', async (t) =>
   for (now of [5_999, 6_000]) tree.expanded(tree.find('shop') ?? assert.fail(), () => again.push(now));
   assert.deepEqual(again, [5_999]);
 });
+
+test('reloads an expanded row only if VS Code has old children, or has lost them', async (t) => {
+  const clock = new FakeClock();
+  t.mock.method(systemClock, 'now', () => clock.now());
+  t.mock.method(systemClock, 'after', (ms: number, run: () => void) => clock.after(ms, run));
+  const never = () => ({ dispose: () => undefined });
+  const namespace = { kind: 'namespace', key: 'shop', name: 'shop', expandable: true, sets: 0, notReady: 0 };
+  const request = (_: unknown, { key }: { key: string }) => Promise.resolve(key === '' ? [namespace] : []);
+  const worker = { running: true, request, notify: () => undefined, on: never, onDidDie: never };
+  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
+  let updates = 0;
+  tree.onDidChangeTreeData(() => void updates++);
+  await tree.getChildren();
+  const node = tree.find('shop') ?? assert.fail();
+  await tree.getChildren(node);
+  const load = () => tree.getChildren(node);
+  const refresh = () => tree.getTreeItem(node);
+  const updatesAfter = async (before: (() => unknown)[], after: (() => unknown)[]): Promise<number> => {
+    updates = 0;
+    tree.collapsed(node);
+    for (const step of before) await step();
+    tree.expanded(node, () => undefined);
+    for (const step of after) await step();
+    clock.advance(5_000);
+    return updates;
+  };
+  assert.equal(await updatesAfter([], []), 1, 'VS Code shows the old children');
+  assert.equal(await updatesAfter([refresh], [load]), 0, 'VS Code loads the children itself');
+  assert.equal(await updatesAfter([refresh], [load, refresh]), 1, 'an update has overtaken the children');
+});

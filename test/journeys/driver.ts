@@ -47,6 +47,28 @@ export class Driver {
     await this.page.evaluate(`new Promise((resolve) => setTimeout(resolve, ${ms}))`);
   }
 
+  /**
+   * Waits until the views have stopped loading rows. While VS Code reloads the parent of a row, it passes no row to commands. A pending
+   * update starts such a reload within 420 ms.
+   */
+  async #afterReloads(): Promise<void> {
+    await this.page.waitForFunction(
+      `(() => {
+      if (window.lastReload === undefined) {
+        window.lastReload = performance.now();
+        const { send } = WebSocket.prototype;
+        WebSocket.prototype.send = function (data) {
+          if (new TextDecoder().decode(data).includes('$getChildren')) window.lastReload = performance.now();
+          send.call(this, data);
+        };
+      }
+      return performance.now() - window.lastReload > 700;
+    })()`,
+      undefined,
+      { polling: 50 },
+    );
+  }
+
   /** The text field of the command palette, a quick pick or an input box. */
   get input(): Locator {
     return this.page.locator('.quick-input-widget:visible input').first();
@@ -199,6 +221,7 @@ export class Driver {
     await this.menuItem(label).waitFor();
     // VS Code ignores clicks in the first 100 ms.
     await this.#afterTimers(100);
+    await this.#afterReloads();
     await this.menuItem(label).click();
   }
 
@@ -211,6 +234,8 @@ export class Driver {
   /** Clicks an inline button of a row by its title. */
   async inline(label: string, title: string, view = 'Sets'): Promise<void> {
     const row = this.row(label, view);
+    await row.waitFor();
+    await this.#afterReloads();
     await row.hover();
     await row.getByRole('button', { name: title }).click();
   }
@@ -311,6 +336,14 @@ export class Driver {
       });
       assert.match(titles.join('\n'), typeof title === 'string' ? new RegExp(escaped(title)) : title);
     });
+    // The linter follows an edit after 100 ms, and VS Code passes its findings on after another 50 ms.
+    await this.bridge.run(
+      ({ languages }) =>
+        new Promise<void>((resolve) => {
+          const quiet = setTimeout(() => resolve(void listener.dispose()), 400);
+          const listener = languages.onDidChangeDiagnostics(() => quiet.refresh());
+        }),
+    );
     // 250 ms after the cursor or the findings have changed, VS Code asks for code actions again, and cancels a menu that is opening.
     await this.#afterTimers(250);
     await this.page.keyboard.press('Control+.');

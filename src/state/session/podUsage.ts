@@ -19,6 +19,8 @@ const INTERVAL = 20_000;
 const RETRY_DELAY_MS = 60_000;
 /** The minimum pause between requests, as a multiple of the last request's duration. Matters only in large clusters. */
 const MIN_PAUSE_FACTOR = 20;
+/** The longest pause (ms). Reading also takes long if the computer sleeps or the connection is lost. */
+const MAX_PAUSE = 300_000;
 
 /**
  * Polls pod resource usage while any rows display it.
@@ -110,7 +112,8 @@ export class PodUsage implements Disposable {
     const had = this.#metrics.size;
     try {
       this.#metrics = await readMetrics(this.#session.client, this.#session.namespaces);
-      this.#due = this.#clock.now() + Math.max(INTERVAL, MIN_PAUSE_FACTOR * (this.#clock.now() - began));
+      const pause = Math.max(INTERVAL, MIN_PAUSE_FACTOR * (this.#clock.now() - began));
+      this.#due = this.#clock.now() + Math.min(MAX_PAUSE, pause);
     } catch (error) {
       const { code, message } = toErrorData(error);
       const stack = error instanceof Error ? error.stack : undefined;

@@ -13,6 +13,8 @@ const NEW_CLAIM_DELAY_MS = 500;
 const INTERVAL = 10_000;
 /** The minimum pause between rounds, as a multiple of the last round's duration. Matters only in large clusters. */
 const MIN_PAUSE_FACTOR = 10;
+/** The longest pause (ms). A round also takes long if the computer sleeps or the connection is lost. */
+const MAX_PAUSE = 60_000;
 
 /**
  * Asks the server whether anything uses the claims that visible rows would show as retained. The store can't tell, because it has only
@@ -71,19 +73,22 @@ export class UnusedClaims implements Disposable {
     const began = this.#clock.now();
     const isFull = began >= this.#due;
     const claims = [...this.#wanted.values()].filter(({ meta }) => isFull || !this.#answers.has(meta.uid));
+    let hasFailed = false;
     for (const [namespace, own] of Map.groupBy(claims, ({ meta }) => meta.namespace)) {
-      if (this.#isVisible) await this.#ask(namespace, own);
+      if (this.#isVisible && !(await this.#ask(namespace, own))) hasFailed = true;
     }
     const now = this.#clock.now();
-    if (isFull && this.#isVisible) this.#due = now + Math.max(INTERVAL, MIN_PAUSE_FACTOR * (now - began));
+    const pause = Math.min(MAX_PAUSE, Math.max(INTERVAL, MIN_PAUSE_FACTOR * (now - began)));
+    if (isFull && this.#isVisible) this.#due = hasFailed ? began + INTERVAL : now + pause;
     this.#newDue = Infinity;
     this.#reading = false;
     this.#schedule();
   }
 
-  async #ask(namespace: string, claims: readonly Claim[]): Promise<void> {
+  /** Returns false if a request failed. */
+  async #ask(namespace: string, claims: readonly Claim[]): Promise<boolean> {
     const used = await this.#usedIn(namespace, claims);
-    if (this.#abort.signal.aborted) return;
+    if (this.#abort.signal.aborted) return false;
     let isChanged = false;
     for (const claim of claims) {
       const isUnused = used?.has(claim.meta.name) === false && !this.#session.store.isMounted(claim);
@@ -91,6 +96,7 @@ export class UnusedClaims implements Disposable {
       this.#answers.set(claim.meta.uid, isUnused);
     }
     if (isChanged) this.#changed();
+    return used !== undefined;
   }
 
   /** Returns the names of the claims that workloads and unwatched pods use, or undefined if a request fails. */

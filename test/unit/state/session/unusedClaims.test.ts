@@ -47,3 +47,25 @@ test('calls a claim unused only after an answer about that claim, and asks only 
   unused.dispose();
   assert.deepEqual(await after(60_000), [3, false, false]);
 });
+
+test('asks again soon after a round during which the computer slept', async () => {
+  for (const isDown of [true, false]) {
+    const clock = new FakeClock();
+    const client = Object.assign(new FakeClient(), { isDown });
+    const session = { client, store: new Store('ctx') } as unknown as Session;
+    const unused = new UnusedClaims(
+      session,
+      clock,
+      () => undefined,
+      () => undefined,
+    );
+    unused.want([claim('data-db-0')], true);
+    clock.advance(3_600_000);
+    await setImmediate();
+    clock.advance(0);
+    assert.equal(client.requests, isDown ? 2 : 1, 'only a failed round is repeated immediately');
+    clock.advance(60_000);
+    assert.equal(client.requests, 2);
+    unused.dispose();
+  }
+});

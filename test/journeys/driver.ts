@@ -48,10 +48,10 @@ export class Driver {
   }
 
   /**
-   * Waits until the views have stopped loading rows. While VS Code reloads the parent of a row, it passes no row to commands. A pending
-   * update starts such a reload within 420 ms.
+   * Waits until the views have stopped loading rows. While VS Code reloads the parent of a row, it passes no row to commands, and closes
+   * its tooltip. A pending update starts such a reload within 420 ms.
    */
-  async #afterReloads(): Promise<void> {
+  async afterReloads(): Promise<void> {
     await this.page.waitForFunction(
       `(() => {
       if (window.lastReload === undefined) {
@@ -221,7 +221,7 @@ export class Driver {
     await this.menuItem(label).waitFor();
     // VS Code ignores clicks in the first 100 ms.
     await this.#afterTimers(100);
-    await this.#afterReloads();
+    await this.afterReloads();
     await this.menuItem(label).click();
   }
 
@@ -235,7 +235,7 @@ export class Driver {
   async inline(label: string, title: string, view = 'Sets'): Promise<void> {
     const row = this.row(label, view);
     await row.waitFor();
-    await this.#afterReloads();
+    await this.afterReloads();
     await row.hover();
     await row.getByRole('button', { name: title }).click();
   }

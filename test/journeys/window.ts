@@ -121,6 +121,8 @@ export class JourneyWindow extends Driver {
     await this.page.mouse.move(900, 700);
     const tooltip = this.page.locator('.monaco-hover:visible').first();
     await tooltip.waitFor({ state: 'hidden' });
+    await this.row(label, view).waitFor();
+    await this.afterReloads();
     await this.row(label, view).hover();
     await tooltip.waitFor();
     return tooltip.innerText();

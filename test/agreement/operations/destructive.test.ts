@@ -327,6 +327,7 @@ async function checkScale(product: RecordedWorker, world: World, plan: WorldPlan
     return all.flatMap(({ metadata }) => (metadata.labels?.['app'] === set.name ? [metadata.name] : []));
   };
   const before = await pods();
+  const objects = await world.snapshot();
   fake.reset('0', 'Scale');
   const { client } = product.worker;
   const settings = { cluster: { protectedContexts: [], kubeconfig: [] } };
@@ -339,11 +340,12 @@ async function checkScale(product: RecordedWorker, world: World, plan: WorldPlan
     [['PATCH', `/apis/apps/v1/namespaces/${set.namespace}/statefulsets/${set.name}/scale`, set.uid]],
   );
   await eventually('the listed pods are deleted', async () => (await pods()).length === 0);
-  // Scaling must not delete the claims, because the dialog didn't mention them.
-  await check(product, await world.snapshot(), world.snapshot, {
+  // Scaling must not delete the claims, because the dialog didn't mention them. Ephemeral volumes always go with their pods.
+  const ephemeral = before.map((pod) => `PersistentVolumeClaim ${set.namespace}/${pod}-scratch`);
+  await check(product, objects, world.snapshot, {
     requests: [],
     allowed: [],
     interrupted: false,
-    isListed: () => false,
+    isListed: ({ label }) => ephemeral.includes(label),
   });
 }

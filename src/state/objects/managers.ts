@@ -1,0 +1,143 @@
+import type { V1ObjectMeta } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import type { Json } from '../../kube/api/types.ts';
+
+// The marks in this file are from each project's source, as of August 2026.
+
+/** The deployment tool or operator that controls an object. */
+export interface Manager {
+  readonly type: 'operator' | 'flux' | 'argocd' | 'helm';
+  /** The name of the tool, such as `Helm`, or the kind of the operator's resource, such as `Prometheus`. */
+  readonly kind: string;
+  /** The name of the release, application or resource. Empty if it is unknown. */
+  readonly name: string;
+  /** The API version of the operator's resource. */
+  readonly apiVersion?: string;
+  /** The field of the operator's resource that sets the number of pods, if it is known. */
+  readonly replicasField?: string;
+}
+
+type Metadata = Json<V1ObjectMeta>;
+
+/** By `<kind>.<group>` of an operator's resource. */
+const REPLICAS_FIELDS: Readonly<Record<string, string>> = {
+  'Prometheus.monitoring.coreos.com': 'spec.replicas',
+  'Alertmanager.monitoring.coreos.com': 'spec.replicas',
+  'ThanosRuler.monitoring.coreos.com': 'spec.replicas',
+  'postgresql.acid.zalan.do': 'spec.numberOfInstances',
+  'PostgresCluster.postgres-operator.crunchydata.com': 'spec.instances[].replicas',
+  'Elasticsearch.elasticsearch.k8s.elastic.co': 'spec.nodeSets[].count',
+  'RabbitmqCluster.rabbitmq.com': 'spec.replicas',
+  'PerconaServerMongoDB.psmdb.percona.com': 'spec.replsets[].size',
+  'MongoDBCommunity.mongodbcommunity.mongodb.com': 'spec.members',
+  'MariaDB.k8s.mariadb.com': 'spec.replicas',
+  'RedisReplication.redis.redis.opstreelabs.in': 'spec.clusterSize',
+  'RedisCluster.redis.redis.opstreelabs.in': 'spec.clusterSize',
+  'RedisSentinel.redis.redis.opstreelabs.in': 'spec.clusterSize',
+  'CassandraDatacenter.cassandra.datastax.com': 'spec.size',
+};
+
+/** Operators that don't always set an owner. `nameLabel` has the name of their resource. */
+const LABELED_OPERATORS = [
+  {
+    marks: { application: 'spilo' },
+    nameLabel: 'cluster-name',
+    apiVersion: 'acid.zalan.do/v1',
+    kind: 'postgresql',
+  },
+  {
+    marks: { 'app.kubernetes.io/managed-by': 'percona-server-mongodb-operator' },
+    nameLabel: 'app.kubernetes.io/instance',
+    apiVersion: 'psmdb.percona.com/v1',
+    kind: 'PerconaServerMongoDB',
+  },
+  {
+    marks: {},
+    nameLabel: 'clickhouse.altinity.com/chi',
+    apiVersion: 'clickhouse.altinity.com/v1',
+    kind: 'ClickHouseInstallation',
+  },
+];
+
+/**
+ * Returns the manager of an object of this kind, or undefined. Any controller in `ownerReferences` counts as an operator. Operators come
+ * first, because they copy the marks of other tools from their resource.
+ */
+export function managerOf(kind: string, metadata: Metadata = {}): Manager | undefined {
+  return operatorOf(metadata) ?? fluxOf(metadata) ?? argoOf(kind, metadata) ?? helmOf(metadata);
+}
+
+function operatorOf({ ownerReferences = [], labels = {} }: Metadata): Manager | undefined {
+  const labeled = LABELED_OPERATORS.find(
+    ({ marks, nameLabel }) =>
+      labels[nameLabel] !== undefined && Object.entries(marks).every(([key, value]) => labels[key] === value),
+  );
+  const resource =
+    ownerReferences.find(({ controller }) => controller) ??
+    (labeled && { ...labeled, name: labels[labeled.nameLabel] });
+  if (!resource) return undefined;
+  const { apiVersion = '', kind = '', name = '' } = resource;
+  const replicasField = REPLICAS_FIELDS[`${kind}.${apiVersion.split('/')[0]}`];
+  return { type: 'operator', kind, name, apiVersion, ...(replicasField ? { replicasField } : {}) };
+}
+
+function fluxOf({ labels = {} }: Metadata): Manager | undefined {
+  const release = labels['helm.toolkit.fluxcd.io/name'];
+  if (release !== undefined) return { type: 'flux', kind: 'Flux HelmRelease', name: release };
+  const name = labels['kustomize.toolkit.fluxcd.io/name'];
+  return name === undefined ? undefined : { type: 'flux', kind: 'Flux Kustomization', name };
+}
+
+/** A tracking ID, `<application>:<group>/<kind>:<namespace>/<name>`, counts only if it names this object. */
+function argoOf(kind: string, metadata: Metadata): Manager | undefined {
+  const { annotations = {}, labels = {}, managedFields = [], namespace, name } = metadata;
+  const [application = '', type, path] = annotations['argocd.argoproj.io/tracking-id']?.split(':') ?? [];
+  if (type?.endsWith(`/${kind}`) && path === `${namespace}/${name}`)
+    return { type: 'argocd', kind: 'Argo CD', name: application };
+  if (!managedFields.some(({ manager }) => manager === 'argocd-controller')) return undefined;
+  const instance = labels['argocd.argoproj.io/instance'] ?? labels['app.kubernetes.io/instance'];
+  return { type: 'argocd', kind: 'Argo CD', name: instance ?? '' };
+}
+
+/** The label `app.kubernetes.io/managed-by: Helm` proves nothing, because the output of `helm template` has it, too. */
+function helmOf({ annotations = {} }: Metadata): Manager | undefined {
+  const name = annotations['meta.helm.sh/release-name'];
+  return name === undefined ? undefined : { type: 'helm', kind: 'Helm', name };
+}
+
+/** For example `Helm release shop` or `Prometheus main`. */
+export function managerText({ type, kind, name }: Manager): string {
+  if (type === 'helm') return l10n.t('Helm release {0}', name);
+  return type === 'argocd' && name ? l10n.t('Argo CD application {0}', name) : `${kind} ${name}`.trim();
+}
+
+export type Role = 'primary' | 'replica';
+
+/** The labels with which operators and charts mark the current role of a pod, and the value for the primary. */
+const PRIMARY_VALUES: Readonly<Record<string, readonly string[]>> = {
+  'spilo-role': ['master', 'primary'],
+  'postgres-operator.crunchydata.com/role': ['master', 'primary'],
+  'cnpg.io/instanceRole': ['primary'],
+  'k8s.mariadb.com/role': ['primary'],
+  'kubeblocks.io/role': ['primary', 'leader', 'master'],
+  'redis-role': ['master'],
+  'vault-active': ['true'],
+  isMaster: ['true'],
+  // Patroni's default.
+  role: ['master', 'primary'],
+};
+
+const REPLICA_VALUES = ['replica', 'slave', 'secondary', 'follower', 'standby', 'false'];
+
+export const ROLE_LABELS = Object.keys(PRIMARY_VALUES);
+
+/** Returns the role of a pod according to its labels, or undefined. */
+export function roleOf(labels: Readonly<Record<string, string | undefined>>): Role | undefined {
+  for (const label of ROLE_LABELS) {
+    const value = labels[label];
+    if (value === undefined) continue;
+    if (PRIMARY_VALUES[label]?.includes(value)) return 'primary';
+    if (REPLICA_VALUES.includes(value)) return 'replica';
+  }
+  return undefined;
+}

@@ -1,4 +1,4 @@
-import type { V1ObjectMeta } from '@kubernetes/client-node';
+import type { V1ObjectMeta, V1OwnerReference } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
 
@@ -19,7 +19,7 @@ export interface Manager {
 
 type Metadata = Json<V1ObjectMeta>;
 
-/** By `<kind>.<group>` of an operator's resource. */
+/** The resources of known operators, by `<kind>.<group>`. The value is empty if no field sets the number of pods. */
 const REPLICAS_FIELDS: Readonly<Record<string, string>> = {
   'Prometheus.monitoring.coreos.com': 'spec.replicas',
   'Alertmanager.monitoring.coreos.com': 'spec.replicas',
@@ -35,7 +35,13 @@ const REPLICAS_FIELDS: Readonly<Record<string, string>> = {
   'RedisCluster.redis.redis.opstreelabs.in': 'spec.clusterSize',
   'RedisSentinel.redis.redis.opstreelabs.in': 'spec.clusterSize',
   'CassandraDatacenter.cassandra.datastax.com': 'spec.size',
+  'Redis.redis.redis.opstreelabs.in': '',
+  'Installation.operator.tigera.io': '',
 };
+
+function replicasFieldOf({ kind, apiVersion = '' }: Json<V1OwnerReference>): string | undefined {
+  return REPLICAS_FIELDS[`${kind}.${apiVersion.split('/')[0]}`];
+}
 
 /** Operators that don't always set an owner. `nameLabel` has the name of their resource. */
 const LABELED_OPERATORS = [
@@ -60,8 +66,8 @@ const LABELED_OPERATORS = [
 ];
 
 /**
- * Returns the manager of an object of this kind, or undefined. Any controller in `ownerReferences` counts as an operator. Operators come
- * first, because they copy the marks of other tools from their resource.
+ * Returns the manager of an object of this kind, or undefined. An owner counts as an operator if it is the controller or a known
+ * resource. Operators come first, because they copy the marks of other tools from their resource.
  */
 export function managerOf(kind: string, metadata: Metadata = {}): Manager | undefined {
   return operatorOf(metadata) ?? fluxOf(metadata) ?? argoOf(kind, metadata) ?? helmOf(metadata);
@@ -74,10 +80,11 @@ function operatorOf({ ownerReferences = [], labels = {} }: Metadata): Manager | 
   );
   const resource =
     ownerReferences.find(({ controller }) => controller) ??
+    ownerReferences.find((owner) => replicasFieldOf(owner) !== undefined) ??
     (labeled && { ...labeled, name: labels[labeled.nameLabel] });
   if (!resource) return undefined;
   const { apiVersion = '', kind = '', name = '' } = resource;
-  const replicasField = REPLICAS_FIELDS[`${kind}.${apiVersion.split('/')[0]}`];
+  const replicasField = replicasFieldOf(resource);
   return { type: 'operator', kind, name, apiVersion, ...(replicasField ? { replicasField } : {}) };
 }
 

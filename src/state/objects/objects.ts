@@ -1,5 +1,7 @@
 // Kubernetes objects, reduced to the fields that rows and commands need.
 
+import type { Manager } from './managers.ts';
+
 /** The controller in `ownerReferences`. */
 export interface Owner {
   readonly kind: string;
@@ -71,6 +73,7 @@ export interface ClaimTemplate {
 export interface StatefulSet {
   readonly kind: 'StatefulSet';
   readonly meta: Meta;
+  readonly manager?: Manager;
   readonly generation: number;
   readonly replicas: number;
   /** `spec.ordinals.start`. */
@@ -100,6 +103,7 @@ export interface StatefulSet {
 export interface DaemonSet {
   readonly kind: 'DaemonSet';
   readonly meta: Meta;
+  readonly manager?: Manager;
   readonly generation: number;
   readonly placement: PlacementSpec;
   readonly ports: readonly PortFacts[];

@@ -17,6 +17,7 @@ import type {
 } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { intern, internValue } from './intern.ts';
+import { managerOf } from './managers.ts';
 import type {
   Claim,
   ClaimTemplate,
@@ -247,9 +248,11 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   const set = raw as Json<V1StatefulSet>;
   const { spec, status } = set;
   const { partition = 0, maxUnavailable } = spec?.updateStrategy?.rollingUpdate ?? {};
+  const manager = managerOf('StatefulSet', set.metadata);
   return {
     kind: 'StatefulSet',
     meta: trimMeta(set.metadata),
+    ...(manager && { manager }),
     generation: set.metadata?.generation ?? 0,
     replicas: spec?.replicas ?? 1,
     start: spec?.ordinals?.start ?? 0,
@@ -287,9 +290,11 @@ function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {
 export function trimDaemonSet(raw: unknown): DaemonSet {
   const set = raw as Json<V1DaemonSet>;
   const { spec, status } = set;
+  const manager = managerOf('DaemonSet', set.metadata);
   return {
     kind: 'DaemonSet',
     meta: trimMeta(set.metadata),
+    ...(manager && { manager }),
     generation: set.metadata?.generation ?? 0,
     placement: placementSpec(spec?.template?.spec),
     ports: trimPorts(spec?.template?.spec),

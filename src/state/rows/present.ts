@@ -13,6 +13,7 @@ import type {
   SetRow,
 } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
+import { managerText } from '../objects/managers.ts';
 import { forwardSetText, forwardText, namesText } from './forwardText.ts';
 import { podText } from './podText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
@@ -219,6 +220,7 @@ function setText(row: SetRow): RowText {
       ...(problem ? [`${problem.member}: ${detailsOf(problem)}`] : []),
       nearText(row),
       ...usageLines(row.usage),
+      row.manager ? l10n.t('Managed by {0}', managerText(row.manager)) : '',
     ].filter(Boolean),
   };
   return withClaimWarning(text, row.terminatingClaim);

@@ -1,5 +1,6 @@
 import type { ErrorData } from '../../base/errors.ts';
 import type { Member } from '../members/member.ts';
+import type { Manager } from '../objects/managers.ts';
 import type { PortFacts } from '../objects/objects.ts';
 import type { SetRef, PodRef, NodeRef } from '../objects/refs.ts';
 import type { Usage } from '../objects/usage.ts';
@@ -144,6 +145,7 @@ export interface UnreadyMember {
 export interface StatefulSetRow extends WorkloadRow {
   readonly kind: 'statefulset';
   readonly set: SetRef;
+  readonly manager?: Manager;
   readonly ready: number;
   readonly replicas: number;
   readonly updated: number;
@@ -162,6 +164,7 @@ export interface StatefulSetRow extends WorkloadRow {
 export interface DaemonSetRow extends WorkloadRow {
   readonly kind: 'daemonset';
   readonly set: SetRef;
+  readonly manager?: Manager;
   readonly ready: number;
   /** The number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
   readonly eligible?: number;

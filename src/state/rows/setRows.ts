@@ -185,6 +185,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
     key: setKey(ref),
     expandable: !found || ordinals.length + found.leftovers.length + found.retained.length > 0,
     set: ref,
+    ...(set.manager && { manager: set.manager }),
     // Use the status until pods have been listed.
     ready: sources.unlisted?.('pods', set.meta.namespace)
       ? set.status.ready
@@ -220,6 +221,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
     key: setKey(ref),
     expandable: !found || found.members.length > 0,
     set: ref,
+    ...(set.manager && { manager: set.manager }),
     ready: !found || sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : found.counts.ready,
     ...(found?.eligible === undefined ? {} : { eligible: found.eligible }),
     desired,

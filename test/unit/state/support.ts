@@ -33,10 +33,21 @@ interface SetOptions {
   readonly uid?: string;
   readonly deleting?: boolean;
   readonly generation?: number;
+  readonly metadata?: object;
   readonly spec?: object;
   readonly template?: object;
   readonly status?: object;
 }
+
+/** The metadata of managed sets. */
+export const managedBy = {
+  helm: { annotations: { 'meta.helm.sh/release-name': 'shop' } },
+  operator: {
+    ownerReferences: [
+      { apiVersion: 'monitoring.coreos.com/v1', kind: 'Prometheus', name: 'main', controller: true },
+    ],
+  },
+};
 
 function setObject(kind: string, options: SetOptions): object {
   const { name = 'web', uid = `${kind}-${name}`, generation = 1 } = options;
@@ -51,6 +62,7 @@ function setObject(kind: string, options: SetOptions): object {
       creationTimestamp: ago(3600),
       annotations: { 'deprecated.daemonset.template.generation': '1' },
       ...(options.deleting ? { deletionTimestamp: ago(1) } : {}),
+      ...options.metadata,
     },
     spec: {
       ...options.spec,

@@ -11,6 +11,7 @@ import { serveDetails } from '../../../../src/features/details/details.worker.ts
 import { RowService } from '../../../../src/state/session/rowService.ts';
 import { Sessions } from '../../../../src/state/session/sessions.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
+import { managedBy } from '../../state/support.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
 import { type RowRef, detailsRequests } from '../../../../src/features/details/protocol.ts';
 
@@ -38,7 +39,7 @@ const objects: Readonly<Record<string, object>> = {
     status: { conditions },
   },
   statefulsets: {
-    metadata: { name: 'db', namespace: 'shop', uid: 's' },
+    metadata: { name: 'db', namespace: 'shop', uid: 's', ...managedBy.helm },
     spec: { replicas: 1, template: { spec } },
   },
   pods: {
@@ -192,4 +193,10 @@ test("shows fields that the client library doesn't know", async () => {
   await using served = await serve();
   assert.match(await served.yaml(POD), /futureSource: \{\}/);
   assert.match(await served.text(POD), /v +futureSource/);
+});
+
+test('shows the manager of a set', async () => {
+  await using served = await serve();
+  const set = { ...POD, key: formatKey({ kind: 'set', context: 'c', uid: 's' }) };
+  assert.match(await served.text(set), /^ {2}Managed by Helm release shop$/m);
 });

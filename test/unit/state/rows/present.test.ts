@@ -5,7 +5,7 @@ import type { Row } from '../../../../src/state/rows/rows.ts';
 import { childRows } from '../../../../src/state/rows/rowTree.ts';
 import { present } from '../../../../src/state/rows/present.ts';
 import type { Presentation } from '../../../../src/state/rows/rowText.ts';
-import { ago, claim, daemonSet, node, pod, rowSources, statefulSet, warning } from '../support.ts';
+import { ago, claim, daemonSet, managedBy, node, pod, rowSources, statefulSet, warning } from '../support.ts';
 
 type Objects = Parameters<typeof rowSources>[0];
 
@@ -221,4 +221,17 @@ describe('port forwards of a set', () => {
     ['web:80 → localhost:8080 Waiting: no pods'],
   ] as const)
     test(expected, () => assert.equal(text(...forwards), expected));
+});
+
+test("a set's tooltip names its manager", () => {
+  const last = (objects: Objects): string | undefined => rowsOf(objects)[0]?.tooltip.at(-1);
+  assert.equal(
+    last({ statefulsets: [statefulSet({ metadata: managedBy.helm })] }),
+    'Managed by Helm release shop',
+  );
+  assert.equal(
+    last({ daemonsets: [daemonSet({ metadata: managedBy.operator })] }),
+    'Managed by Prometheus main',
+  );
+  assert.doesNotMatch(last({ statefulsets: [statefulSet()] }) ?? '', /Managed/);
 });

@@ -1,3 +1,4 @@
+import { roleOf } from '../objects/managers.ts';
 import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
 import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
 import { podRef, type ClusterRef } from '../objects/refs.ts';
@@ -209,7 +210,8 @@ export function strandedSince(pod: Pod, node: Node | undefined): number | undefi
 /** `updated` means that the pod was created from the latest template of its set. */
 export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFacts {
   const { status, ready, total, restarts } = podStatus(pod);
-  const { created, deleting } = pod.meta;
+  const { created, deleting, labels } = pod.meta;
+  const role = roleOf(labels);
   return {
     ref: podRef(pod, target),
     status,
@@ -222,5 +224,6 @@ export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFac
     containers: [...pod.containers].sort((a, b) => Number(a.init) - Number(b.init)).map((c) => c.name),
     ports: pod.ports,
     updated,
+    ...(role && { role }),
   };
 }

@@ -17,7 +17,7 @@ import type {
 } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { intern, internValue } from './intern.ts';
-import { managerOf } from './managers.ts';
+import { managerOf, ROLE_LABELS } from './managers.ts';
 import type {
   Claim,
   ClaimTemplate,
@@ -347,8 +347,14 @@ function containerNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
   return internValue([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''));
 }
 
-/** The pod labels to keep. All pods of a revision have the same values, so they can share one copy. */
-const POD_LABELS = ['controller-revision-hash', 'pod-template-generation', 'app.kubernetes.io/name', 'app'];
+/** The pod labels to keep. All pods with the same revision and role have the same values, so they can share one copy. */
+const POD_LABELS = [
+  'controller-revision-hash',
+  'pod-template-generation',
+  'app.kubernetes.io/name',
+  'app',
+  ...ROLE_LABELS,
+];
 
 const NO_CLAIMS: readonly string[] = Object.freeze([]);
 

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
 import { isProblem } from '../causes/podReasons.ts';
 import type { StateFacts } from '../members/podState.ts';
+import type { Role } from '../objects/managers.ts';
 import type { NodePodRow, NodeMemberRow, MemberState, Reason, OrdinalRow } from './rows.ts';
 import { causeText } from '../causes/causeText.ts';
 import { reasonText, stateText } from '../causes/reasonText.ts';
@@ -13,6 +14,7 @@ type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
 /** For example `Insufficient cpu on 4 of 6 nodes · Pending`. */
 export function podText(row: PodRow): RowText {
   const { state, reasons, pod } = row;
+  const role = roleText(pod?.role);
   const containers = pod && pod.total > 1 ? l10n.t('{0}/{1} containers', pod.ready, pod.total) : '';
   const restarts = restartsText(pod?.restarts ?? 0);
   const recreated = row.kind !== 'nodePod' && state === 'ready' ? recreatedText(row.recreatedIn) : '';
@@ -23,17 +25,29 @@ export function podText(row: PodRow): RowText {
   const text = {
     noun: row.kind === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
     label: labelOf(row),
-    description: join(memberText(row), containers, nearLimitText(row.usage), restarts, revision, recreated),
+    description: join(
+      memberText(row),
+      role,
+      containers,
+      nearLimitText(row.usage),
+      restarts,
+      revision,
+      recreated,
+    ),
     ...iconOf(row),
     tooltip: [
       titleOf(row),
       ...(pod?.node ? [l10n.t('Node {0}', pod.node)] : []),
-      join(isRepeated ? '' : status, containers, restarts, revision, recreated),
+      join(isRepeated ? '' : status, role, containers, restarts, revision, recreated),
       ...details,
       ...usageLines(row.usage),
     ].filter(Boolean),
   };
   return withClaimWarning(text, row.terminatingClaim);
+}
+
+function roleText(role: Role | undefined): string | undefined {
+  return role && (role === 'primary' ? l10n.t('primary') : l10n.t('replica'));
 }
 
 function labelOf(row: PodRow): string {

@@ -1,6 +1,6 @@
 import type { ErrorData } from '../../base/errors.ts';
 import type { Member } from '../members/member.ts';
-import type { Manager } from '../objects/managers.ts';
+import type { Manager, Role } from '../objects/managers.ts';
 import type { PortFacts } from '../objects/objects.ts';
 import type { SetRef, PodRef, NodeRef } from '../objects/refs.ts';
 import type { Usage } from '../objects/usage.ts';
@@ -100,6 +100,7 @@ export interface PodFacts {
   readonly containers: readonly string[];
   readonly ports: readonly PortFacts[];
   readonly updated: boolean;
+  readonly role?: Role;
 }
 
 interface RowBase {

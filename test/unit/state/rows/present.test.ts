@@ -235,3 +235,22 @@ test("a set's tooltip names its manager", () => {
   );
   assert.doesNotMatch(last({ statefulsets: [statefulSet()] }) ?? '', /Managed/);
 });
+
+test("a pod's role follows its state and cause, and precedes everything else", () => {
+  const set = mongodb();
+  const [primary, replica] = [{ 'spilo-role': 'master' }, { 'spilo-role': 'replica' }];
+  const waiting = { reason: 'CrashLoopBackOff' };
+  const pods = [
+    pod('mongodb-0', set, {
+      labels: primary,
+      status: container({ running: {} }, { ready: true, restartCount: 2 }),
+    }),
+    pod('mongodb-1', set, { labels: replica, ready: false, status: container({ waiting }) }),
+    pod('mongodb-2', set),
+  ];
+  const [, first, second, third] = rowsOf({ statefulsets: [set], pods });
+  assert.equal(first?.description, 'Ready · primary · 2 restarts');
+  assert.ok(first.tooltip.includes('Running · primary · 2 restarts'));
+  assert.match(second?.description ?? '', /^Crash.* · replica$/);
+  assert.equal(third?.description, 'Ready');
+});

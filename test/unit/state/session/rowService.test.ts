@@ -114,6 +114,20 @@ describe('rows are updated with their dependencies', () => {
     );
   });
 
+  test("a pod's row changes if only its role label changes", () => {
+    const web = statefulSet({ spec: { replicas: 1 } });
+    const withRole = (role: string): Pod => pod('web-0', web, { uid: 'p', labels: { 'spilo-role': role } });
+    const screen = new Screen({ statefulsets: [web], nodes: [node('n1')], pods: [withRole('replica')] });
+    screen.rows('sets', `set/ctx/${web.meta.uid}`);
+    screen.rows('nodes', N1);
+    screen.put('pods', withRole('master'));
+    screen.clock.advance(200);
+    assert.deepEqual(
+      screen.changes.map(({ row }) => row && present(row).description),
+      ['Ready · primary', 'Ready · primary'],
+    );
+  });
+
   test('a collapsed set counts a pod as ready after minReadySeconds', () => {
     const web = statefulSet({ spec: { replicas: 3, minReadySeconds: 40 } });
     const pods = [

@@ -172,6 +172,7 @@ export const commands = {
     rows: isHeld,
     single: true,
     changes: true,
+    fightsOperator: true,
     needs: ['patch statefulsets.apps'],
     action: {
       title: ({ name }) => l10n.t('Continue Rollout of {0}…', name),
@@ -188,6 +189,7 @@ export const commands = {
     rows: isStatefulSet,
     single: true,
     changes: true,
+    fightsOperator: true,
     needs: ['patch statefulsets.apps/scale'],
     action: { title: ({ name }) => l10n.t('Scale {0}…', name), when: ({ kind }) => kind === 'StatefulSet' },
     lens: { title: () => l10n.t('Scale'), when: ({ row }) => isStatefulSet(row) && canRollOut(row) },
@@ -205,6 +207,7 @@ export const commands = {
     rows: isStatefulSet,
     single: true,
     changes: true,
+    fightsOperator: true,
     needs: ['patch statefulsets.apps'],
     action: {
       title: ({ name }) => l10n.t('Hold Rollout of {0}…', name),
@@ -222,6 +225,7 @@ export const commands = {
     rows: isSetRow,
     single: true,
     changes: true,
+    fightsOperator: true,
     needs: patchSet,
     action: { title: ({ name }) => l10n.t('Roll Back {0}…', name) },
   },
@@ -230,6 +234,7 @@ export const commands = {
     rows: (row) => isStatefulSet(row) && row.hasClaims === true,
     single: true,
     changes: true,
+    fightsOperator: true,
     needs: [
       'patch persistentvolumeclaims',
       'create statefulsets.apps',
@@ -268,6 +273,7 @@ export const commands = {
     load: async () => (await import('./operations/delete/deleteRows.ui.ts')).deleteRows,
     rows: (row) => isSetRow(row) || (row.kind === 'claim' && row.retained !== undefined),
     changes: true,
+    fightsOperator: true,
     needs: {
       statefulset: ['delete statefulsets.apps'],
       daemonset: ['delete daemonsets.apps'],

@@ -30,6 +30,8 @@ export interface Command<Deps = never> {
   readonly changes?: true;
   /** Hides the command in protected contexts. */
   readonly unprotectedOnly?: true;
+  /** Hides a command for sets that have an operator, because the operator would undo it. */
+  readonly fightsOperator?: true;
   /** Hides the command from users who lack one of these permissions. They can depend on the kind of row and on the update strategy. */
   readonly needs?: Needs | Partial<Record<Row['kind'] | 'onDelete', Needs>>;
   /** Offers the command for sets in manifests: in the lightbulb, and behind the CodeLens *More…*. */
@@ -50,6 +52,7 @@ interface Subject {
   readonly kind: Row['kind'];
   readonly namespace: string | undefined;
   readonly updatesOnDelete?: boolean | undefined;
+  readonly manager?: SetRow['manager'];
 }
 
 export function entriesOf<Deps = never>(
@@ -68,7 +71,11 @@ export function permissionsOf(commands: Commands): readonly string[] {
 /** Returns whether the user may run a command. Permissions that haven't been checked count as granted. */
 export function isAllowed(command: Command, access: Access = {}, subject?: Subject): boolean {
   if ((command.changes && access.readOnly) || (command.unprotectedOnly && access.isProtected)) return false;
-  const { needs } = command;
+  if (command.fightsOperator && subject?.manager?.type === 'operator') return false;
+  return hasPermissions(command, access, subject);
+}
+
+function hasPermissions({ needs }: Command, access: Access, subject: Subject | undefined): boolean {
   if (!needs || subject?.namespace === undefined) return true;
   const denied = access.denied?.[subject.namespace] ?? [];
   const needed =

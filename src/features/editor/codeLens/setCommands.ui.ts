@@ -85,6 +85,7 @@ export function offered(
     kind: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
     namespace: target.namespace ?? live?.namespace,
     updatesOnDelete: row ? row.updatesOnDelete : strategy === 'OnDelete',
+    manager: row?.manager,
   } as const;
   return commands.flatMap(([name, command]) => {
     const manifest = name === 'portForward' ? firstMember(object, target) : target;

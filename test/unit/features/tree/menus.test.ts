@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commands } from '../../../../src/commands.ts';
-import { contextValueOf, type Access } from '../../../../src/host/command.ts';
+import { contextValueOf, entriesOf, type Access } from '../../../../src/host/command.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
 import { childRows, rootRows } from '../../../../src/state/rows/rowTree.ts';
-import { daemonSet, node, pod, rowSources, statefulSet } from '../../state/support.ts';
+import { daemonSet, managedBy, node, pod, rowSources, statefulSet } from '../../state/support.ts';
 
 // packageJson.test.ts checks that a row's menu has exactly the commands in its context value.
 
 const offers = (command: keyof typeof commands, row: Row, access: Access = {}): boolean =>
   contextValueOf(commands, row, access).split(' ').includes(command);
 
-function setRow(kind: 'statefulset' | 'daemonset', spec: object = {}): Row {
+function setRow(kind: 'statefulset' | 'daemonset', spec: object = {}, metadata: object = {}): Row {
   const objects =
     kind === 'statefulset'
-      ? { statefulsets: [statefulSet({ spec })] }
-      : { daemonsets: [daemonSet({ spec })] };
+      ? { statefulsets: [statefulSet({ spec, metadata })] }
+      : { daemonsets: [daemonSet({ spec, metadata })] };
   return childRows('namespace/ctx/shop', rowSources(objects))[0] ?? assert.fail();
 }
 
@@ -75,4 +75,25 @@ test('Restart needs permission to delete pods if the update strategy is OnDelete
     assert.deepEqual(offered('RollingUpdate'), [false, true], kind);
     assert.deepEqual(offered('OnDelete'), [true, false], kind);
   }
+});
+
+test("a set with an operator doesn't offer commands that the operator would undo", () => {
+  const spec = {
+    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    updateStrategy: { rollingUpdate: { partition: 1 } },
+  };
+  const hidden = (kind: 'statefulset' | 'daemonset', metadata: object): readonly string[] =>
+    entriesOf(commands)
+      .map(([name]) => name)
+      .filter((name) => offers(name, setRow(kind, spec)) && !offers(name, setRow(kind, spec, metadata)));
+  assert.deepEqual(hidden('statefulset', managedBy.operator), [
+    'continueRollout',
+    'scaleSet',
+    'holdRollout',
+    'rollBack',
+    'growVolumes',
+    'delete',
+  ]);
+  assert.deepEqual(hidden('daemonset', managedBy.operator), ['rollBack', 'delete']);
+  assert.deepEqual(hidden('statefulset', managedBy.helm), []);
 });

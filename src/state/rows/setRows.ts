@@ -175,6 +175,10 @@ function isStatusEnough(set: SetObject, { unlisted }: RowSources): boolean {
   return set.status.ready > 0 && isReady(set) && unlisted?.('pods', set.meta.namespace) === 'loading';
 }
 
+function optionalFacts({ manager, updateStrategy }: SetObject): Pick<SetRow, 'manager' | 'updatesOnDelete'> {
+  return { ...(manager && { manager }), ...(updateStrategy === 'OnDelete' && { updatesOnDelete: true }) };
+}
+
 function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
   const ref = setRef(set, sources.view);
   const found = isStatusEnough(set, sources) ? undefined : ordinalMembersOf(set, sources);
@@ -185,7 +189,6 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
     key: setKey(ref),
     expandable: !found || ordinals.length + found.leftovers.length + found.retained.length > 0,
     set: ref,
-    ...(set.manager && { manager: set.manager }),
     // Use the status until pods have been listed.
     ready: sources.unlisted?.('pods', set.meta.namespace)
       ? set.status.ready
@@ -193,7 +196,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): StatefulSetRow {
     replicas: set.replicas,
     updated: set.status.updated,
     rolling: isRolling(set),
-    ...(set.updateStrategy === 'OnDelete' ? { updatesOnDelete: true } : {}),
+    ...optionalFacts(set),
     held: set.partition > 0 && set.updateStrategy === 'RollingUpdate',
     ...(set.claimTemplates.length > 0 ? { hasClaims: true } : {}),
     ...(blocked
@@ -221,14 +224,13 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): DaemonSetRow {
     key: setKey(ref),
     expandable: !found || found.members.length > 0,
     set: ref,
-    ...(set.manager && { manager: set.manager }),
     ready: !found || sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : found.counts.ready,
     ...(found?.eligible === undefined ? {} : { eligible: found.eligible }),
     desired,
     excluded: found?.counts.excluded ?? 0,
     updated,
     rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
-    ...(set.updateStrategy === 'OnDelete' ? { updatesOnDelete: true } : {}),
+    ...optionalFacts(set),
     deleting: set.meta.deleting !== undefined,
     ...unready(found?.members ?? [], ({ node }) => node, false),
     ...terminatingClaim(found?.members ?? [], sources.view),

@@ -11,6 +11,7 @@ const isBlocked = (row: Row) => isStatefulSet(row) && row.blocked !== undefined;
 /** Blocked by a pod that is no longer starting. */
 const isStuck = (row?: Row) => isStatefulSet(row) && row.blocked?.starting === false;
 const canRollOut = (row?: Row) => row !== undefined && !isStuck(row) && !isHeld(row);
+const hasOperator = (row?: Row) => isSetRow(row) && row.manager?.type === 'operator';
 const isForward = ({ kind }: Row) => kind === 'forward' || kind === 'forwardSet' || kind === 'names';
 /** The forwards of a set stop only together. */
 const isStoppable = (row: Row) => (row.kind === 'forward' ? row.memberOf === undefined : isForward(row));
@@ -75,6 +76,16 @@ export const commands = {
   showYaml: {
     load: async () => (await import('./features/details/showDetails.ui.ts')).showYaml,
     rows: (row) => isSetRow(row) || hasPod(row) || row.kind === 'node',
+  },
+  showManager: {
+    load: async () => (await import('./features/details/showDetails.ui.ts')).showManager,
+    rows: hasOperator,
+    single: true,
+    action: {
+      title: ({ name }) => l10n.t('Show Managing Resource of {0}', name),
+      when: ({ row }) => hasOperator(row),
+    },
+    lens: { title: () => l10n.t('Show Managing Resource'), when: ({ row }) => hasOperator(row) },
   },
   showMap: { load: async () => (await import('./features/map/showMap.ui.ts')).showMap, rows: isSetRow },
   copyAsKubectl: {

@@ -4,11 +4,14 @@ import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
 import { until, delay } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
+import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, typedClients } from '../../kube/api/typedClients.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import type { Json } from '../../kube/api/types.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
 import { ZONE } from '../../state/objects/names.ts';
-import { setResources } from '../../state/objects/refs.ts';
+import type { SetObject } from '../../state/objects/objects.ts';
+import { clusterRef, setResources } from '../../state/objects/refs.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { formatKey, parseKey } from '../../state/rows/keys.ts';
 import { childRows, rowOf } from '../../state/rows/rowTree.ts';
@@ -63,8 +66,53 @@ export function serveDetails({ router, ...deps }: Services): void {
     if (!object) assertListed(session, wanted);
     const raw = object && (await getObject(session.client, object.path, signal));
     if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });
-    const { managedFields: _, ...metadata } = raw.metadata ?? {};
-    return toYaml({ ...raw, metadata });
+    return yamlOf(raw);
+  });
+  router.on(detailsRequests.managerYaml, async ({ set, isRefresh }, signal) => {
+    const { kind, namespace, name } = set;
+    const wanted = { target: clusterRef(set), namespace, isRefresh };
+    const session = await open(deps, wanted, signal);
+    const found = session.store.setNamed(kind, namespace, name);
+    if (found) return yamlOf(await readManager(session.client, found, signal));
+    assertListed(session, wanted);
+    throw new UserError({ code: 'not-found', message: l10n.t("{0} {1} doesn't exist.", kind, name) });
+  });
+}
+
+function yamlOf(raw: RawObject): string {
+  const { managedFields: _, ...metadata } = raw.metadata ?? {};
+  return toYaml({ ...raw, metadata });
+}
+
+/** @throws UserError if the set has no operator, or if the operator's resource is missing, forbidden or a Secret */
+async function readManager(client: Client, set: SetObject, signal: AbortSignal): Promise<RawObject> {
+  if (set.manager?.type !== 'operator') {
+    const message = l10n.t("{0} {1} isn't managed by an operator.", set.kind, set.meta.name);
+    throw new UserError({ code: 'not-found', message });
+  }
+  const { apiVersion = '', kind, name } = set.manager;
+  if (kind === 'Secret') {
+    const message = l10n.t(
+      '{0} is managed by Secret {1}. Kube Sets never shows the contents of Secrets.',
+      set.meta.name,
+      name,
+    );
+    throw new UserError({ code: 'forbidden', message });
+  }
+  const { namespace } = set.meta;
+  const raw = await objectPath(client, { apiVersion, kind, name, namespace }, namespace, signal).then(
+    ({ path }) => getObject(client, path, signal),
+    (error: unknown) => {
+      // The cluster doesn't serve the kind.
+      if (hasCode(error, 'invalid')) return undefined;
+      throw error;
+    },
+  );
+  if (raw) return raw;
+  throw new UserError({
+    code: 'not-found',
+    message: l10n.t("Can't find {0} {1}, which manages {2}.", kind, name, set.meta.name),
+    remedy: l10n.t('Check whether it was deleted, and whether the cluster still serves {0}.', apiVersion),
   });
 }
 
@@ -86,7 +134,11 @@ const nothing = {
 };
 
 /** Returns the running session of a row. A user's request may open a login page, but an automatic refresh may not. */
-async function open({ sessions, clock }: Deps, wanted: RowRef, signal: AbortSignal): Promise<Session> {
+async function open(
+  { sessions, clock }: Deps,
+  wanted: Omit<RowRef, 'key'>,
+  signal: AbortSignal,
+): Promise<Session> {
   const { target, namespace, isRefresh } = wanted;
   const session = isRefresh ? sessions.get(target) : await sessions.of(target);
   if (!session) throw disconnected(target.context);
@@ -116,7 +168,7 @@ function hasLoaded(session: Session, namespace: string | undefined): boolean {
 }
 
 /** @throws UserError if an object may be missing only because the user isn't allowed to list it */
-function assertListed(session: Session, { namespace }: RowRef): void {
+function assertListed(session: Session, { namespace }: Pick<RowRef, 'namespace'>): void {
   if (namespace === undefined) return;
   for (const name of [...setResources, 'pods'] as const) {
     const denied = session.denied(name, namespace);

@@ -1,5 +1,5 @@
 import { request } from '../../rpc/messages.ts';
-import type { ClusterRef } from '../../state/objects/refs.ts';
+import type { ClusterRef, SetRef } from '../../state/objects/refs.ts';
 import type { Details } from './details.ts';
 
 /** Identifies the object that a row represents, even after the object is re-created. */
@@ -16,4 +16,6 @@ export const detailsRequests = {
   details: request<RowRef, Details>('object/details'),
   /** Returns the object without its managed fields. */
   yaml: request<RowRef, string>('object/yaml'),
+  /** Returns the resource of a set's operator, like `yaml`. Finds the set by name, because operators re-create their sets. */
+  managerYaml: request<{ readonly set: SetRef; readonly isRefresh: boolean }, string>('object/managerYaml'),
 };

@@ -36,6 +36,17 @@ export async function showYaml(
   );
 }
 
+/** *Show Managing Resource*: the resource of a set's operator, as YAML. */
+export async function showManager(
+  { worker, yaml }: { worker: WorkerClient; yaml: LiveDocuments },
+  arg?: unknown,
+): Promise<void> {
+  const set = await selectedSet(worker, arg, vscode.l10n.t('Show Managing Resource'));
+  await yaml.open(`${set.name}.manager.yaml`, ofSet(set).key, (isRefresh) =>
+    worker.request(detailsRequests.managerYaml, { set, isRefresh }),
+  );
+}
+
 interface ShownObject {
   readonly name: string;
   readonly key: string;

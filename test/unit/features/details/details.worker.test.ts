@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Details } from '../../../../src/features/details/details.ts';
+import { clusterRef } from '../../../../src/state/objects/refs.ts';
 import { formatKey } from '../../../../src/state/rows/keys.ts';
 import { detailsText } from '../../../../src/features/details/detailsText.ts';
 import type { Handler } from '../../../../src/rpc/requestRouter.ts';
@@ -58,6 +59,8 @@ async function serve() {
     isDown: false,
     denied: '',
     metricsHang: false,
+    /** More responses, by path. */
+    paths: {} as Readonly<Record<string, object>>,
   };
   const server = await new FakeApiServer().start();
   server.handle = (_request, response, { pathname, searchParams }) => {
@@ -67,6 +70,8 @@ async function serve() {
     if (last === cluster.denied) return answerStatus(response, 403, 'Forbidden');
     if (pathname.includes('metrics')) return cluster.metricsHang ? undefined : send({ items: [] });
     if (searchParams.has('watch')) return response.writeHead(200).flushHeaders();
+    if (cluster.paths[pathname]) return send(cluster.paths[pathname]);
+    if (pathname.startsWith('/apis/example.com')) return answerStatus(response, 404, 'NotFound');
     if (searchParams.get('fieldSelector')?.includes('involvedObject.name'))
       return send({ metadata: { continue: cluster.hasMoreEvents ? 'more' : '' }, items: cluster.events });
     return send(
@@ -93,6 +98,7 @@ async function serve() {
   serveDetails({ router, sessions, clock, rows: { of: () => rows } } as never);
   const details = handlers.get(detailsRequests.details) as Handler<RowRef, Details>;
   const yaml = handlers.get(detailsRequests.yaml) as Handler<RowRef, string>;
+  const manager = handlers.get(detailsRequests.managerYaml) as Handler<object, string>;
   const ticks = setInterval(() => clock.advance(20), 10);
   return {
     cluster,
@@ -100,6 +106,14 @@ async function serve() {
     clock,
     yaml: async (row: typeof NODE): Promise<string> =>
       yaml({ ...row, target: session.store, isRefresh: true }, AbortSignal.timeout(5_000)),
+    manager: async (name: string): Promise<string> =>
+      manager(
+        {
+          set: { ...clusterRef(session.store), kind: 'DaemonSet', namespace: 'shop', name },
+          isRefresh: true,
+        },
+        AbortSignal.timeout(5_000),
+      ),
     text: async (row: typeof NODE): Promise<string> =>
       detailsText(
         await details({ ...row, target: session.store, isRefresh: true }, AbortSignal.timeout(5_000)),
@@ -199,4 +213,48 @@ test('shows the manager of a set', async () => {
   await using served = await serve();
   const set = { ...POD, key: formatKey({ kind: 'set', context: 'c', uid: 's' }) };
   assert.match(await served.text(set), /^ {2}Managed by Helm release shop$/m);
+});
+
+test("shows the resource of a set's operator, or explains why it can't", async () => {
+  await using served = await serve();
+  const owned = (name: string, kind: string, apiVersion = 'example.com/v1'): object => ({
+    metadata: {
+      name,
+      namespace: 'shop',
+      uid: name,
+      ownerReferences: [{ apiVersion, kind, name, controller: true }],
+    },
+  });
+  served.cluster.denied = 'denied';
+  served.cluster.paths = {
+    '/apis/apps/v1/daemonsets': {
+      metadata: { resourceVersion: '1' },
+      items: [
+        ...['local', 'gone', 'denied'].map((name) => owned(name, 'Gadget')),
+        owned('global', 'Installation'),
+        owned('unserved', 'Gadget', 'example.com/v2'),
+        owned('token', 'Secret', 'v1'),
+        { metadata: { name: 'chart', namespace: 'shop', uid: 'chart', ...managedBy.helm } },
+      ],
+    },
+    '/apis/example.com/v1': {
+      resources: [
+        { kind: 'Gadget', name: 'gadgets', namespaced: true },
+        { kind: 'Installation', name: 'installations' },
+      ],
+    },
+    '/apis/example.com/v1/namespaces/shop/gadgets/local': { metadata: { name: 'local', managedFields: [] } },
+    '/apis/example.com/v1/installations/global': { metadata: { name: 'global' } },
+  };
+  for (const name of ['local', 'global'])
+    assert.equal(await served.manager(name), `metadata:\n  name: ${name}\n`);
+  await assert.rejects(served.manager('denied'), { code: 'forbidden' });
+  for (const [name, message] of [
+    ['gone', /^Can't find Gadget gone/],
+    ['unserved', /^Can't find Gadget unserved/],
+    ['token', /never shows the contents of Secrets/],
+    ['chart', /isn't managed by an operator/],
+    ['other', /^DaemonSet other doesn't exist/],
+  ] as const)
+    await assert.rejects(served.manager(name), { message });
 });

@@ -97,3 +97,11 @@ test("a set with an operator doesn't offer commands that the operator would undo
   assert.deepEqual(hidden('daemonset', managedBy.operator), ['rollBack', 'delete']);
   assert.deepEqual(hidden('statefulset', managedBy.helm), []);
 });
+
+test('Show Managing Resource is offered only for sets with an operator', () => {
+  for (const kind of ['statefulset', 'daemonset'] as const) {
+    assert.equal(offers('showManager', setRow(kind, {}, managedBy.operator), { readOnly: true }), true);
+    assert.equal(offers('showManager', setRow(kind, {}, managedBy.helm)), false);
+    assert.equal(offers('showManager', setRow(kind)), false);
+  }
+});

@@ -163,6 +163,22 @@ describe('lensesOf', () => {
     ]);
   });
 
+  it('offers the resource of an operator instead of commands that the operator would undo', () => {
+    const managed = {
+      row: { ...row, manager: { type: 'operator', kind: 'MongoDBCommunity', name: 'db' } },
+    } as const;
+    assert.deepEqual(titles(0, managed).slice(0, -1), [
+      'Show Managing Resource',
+      'Port Forward',
+      'Show Pod Logs',
+      'Restart',
+      'More…',
+    ]);
+    const actions = (lenses(0, managed).at(-2)?.[2] as { title: string }[]).map(({ title }) => title);
+    assert.equal(actions[0], 'Show Managing Resource of mongodb');
+    assert.doesNotMatch(actions.join('\n'), /Scale|Roll Back|Hold Rollout|Delete StatefulSet/);
+  });
+
   it('adds a short state after the commands, with the details in its tooltip', () => {
     assert.deepEqual(lenses(0, { row }).at(-1), ['$(warning)\u00a02/3 ready', 'kubesets.revealSet', row.set]);
     const state = lensesOf(commands, set(0), { row }).at(-1);

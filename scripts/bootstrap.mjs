@@ -15,6 +15,7 @@ const targets = {
   bench: 'dev/bench/main.ts',
   build: 'scripts/build.ts',
   chaos: 'test/chaos/main.ts',
+  cli: 'src/cli.ts',
   cluster: 'dev/cluster/main.ts',
   'lint-manifests': 'src/cli.ts',
   package: 'scripts/package.ts',

@@ -1,9 +1,10 @@
-// The command-line linter. It resolves references across all given files and folders.
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+// The command line: `plan`, and the linter, which resolves references across all given files and folders.
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import packageJson from '../package.json' with { type: 'json' };
+import { UserError } from './base/errors.ts';
 import { jsonLines, locate, type FileResult, type NamedFile } from './cli/result.ts';
 import { help, parseOptions, severities, UsageError, type Options } from './cli/options.ts';
 import { readRuleDocs, sarifLog } from './cli/sarif.ts';
@@ -77,20 +78,30 @@ async function run(args: readonly string[]): Promise<number> {
       process.stdout.write(options.wants === 'help' ? help : `${packageJson.version}\n`);
       return 0;
     }
+    const [first, second = ''] = options.paths;
+    // A folder can be named `plan`, too.
+    if (first === 'plan' && !(existsSync(first) && (second === '' || existsSync(second))))
+      return (await (await import('./cli/plan.ts')).printPlan(options)) ? 1 : 0;
     return report(await readFiles(options), options) ? 1 : 0;
   } catch (error) {
     if (!isExpected(error)) throw error;
-    process.stderr.write(`${error.message}\n`);
+    process.stderr.write(
+      `${[error.message, error instanceof UserError && error.remedy].filter(Boolean).join(' ')}\n`,
+    );
     return 2;
   }
 }
 
 /**
- * Returns whether an error was caused by invalid arguments or unreadable files. Other errors are defects, so they are shown with
+ * Returns whether an error was caused by invalid arguments, unreadable files or the cluster. Other errors are defects, so they are shown with
  * their stack trace.
  */
 function isExpected(error: unknown): error is Error {
-  return error instanceof UsageError || (error instanceof Error && 'syscall' in error);
+  return (
+    error instanceof UsageError ||
+    error instanceof UserError ||
+    (error instanceof Error && 'syscall' in error)
+  );
 }
 
 // A reader such as `head` may close the pipe early.

@@ -40,7 +40,7 @@ export const commands = {
     }),
   },
   deleteManifest: {
-    load: async () => (await import('./operations/delete/deleteManifest.ui.ts')).deleteManifest,
+    load: async () => (await import('./operations/delete/delete.ui.ts')).deleteManifest,
     changes: true,
   },
   revealSet: {
@@ -274,14 +274,14 @@ export const commands = {
     action: { title: ({ name }) => l10n.t('Delete Pod of {0}…', name) },
   },
   forceDeletePod: {
-    load: async () => (await import('./operations/pods/forceDeletePod.ui.ts')).forceDeletePod,
+    load: async () => (await import('./operations/pods/deletePod.ui.ts')).forceDeletePod,
     rows: hasPod,
     changes: true,
     needs: ['delete pods'],
     action: { title: ({ name }) => l10n.t('Force Delete Pod of {0}…', name) },
   },
   delete: {
-    load: async () => (await import('./operations/delete/deleteRows.ui.ts')).deleteRows,
+    load: async () => (await import('./operations/delete/delete.ui.ts')).deleteRows,
     rows: (row) => isSetRow(row) || (row.kind === 'claim' && row.retained !== undefined),
     changes: true,
     fightsOperator: true,

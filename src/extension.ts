@@ -16,7 +16,9 @@ import { registerCommands } from './host/registerCommands.ts';
 import { Settings } from './host/settings.ts';
 import { requireTrust } from './host/trust.ts';
 import { WorkerClient } from './host/workerClient.ts';
-import { Replacements } from './operations/volumes/replacements.ui.ts';
+import type { ManifestFile } from './manifests/workspace/file.ts';
+import { savedSetChanged } from './operations/volumes/protocol.ts';
+import { SavedSets } from './operations/volumes/savedSets.ui.ts';
 import type { WorkerThread } from './rpc/thread.ts';
 
 /** For tests. */
@@ -38,7 +40,7 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   const log = register(vscode.window.createOutputChannel('Kube Sets', { log: true }));
   const settings = register(new Settings());
   const choices = new Choices(context.workspaceState);
-  const replacements = new Replacements(context.globalState);
+  const savedSets = new SavedSets(context.globalState);
   const worker = register(
     new WorkerClient({
       spawn: () => spawn(log),
@@ -66,27 +68,29 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   register(registerInstallGuides());
   offerSavedForwards(workspaceState);
 
-  /** Creates the parts that only commands use, and offers to resume interrupted replacements. */
+  /** Creates the parts that only commands use, and offers to resume interrupted re-creations. */
   const load = async () => {
     const { LiveDocuments } = await import('./features/details/liveDocuments.ui.ts');
     const { PodLogs } = await import('./features/logs/podLogs.ui.ts');
     const { mapOpener } = await import('./features/map/showMap.ui.ts');
     const { DiffDocuments } = await import('./operations/apply/diffDocuments.ui.ts');
-    const { resumeReplacements } = await import('./operations/volumes/growVolumes.ui.ts');
-    resumeReplacements({ worker, settings, replacements, log });
+    const { offerResume } = await import('./operations/volumes/resume.ui.ts');
+    const differences = register(new DiffDocuments());
+    register(worker.on(savedSetChanged, (change) => savedSets.update(change)));
+    offerResume({ worker, settings, differences, savedSets, log });
     return {
-      ...{ worker, forwards, cluster, settings, choices, workspaceState, replacements, log, views },
+      ...{ worker, forwards, cluster, settings, choices, workspaceState, savedSets, log, views, differences },
       details: new LiveDocuments('kubesets-details'),
       yaml: new LiveDocuments(yamlScheme),
       podLogs: new PodLogs(worker, context.globalStorageUri),
       openMap: mapOpener({ worker, views, log, extensionUri }),
-      differences: register(new DiffDocuments()),
+      runtimeErrors: (file: ManifestFile) => editor.runtimeErrors(file),
       manifests: () => editor.manifests(),
       showServerFindings: (...findings: Parameters<ServerDiagnostics['show']>) =>
         editor.server.show(...findings),
     };
   };
-  let loading = replacements.unfinished.length > 0 ? load() : undefined;
+  let loading = savedSets.unfinished.length > 0 ? load() : undefined;
   const deps = () => (loading ??= load());
   register(registerCommands(commands, { deps, chosenRows: () => views.chosenRows('sets'), log }));
   if (context.extensionMode !== vscode.ExtensionMode.Test) return undefined;

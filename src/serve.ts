@@ -10,14 +10,9 @@ import { serveShells } from './features/shell/serve.worker.ts';
 import { serveTree } from './features/tree/serve.worker.ts';
 import type { Env } from './kube/auth/types.ts';
 import { serveApply } from './operations/apply/serve.worker.ts';
-import { serveDelete } from './operations/delete/serve.worker.ts';
-import { serveNodes } from './operations/nodes/nodes.worker.ts';
-import { servePlan } from './operations/plan/serve.worker.ts';
+import { servePlans } from './operations/plan/serve.worker.ts';
 import { DeniedPermissions } from './operations/plan/deniedPermissions.worker.ts';
-import { servePods } from './operations/pods/serve.worker.ts';
 import { serveRollout } from './operations/rollout/serve.worker.ts';
-import { serveScale } from './operations/scale/scale.worker.ts';
-import { serveVolumes } from './operations/volumes/serve.worker.ts';
 import type { RequestRouter } from './rpc/requestRouter.ts';
 import { serveState } from './state/session/serve.ts';
 import type { Services } from './state/session/services.ts';
@@ -44,12 +39,7 @@ export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable
   serveShells(services);
 
   serveApply(services, env);
-  serveDelete(services);
-  serveNodes(services);
-  servePlan(services);
-  servePods(services, forwards);
+  servePlans(services, forwards);
   serveRollout(services);
-  serveScale(services);
-  serveVolumes(services);
   return disposables;
 }

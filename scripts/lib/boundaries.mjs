@@ -15,12 +15,12 @@ export const modules = {
   'manifests/lint': manifests('yaml', 'schema', 'workspace'),
   'manifests/language': [...manifests('yaml', 'schema', 'workspace'), 'state'],
   'manifests/scaffold': manifests('yaml'),
-  cli: lint,
+  cli: ['kube', 'state', 'operations', ...lint],
   kube: [],
   state: ['kube', 'rpc', 'manifests/schema'],
   rpc: [],
   host: ['kube', 'state', 'rpc'],
-  operations: ['kube', 'state', 'rpc', 'host', ...manifests('yaml', 'schema')],
+  operations: ['kube', 'state', 'rpc', 'host', ...manifests('yaml', 'schema', 'lint')],
   features: ['kube', 'state', 'rpc', 'host', 'operations', ...lint, ...manifests('language', 'scaffold')],
 };
 

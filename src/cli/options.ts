@@ -8,7 +8,7 @@ type Format = (typeof formats)[number];
 export const severities: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
 export interface Options {
-  /** The files and folders to check. `-` means standard input. */
+  /** The files and folders to check, or the words of `plan`. `-` means standard input. */
   readonly paths: readonly string[];
   readonly format: Format;
   readonly stdinName: string;
@@ -16,9 +16,14 @@ export interface Options {
   /** The lowest severity to report. */
   readonly severity: Severity;
   readonly wants: 'help' | 'version' | undefined;
+  // The options of `plan`.
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+  readonly namespace?: string | undefined;
+  readonly replicas?: string | undefined;
 }
 
-export const help = `Checks Kubernetes manifests, with a focus on StatefulSets and DaemonSets.
+export const help = `Checks Kubernetes manifests, and predicts changes to StatefulSets and DaemonSets.
 
 Usage: node dist/cli.js [options] <file or folder>…
 
@@ -31,7 +36,17 @@ Usage: node dist/cli.js [options] <file or folder>…
   --help                        show this help
   --version                     show the version of Kube Sets
 
-Exit codes: 0 no errors, 1 errors found, 2 failed to run
+Usage: node dist/cli.js plan <restart|scale|rollback|delete> <kind>/<name> [options]
+
+  Prints what the change would do, without making it.
+
+  --replicas <number>           new number of pods, for scale
+  -n, --namespace <name>        namespace (default: that of the context)
+  --context <name>              context (default: the current one)
+  --kubeconfig <path>           kubeconfig file (default: KUBECONFIG or ~/.kube/config)
+  --format <text|json>          output format (default: text)
+
+Exit codes: 0 success, 1 errors found, or the plan loses data or is refused, 2 failed to run
 `;
 
 /** A mistake on the command line; the message is for the user. */
@@ -42,6 +57,10 @@ const definitions = {
   'kubernetes-version': { type: 'string' },
   severity: { type: 'string' },
   'stdin-filename': { type: 'string', default: '<stdin>' },
+  kubeconfig: { type: 'string' },
+  context: { type: 'string' },
+  namespace: { type: 'string', short: 'n' },
+  replicas: { type: 'string' },
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean' },
 } as const;
@@ -71,5 +90,17 @@ export function parseOptions(args: readonly string[]): Options {
     );
   const wants = values.help ? 'help' : values.version ? 'version' : undefined;
   if (positionals.length === 0 && !wants) throw new UsageError('No files specified. See --help.');
-  return { paths: positionals, format, stdinName: values['stdin-filename'], version, severity, wants };
+  const { kubeconfig, context, namespace, replicas, 'stdin-filename': stdinName } = values;
+  return {
+    paths: positionals,
+    format,
+    stdinName,
+    version,
+    severity,
+    wants,
+    kubeconfig,
+    context,
+    namespace,
+    replicas,
+  };
 }

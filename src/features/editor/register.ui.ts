@@ -38,6 +38,7 @@ export interface Editor extends Disposable {
   readonly server: Pick<ServerDiagnostics, 'show'>;
   /** Returns the workspace manifests that have been read so far. The first call starts reading them. */
   manifests(): Iterable<ManifestFile>;
+  readonly runtimeErrors: Linter['runtimeErrors'];
   readonly lintLoaded: boolean;
 }
 
@@ -79,6 +80,7 @@ export function registerEditor({
       workspace.start();
       return workspace.files;
     },
+    runtimeErrors: (file) => linter.runtimeErrors(file),
     server: store.add(new ServerDiagnostics()),
     get lintLoaded() {
       return loader.code !== undefined;

@@ -1,6 +1,6 @@
-import type { V1APIResourceList } from '@kubernetes/client-node';
+import type { V1APIGroupList, V1APIResourceList } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { ExpiringCache } from '../../base/cache.ts';
 import { abortable } from '../../base/waiting.ts';
 import type { Client } from '../client.ts';
@@ -68,9 +68,52 @@ export async function objectPath(
   return { path: apiPath(object.apiVersion, resource.name, { namespace, name: object.name }), namespace };
 }
 
+export interface CollectedResource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly resource: string;
+  readonly namespaced: boolean;
+}
+
+/**
+ * Returns the resources that the garbage collector handles, each in one version. `failures` has the API versions that don't answer, for
+ * example because an extension server is down.
+ */
+export async function collectedResources(
+  client: Client,
+  signal?: AbortSignal,
+): Promise<{ readonly resources: readonly CollectedResource[]; readonly failures: readonly string[] }> {
+  const { groups = [] } = await client.json<Json<V1APIGroupList>>({ path: '/apis', signal });
+  const versions = groups.flatMap((group) => (group.versions ?? []).flatMap((one) => one.groupVersion ?? []));
+  const failures: string[] = [];
+  const lists = ['v1', ...versions].map(async (apiVersion) => {
+    try {
+      const { resources = [] } = await cache.get(client, apiVersion, () =>
+        fetchResources(client, apiVersion),
+      );
+      return resources
+        .filter(({ verbs }) => ['list', 'delete'].every((verb) => verbs?.includes(verb)))
+        .map(({ kind = '', name = '', namespaced = false }) => ({
+          apiVersion,
+          kind,
+          resource: name,
+          namespaced,
+        }));
+    } catch (error) {
+      if (!hasCode(error, 'server', 'timeout', 'forbidden', 'invalid')) throw error;
+      if (error.code !== 'invalid') failures.push(apiVersion);
+      return [];
+    }
+  });
+  const all = (await abortable(Promise.all(lists), signal)).flat();
+  // The preferred version of a group comes first.
+  const byName = Map.groupBy(all, ({ apiVersion, resource }) => `${apiVersion.split('/')[0]} ${resource}`);
+  return { resources: [...byName.values()].flatMap((same) => same.slice(0, 1)), failures };
+}
+
 async function fetchResources(client: Client, apiVersion: string): Promise<Json<V1APIResourceList>> {
   try {
-    return await client.json<Json<V1APIResourceList>>({ path: apiRoot(apiVersion) });
+    return await client.json<Json<V1APIResourceList>>({ path: apiRoot(apiVersion), multiplexed: true });
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) throw unknownVersion(apiVersion);
     throw error;

@@ -3,12 +3,14 @@ import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
 import { poll } from '../../base/waiting.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
-import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
-import { explainChange } from '../plan/explainChange.worker.ts';
+import { explainChange } from '../plan/explainChange.ts';
+import type { StepOf } from '../plan/protocol.ts';
+import { FIELD_MANAGER, readSame } from '../plan/requests.worker.ts';
 import type { ApplyOutcome } from './protocol.ts';
 import { isDefinition, Provided } from './provided.ts';
 
@@ -80,8 +82,6 @@ const withoutDot = (path: string): string => path.replace(/^\./, '');
 /** Removes the rejected value, `got &value.valueUnstructured{Value:true}`, which may come from a Secret. */
 const withoutValue = (message: string): string => message.split(', got ')[0] ?? '';
 
-export const FIELD_MANAGER = 'kube-sets';
-
 export interface ApplyOptions {
   readonly dryRun: boolean;
   readonly force: boolean;
@@ -91,7 +91,7 @@ export interface ApplyOptions {
 }
 
 /** Failures that would affect the remaining objects, too. */
-const FATAL: readonly ErrorCode[] = [
+export const FATAL: readonly ErrorCode[] = [
   'unreachable',
   'bad-certificate',
   'unauthorized',
@@ -105,65 +105,62 @@ const KIND_TIMEOUT = 30_000;
 /** How long to wait (ms) for all API servers to pick up the new schema of a CustomResourceDefinition. */
 const SCHEMA_TIMEOUT = 3_000;
 
-/**
- * Applies a manifest's documents with server-side apply, in the order of {@link applyOrder}. Returns the outcomes in the order of
- * `objects`. Continues after a rejected object. If the connection is lost halfway, the remaining objects count as failed.
- * @throws UserError if the server can't be reached for the first object (in a dry run, for any object)
- */
-export async function applyAll(
-  client: Client,
-  objects: readonly ManifestObject[],
-  options: Omit<ApplyOptions, 'force'> & { readonly force: boolean | ((object: ManifestObject) => boolean) },
-): Promise<readonly ApplyOutcome[]> {
-  const provided = new Provided(objects);
-  const outcomes = new Map<ManifestObject, ApplyOutcome>();
-  for (const object of applyOrder(objects)) {
-    const force = typeof options.force === 'boolean' ? options.force : options.force(object);
-    let outcome: ApplyOutcome;
-    try {
-      outcome = await apply(client, object, { ...options, force }, provided);
-    } catch (error) {
-      if (
-        options.dryRun ||
-        outcomes.size === 0 ||
-        !(error instanceof UserError) ||
-        error.code === 'cancelled'
-      )
-        throw error;
-      outcomes.set(object, failure(error));
-      const skipped = new UserError({
-        code: error.code,
-        message: l10n.t('Not applied because of an earlier error.'),
-      });
-      return objects.map((one) => outcomes.get(one) ?? failure(skipped));
-    }
-    provided.settle(object, outcome);
-    if (isDefinition(object) && !options.dryRun) forgetResources(client);
-    outcomes.set(object, outcome);
-  }
-  return objects.map((object) => outcomes.get(object) as ApplyOutcome);
+/** The result of a dry run. If the object has a `conflict`, the rest describes the result of taking over the fields. */
+export interface Trial extends Attempt {
+  readonly object: ManifestObject;
+  readonly conflict?: (ApplyOutcome & { readonly is: 'conflict' }) | undefined;
 }
 
 /**
- * Applies a document with strict field validation. The same manifest may create the document's kind or namespace. In that case, a
- * dry run returns `deferred`, and a real apply retries until the server serves the kind.
- * @throws UserError only for failures that would affect the remaining objects, too
+ * Tries a manifest's documents in a dry run with strict field validation. Returns the results in the order of `objects`. The outcome is
+ * `deferred` if the same manifest creates the document's kind or namespace.
+ * @throws UserError if the server can't be reached
  */
-export async function apply(
+export async function tryAll(
   client: Client,
-  object: ManifestObject,
-  options: ApplyOptions,
-  provided = new Provided([]),
-): Promise<ApplyOutcome> {
+  objects: readonly ManifestObject[],
+  options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
+): Promise<readonly Trial[]> {
+  const provided = new Provided(objects);
+  const trials = new Map<ManifestObject, Trial>();
+  for (const object of applyOrder(objects)) {
+    const dryRun = (force: boolean): Promise<Attempt> =>
+      attempt(client, object, { ...options, dryRun: true, force }, provided);
+    const tried = await dryRun(false);
+    const { outcome } = tried;
+    provided.settle(object, outcome);
+    trials.set(
+      object,
+      outcome.is === 'conflict'
+        ? { ...(await dryRun(true)), object, conflict: outcome }
+        : { ...tried, object },
+    );
+  }
+  return objects.map((object) => trials.get(object) as Trial);
+}
+
+/**
+ * Applies a document. If the same manifest defines its kind, retries until the server serves the kind.
+ * @throws UserError if the server rejects it, or if it is a set that was changed after the plan
+ */
+export async function applyStep(
+  client: Client,
+  { object, manifest, force, isKindNew }: StepOf<'apply'>,
+  signal?: AbortSignal,
+): Promise<void> {
   const { clock } = client;
+  if (object.generation !== undefined) await readSame(client, object, signal, METADATA);
+  const options = { dryRun: false, force, defaultNamespace: object.namespace ?? '', signal };
   const began = clock.now();
   const check = async (): Promise<ApplyOutcome | false> => {
-    const { outcome } = await attempt(client, object, options, provided);
-    if (options.dryRun || outcome.is !== 'failed' || !provided.hasKindOf(object)) return outcome;
+    const { outcome } = await attempt(client, manifest, options);
+    if (outcome.is !== 'failed' || !isKindNew) return outcome;
     const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
     return clock.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT) && outcome;
   };
-  return poll(check, { clock, interval: 200, signal: options.signal });
+  const outcome = await poll(check, { clock, interval: 200, signal });
+  if ('error' in outcome) throw new UserError(outcome.error);
+  if (isDefinition(manifest)) forgetResources(client);
 }
 
 export interface Attempt {
@@ -173,12 +170,12 @@ export interface Attempt {
   readonly after?: RawObject;
 }
 
-/** Tries once to apply a document. See {@link apply}. */
+/** Applies a document once. @throws UserError only for failures that would affect other objects, too */
 export async function attempt(
   client: Client,
   object: ManifestObject,
   options: ApplyOptions,
-  provided: Provided,
+  provided = new Provided([]),
 ): Promise<Attempt> {
   try {
     return await send(client, object, options, provided);

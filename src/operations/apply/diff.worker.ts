@@ -4,40 +4,26 @@ import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import { applyOrder } from '../delete/deleteOrder.ts';
-import { attempt, type ApplyOptions, type Attempt } from './apply.worker.ts';
+import { tryAll, type ApplyOptions, type Attempt } from './apply.worker.ts';
 import type { ApplyOutcome, Comparison } from './protocol.ts';
-import { Provided } from './provided.ts';
 
 /**
  * Compares each live object with the result of a server-side dry run.
  * If the manifest changes a field that another manager owns, the outcome is `conflict`.
  * The comparison then shows the result of taking over that field.
- * @throws like `applyAll`
+ * @throws like `tryAll`
  */
 export async function diffAll(
   client: Client,
   objects: readonly ManifestObject[],
   options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
 ): Promise<readonly Comparison[]> {
-  const provided = new Provided(objects);
   const mask = secretMask();
-  const comparisons = new Map<ManifestObject, Comparison>();
-  const dryRun = (object: ManifestObject, force: boolean): Promise<Attempt> =>
-    attempt(client, object, { ...options, dryRun: true, force }, provided);
-  for (const object of applyOrder(objects)) {
-    const tried = await dryRun(object, false);
-    const { outcome } = tried;
-    provided.settle(object, outcome);
-    if (outcome.is === 'deferred') comparisons.set(object, unvalidated(object, mask));
-    else if (outcome.is !== 'conflict') comparisons.set(object, compared(tried, mask));
-    else {
-      const forced = await dryRun(object, true);
-      const comparison = compared(forced, mask);
-      comparisons.set(object, forced.after ? { ...comparison, outcome } : comparison);
-    }
-  }
-  return objects.map((object) => comparisons.get(object) as Comparison);
+  return (await tryAll(client, objects, options)).map(({ object, conflict, ...tried }) =>
+    tried.outcome.is === 'deferred'
+      ? unvalidated(object, mask)
+      : { ...compared(tried, mask), ...(conflict && tried.after ? { outcome: conflict } : {}) },
+  );
 }
 
 function compared({ outcome, before, after }: Attempt, mask: Mask): Comparison {
@@ -115,8 +101,12 @@ function masked(secret: Record<string, unknown>, mask: Mask): Record<string, unk
       Object.entries(map ?? {}).map(([key, value]) => [key, mask(String(value ?? ''), encoding)]),
     );
   const { data, stringData, ...rest } = secret;
+  // Some tools copy the whole object into an annotation, even compressed.
+  const { annotations, ...metadata } = rest['metadata'] as Record<string, unknown>;
   return {
     ...rest,
+    metadata:
+      annotations === undefined ? metadata : { ...metadata, annotations: values(annotations, 'utf8') },
     ...(data === undefined ? {} : { data: values(data, 'base64') }),
     ...(stringData === undefined ? {} : { stringData: values(stringData, 'utf8') }),
   };

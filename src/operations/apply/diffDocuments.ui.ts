@@ -34,8 +34,7 @@ export class DiffDocuments implements Disposable {
       });
       return { object, sides };
     });
-    this.#runs.push(run);
-    if (this.#runs.length > MAX_COMPARISONS) this.#runs.shift();
+    this.#keep(run);
     const [first] = pairs;
     if (first && pairs.length === 1) {
       await vscode.commands.executeCommand('vscode.diff', ...first.sides, title);
@@ -43,6 +42,18 @@ export class DiffDocuments implements Disposable {
     }
     const resources = pairs.map(({ sides }) => [sides[1], ...sides]);
     await vscode.commands.executeCommand('vscode.changes', title, resources);
+  }
+
+  /** Opens a read-only text. */
+  async showText(name: string, text: string): Promise<void> {
+    const uri = vscode.Uri.from({ scheme: diffScheme, path: `/${name}`, query: String(++this.#count) });
+    this.#keep(new Map([[uri.toString(), text]]));
+    await vscode.window.showTextDocument(await vscode.workspace.openTextDocument(uri), { preview: false });
+  }
+
+  #keep(run: ReadonlyMap<string, string>): void {
+    this.#runs.push(run);
+    if (this.#runs.length > MAX_COMPARISONS) this.#runs.shift();
   }
 
   dispose(): void {

@@ -1,12 +1,32 @@
 import * as vscode from 'vscode';
+import { UserError } from '../../base/errors.ts';
 import { notify, withStatus } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
-import { conflictLines, showFindings, throwIfFailed, type FindingsDeps } from './applyOutcomes.ts';
+import { conflictLines, failureOf } from './applyOutcomes.ts';
 import type { DiffDocuments } from './diffDocuments.ui.ts';
-import { openManifests } from './manifestDocument.ui.ts';
+import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { type ApplyOutcome, applyRequests } from './protocol.ts';
+
+export interface FindingsDeps {
+  /** Shows the server's errors in the document, unless it was edited after the request. */
+  showServerFindings(open: Required<Omit<OpenManifest, 'folder'>>, outcomes: readonly ApplyOutcome[]): void;
+}
+
+/** Shows the server's errors in the manifests. `outcomes` has one entry per object, in the order of the manifests. */
+export function showFindings(
+  deps: FindingsDeps,
+  manifests: readonly OpenManifest[],
+  outcomes: readonly ApplyOutcome[],
+): void {
+  let at = 0;
+  for (const manifest of manifests) {
+    const own = outcomes.slice(at, (at += manifest.objects.length));
+    const { document } = manifest;
+    if (document) deps.showServerFindings({ ...manifest, document }, own);
+  }
+}
 
 export interface DiffDeps extends FindingsDeps {
   readonly worker: WorkerClient;
@@ -22,7 +42,8 @@ export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]):
   const { outcomes, differs } = await showDiff(deps, where, objects);
   showFindings(deps, manifests, outcomes);
   // Report failures after the other objects are shown.
-  throwIfFailed(objects, outcomes);
+  const failure = failureOf(objects, outcomes);
+  if (failure) throw new UserError(failure);
   const conflicts = conflictLines(objects, outcomes);
   if (conflicts.length > 0) {
     void notify(

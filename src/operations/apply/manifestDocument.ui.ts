@@ -9,7 +9,7 @@ import { applyRequests } from './protocol.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
-  /** The manifest's document. Absent if the objects were built from a kustomization. */
+  /** The manifest's document. Absent if the objects were built from a kustomization, or are only a part of their file. */
   readonly document?: vscode.TextDocument;
   readonly folder?: vscode.Uri;
   readonly manifest: Manifest;
@@ -42,6 +42,36 @@ export async function openManifests(
       wanted.push(uri);
   }
   return (await Promise.all(wanted.map((uri) => named(uri, () => openUri(uri, worker))))).flat();
+}
+
+/** Finds the Namespace objects with these names in the folders of the manifests. Leaves out the other objects of their files. */
+export async function namespacesBeside(
+  manifests: readonly OpenManifest[],
+  names: readonly string[],
+): Promise<readonly OpenManifest[]> {
+  const wanted = new Set(names);
+  const found: OpenManifest[] = [];
+  const saved = manifests.flatMap(({ document }) =>
+    document && document.uri.scheme !== 'untitled' ? document.uri : [],
+  );
+  const folders = new Map(
+    saved.map((uri) => vscode.Uri.joinPath(uri, '..')).map((uri) => [String(uri), uri]),
+  );
+  for (const folder of wanted.size > 0 ? folders.values() : []) {
+    for (const [name, type] of await vscode.workspace.fs.readDirectory(folder)) {
+      if (type !== vscode.FileType.File || !/\.ya?ml$/i.test(name)) continue;
+      const document = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(folder, name));
+      const manifest = parse(document.getText());
+      if (manifest.templated) continue;
+      const all = documentsOf(manifest);
+      const objects = all.filter(
+        (one) => one.apiVersion === 'v1' && one.kind === 'Namespace' && wanted.delete(one.name),
+      );
+      if (objects.length > 0)
+        found.push({ manifest, objects, ...(objects.length === all.length ? { document } : {}) });
+    }
+  }
+  return found;
 }
 
 async function isFolder(uri: vscode.Uri): Promise<boolean> {
@@ -95,8 +125,8 @@ async function named<T>(uri: vscode.Uri, run: () => Promise<T>): Promise<T> {
   }
 }
 
-function objectsOf(manifest: Manifest): readonly ManifestObject[] {
-  const objects = manifest.documents.flatMap((doc) =>
+function documentsOf(manifest: Manifest): readonly ManifestObject[] {
+  return manifest.documents.flatMap((doc) =>
     doc.objects.map((object) => ({
       // Send documents unchanged. Items of a List have no text of their own.
       text:
@@ -109,6 +139,10 @@ function objectsOf(manifest: Manifest): readonly ManifestObject[] {
       namespace: object.namespace,
     })),
   );
+}
+
+function objectsOf(manifest: Manifest): readonly ManifestObject[] {
+  const objects = documentsOf(manifest);
   if (objects.length === 0) {
     throw new UserError({
       code: 'invalid',

@@ -2,14 +2,14 @@ import type { ErrorData } from '../../base/errors.ts';
 import type { ManifestObject, FieldCause } from '../../kube/api/types.ts';
 import { request } from '../../rpc/messages.ts';
 import type { Where } from '../../state/protocol.ts';
-import type { ObjectChange } from '../plan/protocol.ts';
+import type { FieldChange } from '../plan/explainChange.ts';
 
 export type ApplyOutcome =
   | {
       readonly is: 'created' | 'configured' | 'unchanged';
       readonly warnings: readonly string[];
       /** The changes to the object, if the outcome is `configured`. */
-      readonly changes?: readonly ObjectChange[];
+      readonly changes?: readonly FieldChange[];
     }
   | { readonly is: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   | { readonly is: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
@@ -31,19 +31,12 @@ export interface Comparison {
   readonly after?: string;
 }
 
-export interface ApplyRequest {
+export interface DiffRequest {
   readonly objects: readonly ManifestObject[];
-  /** The cluster that the user confirmed, from {@link stateRequests.where}. The change is never sent to another cluster. */
   readonly where: Where;
-  readonly dryRun: boolean;
-  /** For each object, whether to take over fields from other managers. Pass true only after the user has seen the conflicts. */
-  readonly force: readonly boolean[];
 }
 
-export type DiffRequest = Pick<ApplyRequest, 'objects' | 'where'>;
-
 export const applyRequests = {
-  apply: request<ApplyRequest, readonly ApplyOutcome[]>('apply'),
   /** Returns what an apply would change, without applying anything. */
   diff: request<DiffRequest, readonly Comparison[]>('diff'),
   /** Builds the kustomization in a folder with the user's `kustomize` or `kubectl`. */

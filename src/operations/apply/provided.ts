@@ -1,5 +1,5 @@
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { ApplyOutcome } from './protocol.ts';
 
 interface Definition {
@@ -48,15 +48,19 @@ export function isDefinition({ kind, apiVersion }: ManifestObject): boolean {
 }
 
 /** Returns the kinds that a definition adds, each as `apiVersion kind`. */
-function kindsOf({ text }: ManifestObject): readonly string[] {
-  let spec: Definition['spec'];
-  try {
-    spec = (load(text, { schema: YAML11_SCHEMA, json: true }) as Definition).spec;
-  } catch (error) {
-    if (!(error instanceof YAMLException)) throw error;
-    return []; // The server reports an invalid definition when it is applied.
-  }
+function kindsOf(object: ManifestObject): readonly string[] {
+  const { spec } = written(object) as Definition;
   // The server rejects anything but a list.
   const versions: readonly { readonly name?: unknown }[] = Array.isArray(spec?.versions) ? spec.versions : [];
   return versions.map(({ name }) => `${String(spec?.group)}/${String(name)} ${String(spec?.names?.kind)}`);
+}
+
+/** Parses a document as the server would. An invalid one is empty: the server reports it when it is applied. */
+export function written({ text }: ManifestObject): RawObject {
+  try {
+    return text.trim() === '' ? {} : (load(text, { schema: YAML11_SCHEMA, json: true }) as RawObject);
+  } catch (error) {
+    if (error instanceof YAMLException) return {};
+    throw error;
+  }
 }

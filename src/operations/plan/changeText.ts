@@ -1,72 +1,73 @@
 import * as l10n from '@vscode/l10n';
-import type { NameRange } from '../../state/objects/names.ts';
-import type { ObjectChange } from './protocol.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import { compareNames, parsePodName } from '../../state/objects/names.ts';
+import type { FieldChange } from './explainChange.ts';
+import type { ObjectRef } from './protocol.ts';
 
 const MAX_CHANGES = 4;
+const MAX_NAMES = 8;
 
-/**
- * Describes changes on one line: `replicas 5 → 2: web-4, web-3, web-2 will be deleted, but volume claims are kept`.
- * Omits that promise if `keepsVolumes` is false.
- */
-export function changeText(changes: readonly ObjectChange[], keepsVolumes = true): string {
-  const fields = changes.filter((change) => change.is === 'field');
-  const shown = new Set(fields.slice(0, MAX_CHANGES));
-  const hidden = fields.length - shown.size;
+/** Fields that are listed before all others. */
+const IMPORTANT = /(?:\.replicas|\.image|Policy\.when\w+|ReclaimPolicy|\.partition|\.storage)$/;
+
+/** Describes up to `most` changes on one line, such as `replicas 5 → 2; main: image db:1 → db:2`. */
+export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES): string {
+  const sorted = changes.toSorted((a, b) => Number(IMPORTANT.test(b.path)) - Number(IMPORTANT.test(a.path)));
+  const hidden = changes.length - most;
   return [
-    ...changes
-      .filter((change) => change.is !== 'field' || shown.has(change))
-      .map((change) => text(change, keepsVolumes)),
+    ...sorted.slice(0, most).map(fieldText),
     ...(hidden > 0 ? [hidden === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', hidden)] : []),
   ].join('; ');
 }
 
-function text(change: ObjectChange, keepsVolumes: boolean): string {
-  switch (change.is) {
-    case 'replicas': {
-      const { from, to, removed, claims } = change;
-      const numbers = from === to ? '' : l10n.t('replicas {0} → {1}', from, to);
-      if (removed.length === 0) return numbers;
-      const names = removed.map(rangeText).join(', ');
-      const pods =
-        claims === 'deleted'
-          ? l10n.t('{0} will be deleted, including volume claims and data', names)
-          : claims === 'kept' && keepsVolumes
-            ? l10n.t('{0} will be deleted, but volume claims are kept', names)
-            : l10n.t('{0} will be deleted', names);
-      return `${numbers && `${numbers}: `}${pods}`;
-    }
-    case 'rollout':
-      if (change.onDelete) return l10n.t('pods are updated only after you delete them');
-      return change.pods === 1
-        ? l10n.t('rolling update of 1 pod')
-        : l10n.t('rolling update of {0} pods', change.pods);
-    case 'field': {
-      const name = fieldText(change.path);
-      if (change.from === undefined || change.to === undefined) return name;
-      if (change.from === '') return l10n.t('{0} {1} added', name, change.to);
-      return change.to === ''
-        ? l10n.t('{0} removed', name)
-        : l10n.t('{0} {1} → {2}', name, change.from, change.to);
-    }
-  }
-}
-
-/** Shortens the path of a field, for example `spec.template.spec.containers[main].image` to `main: image`. */
-function fieldText(path: string): string {
-  return path
+function fieldText({ path, from, to }: FieldChange): string {
+  const name = path
     .replace(/^spec\.template\.(spec|metadata)\./, '')
     .replace(/^(spec|metadata)\./, '')
-    .replace(/^containers\[([^\]]+)\]\./, '$1: ');
+    .replace(/^(?:updateStrategy\.rollingUpdate|persistentVolumeClaimRetentionPolicy)\./, '')
+    .replace(/^containers\[([^\]]+)\]\./, '$1: ')
+    .replace(/\.spec\.resources\.requests\.storage$/, '');
+  if (from === undefined || to === undefined) return name;
+  if (from === '') return l10n.t('{0} {1} added', name, to);
+  return to === '' ? l10n.t('{0} removed', name) : l10n.t('{0} {1} → {2}', name, from, to);
 }
 
-/** For example `web-2, web-1` or `web-9 to web-1`. */
-export function rangeText({ parent, highest, lowest }: NameRange): string {
-  const length = highest - lowest + 1;
-  if (length > 3) return l10n.t('{0} to {1}', `${parent}-${highest}`, `${parent}-${lowest}`);
-  return Array.from({ length }, (_, i) => `${parent}-${highest - i}`).join(', ');
+/** Lists up to `most` names or ranges, and counts the rest. Four or more consecutive ordinals become a range: `db-0 to db-9`. */
+export function namesText(names: readonly string[], most = MAX_NAMES): string {
+  const runs: string[][] = [];
+  for (const name of names.toSorted(compareNames)) {
+    const run = runs.at(-1);
+    const last = parsePodName(run?.at(-1) ?? '');
+    const next = parsePodName(name);
+    if (run && last && next?.parent === last.parent && next.ordinal === last.ordinal + 1) run.push(name);
+    else runs.push([name]);
+  }
+  const parts = runs.flatMap((run) => (run.length < 4 ? run.map((name) => [name]) : [run]));
+  const shown = parts
+    .slice(0, most)
+    .map(([first = '', ...rest]) =>
+      rest.length > 0 ? l10n.t('{0} to {1}', first, rest.at(-1) ?? '') : first,
+    )
+    .join(', ');
+  const hidden = parts.slice(most).flat().length;
+  return hidden > 0 ? l10n.t('{0} and {1} more', shown, hidden) : shown;
 }
 
-export function objectLabel({ kind, namespace, name }: ManifestObject): string {
-  return namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
+/** Like {@link namesText}. Adds the namespaces if there are several. */
+export function objectsText(
+  objects: readonly ObjectRef[],
+  most?: number,
+  isMixed = objects.some(({ namespace }) => namespace !== objects[0]?.namespace),
+): string {
+  return namesText(
+    objects.map((object) => (isMixed ? qualifiedName(object) : object.name)),
+    most,
+  );
+}
+
+export function qualifiedName({ namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>): string {
+  return namespace ? `${namespace}/${name}` : name;
+}
+
+export function objectLabel(object: Pick<ObjectRef, 'kind' | 'namespace' | 'name'>): string {
+  return `${object.kind} ${qualifiedName(object)}`;
 }

@@ -1,222 +1,297 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
-import { notify, showDialog, showStatus, withStatus, type Dialog } from '../../host/notify.ts';
-import { askText, pick } from '../../host/quickInput.ts';
+import { visible } from '../../base/visible.ts';
+import { notify, showDialog, showStatus, withProgress, withStatus } from '../../host/notify.ts';
+import { askText } from '../../host/quickInput.ts';
 import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import type { Permission } from '../../kube/api/types.ts';
-import { type ClusterRef, clusterRef } from '../../state/objects/refs.ts';
-import { kubectlText, type KubectlCommand } from './kubectl.ui.ts';
-import { planRequests, type AffectedPods, type TerminatingClaims } from './protocol.ts';
-import { listNames } from '../../host/selection.ts';
+import { toYaml } from '../../manifests/yaml/scalars.ts';
+import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
+import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
+import { definitionOf } from '../volumes/protocol.ts';
+import { objectLabel } from './changeText.ts';
+import { kubectlText } from './kubectl.ui.ts';
+import { losesData, planText, refusalOf, summaryOf } from './planText.ts';
+import { planProgress, planRequests } from './protocol.ts';
+import type { Failure, Operation, Plan, PlannedCluster, Progress, Risk, RunResult } from './protocol.ts';
+import { isSlow } from './steps.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
   readonly settings: Settings;
+  readonly differences: DiffDocuments;
 }
 
-export interface Confirmation extends Dialog {
-  /** The text that the user must type to confirm in a protected context. */
-  readonly name: string;
+/** What a command adds to the dialog. Everything about consequences comes from the plan. */
+export interface Question {
   readonly target: ClusterRef;
-  readonly needs?: readonly Permission[];
-  /** Actions that change nothing. They don't require typing the name in a protected context. */
-  readonly harmless?: readonly string[];
+  readonly operation: Operation;
+  readonly message: string;
+  /** The label of the button that runs the plan. The dialog extends it if data is lost. A preview has none. */
+  readonly action: string | ((plan: Plan) => string) | undefined;
+  /** The text that the user must type in a protected context. Defaults to the context. */
+  readonly name?: string | undefined;
+  /** A paragraph below the summary. */
+  readonly detail?: string | undefined;
+  /** Buttons that switch to another question. */
+  alternatives?(plan: Plan): readonly (readonly [label: string, question: Question])[];
+  showDiff?(): Promise<unknown>;
+  /** Called with each plan before it is shown. Can return a question to ask instead. */
+  onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
+  /** Called after the confirmation. Throws to prevent the run. */
+  beforeRun?(): void;
+  onProgress?(progress: Progress): void;
+  /** Offers *Try Again* if only some steps fail. */
+  readonly canRetry?: boolean;
 }
+
+/** Returns the cluster of the selected objects. @throws UserError (`invalid`) if they are in different clusters */
+export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
+  if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
+    return clusterRef(first);
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t('The selected objects are in different contexts.'),
+    remedy: vscode.l10n.t('Select objects of one context.'),
+  });
+}
+
+interface Asked {
+  readonly question: Question;
+  readonly plan: Plan;
+  readonly cluster: PlannedCluster;
+  /** The first paragraph of the dialog. */
+  readonly note?: string;
+}
+
+let runs = 0;
 
 /**
- * Returns the index of the chosen action. Fails without asking if the context is read-only or a permission is missing.
- * @throws UserError (`cancelled`) if the user doesn't agree
+ * Plans an operation, shows the plan, and runs it after the user has confirmed it. Asks again if the plan has changed by then. Returns the
+ * plan that ran, without asking if it has no steps.
+ * @throws UserError if the plan is refused or a step fails, or `cancelled`
  */
-export async function confirm(deps: ConfirmDeps, question: Confirmation): Promise<number> {
-  const isProtected = await check(deps, question);
-  const answer = await showDialog(question);
-  if (answer === undefined) throw cancelled();
-  if (isProtected && !question.harmless?.includes(answer)) await confirmByName(question);
-  return question.actions.indexOf(answer);
-}
-
-export interface ChangeAction {
-  /** The button that makes the change. */
-  readonly action: string;
-  /** The equivalent kubectl commands. Empty if there are none. */
-  readonly kubectl: readonly KubectlCommand[];
-  readonly needs?: readonly Permission[];
-  /** Sends the change to the server. In a dry run, the server only validates it. */
-  run(dryRun: boolean): Promise<unknown>;
-}
-
-/** A change that the user can also validate on the server, or copy as kubectl commands. */
-export interface Change extends ChangeAction, Omit<Confirmation, 'actions' | 'needs' | 'harmless'> {
-  /** Required if the change deletes or re-creates pods. Its warning comes first, and Enter then doesn't confirm. */
-  readonly claims?: ClaimCheck | undefined;
-  readonly others?: readonly ChangeAction[];
-  /** Set to false to prevent the Enter key from confirming the change. */
-  readonly isDefault?: boolean;
-  /** True if the editor behind the dialog shows the change. */
-  readonly hasDiff?: boolean;
-  readonly namespace?: string;
-  /** The location to show instead of the context and namespace. */
-  readonly where?: string;
-}
-
-/** Makes a change after the user has confirmed it. @throws UserError (`cancelled`) if they don't */
-export async function confirmChange(deps: ConfirmDeps, change: Change): Promise<void> {
-  const { target, claims, others = [] } = change;
-  const isProtected = await check(deps, change);
-  const choices: readonly ChangeAction[] = [change, ...others];
-  const tryIt = vscode.l10n.t('Dry Run');
-  const copy = vscode.l10n.t('Copy as kubectl');
-  const harmless = [tryIt, ...(choices.some(({ kubectl }) => kubectl.length > 0) ? [copy] : [])];
-  const buttons = choices.map(({ action }) => action);
-  const actions = isDefault(change) ? [...buttons, ...harmless] : [...harmless, ...buttons];
-  let passed: readonly string[] = [];
+export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<Plan> {
+  let asked = await planned(deps, first);
   for (;;) {
-    const detail = [claims?.warning ?? [], passed, change.detail, location(change)].flat();
-    const answer = await (change.hasDiff ? showAboveDiff : showDialog)({
-      message: change.message,
-      detail,
-      actions,
-    });
-    if (answer === undefined) throw cancelled();
-    if (answer === copy) return copyCommands(deps, change, choices);
-    const chosen = choices.find(({ action }) => action === answer);
-    if (chosen) {
-      if (chosen !== change) await check(deps, { target, ...chosen });
-      if (isProtected) await confirmByName(change);
-      await claims?.assertUnchanged();
-      await chosen.run(false);
-      return;
+    const { question, plan, cluster } = asked;
+    const instead = await question.onPlan?.(plan);
+    if (instead) {
+      asked = await planned(deps, { ...instead, target: cluster });
+      continue;
     }
-    const tried = await choose(choices, vscode.l10n.t('Select the change to check'));
-    await withStatus(vscode.l10n.t('Dry run in {0}…', target.context), () => tried.run(true));
-    passed = [
-      choices.length === 1
-        ? vscode.l10n.t('Dry run: the API server accepts this change.')
-        : vscode.l10n.t('Dry run: the API server accepts "{0}".', tried.action),
-    ];
+    const refusal = refusalOf(plan);
+    if (refusal) return refuse(refusal, cluster);
+    if (plan.steps.length === 0 && question.action !== undefined) return plan;
+    const answer = await ask(deps, asked);
+    if (typeof answer === 'object') {
+      asked = await planned(deps, { ...answer, target: cluster });
+      continue;
+    }
+    const result = await run(deps, asked, answer === 'dryRun');
+    if ('changed' in result) {
+      asked = {
+        ...asked,
+        plan: result.changed,
+        note: vscode.l10n.t('The cluster has changed. Review the new plan.'),
+      };
+    } else if (answer === 'dryRun') {
+      asked = { ...asked, note: vscode.l10n.t('Dry run: the API server accepts this change.') };
+    } else if (result.failures.length === 0) return plan;
+    else {
+      await assertRetry(asked, result);
+      asked = await planned(deps, { ...question, target: cluster });
+    }
   }
 }
 
-function location({ where, target, namespace }: Change): string {
-  if (where !== undefined) return where;
-  return namespace === undefined
-    ? vscode.l10n.t('Context {0}', target.context)
-    : vscode.l10n.t('Context {0}, namespace {1}', target.context, namespace);
+async function planned({ worker }: ConfirmDeps, question: Question): Promise<Asked> {
+  const { operation } = question;
+  const target = clusterRef(question.target);
+  const title = vscode.l10n.t('Checking the effects in {0}…', target.context);
+  return {
+    question,
+    ...(await withStatus(title, () => worker.request(planRequests.plan, { target, operation }))),
+  };
 }
 
-function isDefault(change: Change): boolean {
-  return change.isDefault !== false && change.claims?.areKept !== false;
+/** Offers to open the resource of an operator, and throws. */
+function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRef): never {
+  if (code !== 'managed' || !set)
+    throw new UserError({ code: code === 'forbidden' ? code : 'invalid', reason: code, message });
+  const open = vscode.l10n.t('Show Managing Resource');
+  const row = { kind: set.kind.toLowerCase(), set: { ...set, ...clusterRef(cluster) } };
+  void notify('warning', message, open).then(
+    (answer) => answer === open && vscode.commands.executeCommand('kubesets.showManager', { row }),
+  );
+  throw cancelled();
 }
 
-/** Shows a dialog with a button that hides it temporarily. While open, the dialog covers the diff and prevents scrolling. */
-async function showAboveDiff(dialog: Dialog): Promise<string | undefined> {
-  const showDiff = vscode.l10n.t('Show Diff');
+/** Shows the dialog until the user has decided. @throws UserError (`cancelled`) */
+async function ask(deps: ConfirmDeps, asked: Asked): Promise<'run' | 'dryRun' | Question> {
+  const { question, plan, cluster, note } = asked;
+  const { message, operation } = question;
+  const [showPlan, showDiff] = [vscode.l10n.t('Show Plan'), vscode.l10n.t('Show Diff')];
+  const [dryRun, copy] = [vscode.l10n.t('Dry Run'), vscode.l10n.t('Copy as kubectl')];
+  const action = actionOf(asked);
+  const alternatives = new Map([...retainOffer(asked), ...(question.alternatives?.(plan) ?? [])]);
+  const changing = [...action, ...alternatives.keys()];
+  const harmless = [
+    showPlan,
+    ...(question.showDiff ? [showDiff] : []),
+    // The plan of a manifest is the result of a dry run.
+    ...(action.length > 0 && operation.type !== 'apply' ? [dryRun] : []),
+    ...(plan.kubectl.length > 0 ? [copy] : []),
+  ];
+  // Enter chooses the first button, which must never endanger data or take fields from another tool.
+  const isRisky = plan.risks.some(({ level, code }) => level === 'data' || code === 'conflict');
+  const actions = isRisky ? [...harmless, ...changing] : [...changing, ...harmless];
+  const detail = [note, ...summaryOf(plan), question.detail, location(asked)].filter(
+    (part) => part !== undefined,
+  );
   for (;;) {
-    const answer = await showDialog({ ...dialog, actions: [...dialog.actions, showDiff] });
-    if (answer !== showDiff) return answer;
-    if (!(await notify('information', dialog.message, vscode.l10n.t('Continue')))) return undefined;
+    const answer = await showDialog({ message, detail, actions });
+    if (answer === undefined) throw cancelled();
+    if (answer === dryRun) return 'dryRun';
+    if (answer === copy) await copyCommands(deps, asked);
+    if (answer === showPlan || answer === showDiff) {
+      await (answer === showPlan ? openPlan(deps, asked) : question.showDiff?.());
+      // A dialog would cover the editor and prevent scrolling.
+      if (await notify('information', message, vscode.l10n.t('Continue'))) continue;
+      throw cancelled();
+    }
+    const alternative = alternatives.get(answer);
+    if (alternative) return alternative;
+    if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
+    question.beforeRun?.();
+    return 'run';
   }
 }
 
-async function choose(choices: readonly ChangeAction[], placeHolder: string): Promise<ChangeAction> {
-  const [only, ...more] = choices;
-  if (only && more.length === 0) return only;
-  const items = choices.map((choice) => ({ label: choice.action, choice }));
-  return (await pick(items, { placeHolder })).choice;
+function actionOf({ question: { action }, plan }: Asked): readonly string[] {
+  if (action === undefined) return [];
+  const label = typeof action === 'string' ? action : action(plan);
+  return [losesData(plan) ? vscode.l10n.t('{0} and Lose Data', label) : label];
 }
 
-async function copyCommands(
-  { settings }: ConfirmDeps,
-  { target }: Change,
-  choices: readonly ChangeAction[],
-): Promise<void> {
-  const offered = choices.filter(({ kubectl }) => kubectl.length > 0);
-  const { kubectl } = await choose(offered, vscode.l10n.t('Select a command'));
-  await vscode.env.clipboard.writeText(kubectlText(kubectl, target, settings.cluster));
-  showStatus(vscode.l10n.t('Copied to the clipboard. Nothing was changed.'));
+/** Offers to keep the volumes of claims that disappear although the user didn't ask to delete them. */
+function retainOffer({ question, plan }: Asked): readonly (readonly [string, Question])[] {
+  const { operation, action } = question;
+  const isMeant = operation.type === 'delete' && operation.keep === 'nothing';
+  if (isMeant || action === undefined || !plan.effects.some(({ cause }) => cause === 'reclaim')) return [];
+  return [
+    [
+      vscode.l10n.t('Retain Volumes First…'),
+      { ...question, operation: { ...operation, retainVolumes: true } },
+    ],
+  ];
 }
 
-/** Asks the user to type a name if the context is protected. Use it for changes that were confirmed without a dialog. */
-export async function confirmName(deps: ConfirmDeps, question: Confirmation): Promise<void> {
-  if (await check(deps, question)) await confirmByName(question);
+function location({ plan, cluster: { context, server }, question: { operation } }: Asked): string {
+  const [namespace, ...others] = new Set(plan.steps.flatMap(({ object }) => object.namespace ?? []));
+  const where =
+    namespace === undefined || others.length > 0
+      ? vscode.l10n.t('Context {0}', context)
+      : vscode.l10n.t('Context {0}, namespace {1}', context, namespace);
+  // A file doesn't say which cluster it is meant for.
+  return 'objects' in operation ? `${where} (${server})` : where;
 }
 
-function check(
-  { worker }: ConfirmDeps,
-  { target, needs = [] }: Pick<Confirmation, 'target' | 'needs'>,
-): Promise<boolean> {
-  return worker.request(planRequests.checkChange, { target, needs });
+async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): Promise<void> {
+  const { question, plan, cluster } = asked;
+  const { operation, message } = question;
+  const definition =
+    operation.type === 'resume' ? toYaml(definitionOf(operation.saved).spec).trimEnd().split('\n') : [];
+  const text = planText(plan, [
+    [
+      'kubectl',
+      plan.kubectl.length === 0 ? [] : kubectlText(plan.kubectl, cluster, settings.cluster).split('\n'),
+    ],
+    [vscode.l10n.t('Saved definition'), definition],
+  ]);
+  await differences.showText(
+    vscode.l10n.t('Plan'),
+    `${visible(message)}\n${visible(location(asked))}\n\n${text}`,
+  );
 }
 
-async function confirmByName({
-  message,
-  name,
-  target,
-}: Pick<Confirmation, 'message' | 'name' | 'target'>): Promise<void> {
+/** @throws UserError (`cancelled`), always */
+async function copyCommands({ settings }: ConfirmDeps, { plan, cluster }: Asked): Promise<never> {
+  await vscode.env.clipboard.writeText(kubectlText(plan.kubectl, cluster, settings.cluster));
+  const copied = vscode.l10n.t('Copied to the clipboard. Nothing was changed.');
+  if (plan.steps.some(({ type }) => type === 'releaseFields')) {
+    const warning = vscode.l10n.t(
+      'After these commands, the next server-side apply, such as helm upgrade, may need --force-conflicts.',
+    );
+    void notify('information', `${copied} ${warning}`);
+  } else showStatus(copied);
+  throw cancelled();
+}
+
+async function confirmByName(title: string, name: string, { context }: ClusterRef): Promise<void> {
   const typed = await askText({
-    title: message,
-    prompt: vscode.l10n.t('{0} is a protected context. Type {1} to continue.', target.context, name),
+    title,
+    prompt: vscode.l10n.t('{0} is a protected context. Type {1} to continue.', context, name),
     ignoreFocusOut: true,
     problemOf: (value) => (value === name ? undefined : vscode.l10n.t('Type {0} exactly.', name)),
   });
   if (typed !== name) throw cancelled();
 }
 
-/** The state of the claims of the pods that a change deletes or re-creates. */
-export interface ClaimCheck {
-  /** True if none of the claims is being deleted. Only then may a dialog promise that volumes are kept. */
-  readonly areKept: boolean;
-  /** The first paragraphs of the dialog. Empty if `areKept` is true. */
-  readonly warning: readonly string[];
-  /** Reads the claims again. @throws UserError (`conflict`) if a claim was deleted that the warning didn't count */
-  assertUnchanged(): Promise<void>;
-}
-
-/** Asks the server whether claims of these pods are being deleted. @throws UserError if it can't be reached */
-export async function checkClaims(
-  { worker }: { worker: WorkerClient },
-  target: ClusterRef,
-  pods: readonly AffectedPods[],
-): Promise<ClaimCheck> {
-  const read = async (): Promise<TerminatingClaims> =>
-    pods.length === 0
-      ? { names: [] }
-      : worker.request(planRequests.terminatingClaims, { target: clusterRef(target), pods });
-  const { names, error } = await read();
-  const warning = [
-    ...(names.length > 0 ? [lossText(names)] : []),
-    ...(error === undefined
-      ? []
-      : [
-          vscode.l10n.t(
-            "Couldn't check whether volume claims are being deleted. If they are, their data is lost with the pods. {0}",
-            error,
-          ),
-        ]),
-  ];
-  return {
-    areKept: warning.length === 0,
-    warning,
-    async assertUnchanged() {
-      const added = (await read()).names.find((name) => !names.includes(name));
-      if (added === undefined) return;
-      throw new UserError({
-        code: 'conflict',
-        message: vscode.l10n.t('Volume claim {0} is now being deleted. Your change was canceled.', added),
-      });
-    },
+async function run(
+  { worker }: ConfirmDeps,
+  { question, plan, cluster }: Asked,
+  dryRun: boolean,
+): Promise<RunResult> {
+  const id = `run-${++runs}`;
+  const request = {
+    target: clusterRef(cluster),
+    operation: question.operation,
+    confirmed: plan.fingerprint,
+    id,
+    dryRun,
   };
+  const title = dryRun
+    ? vscode.l10n.t('Dry run in {0}…', cluster.context)
+    : vscode.l10n.t('Changing {0}', cluster.context);
+  if (dryRun || !plan.steps.some(isSlow))
+    return withStatus(title, () => worker.request(planRequests.run, request));
+  return withProgress(title, async (report, token) => {
+    let reported = 0;
+    const subscription = worker.on(planProgress, (progress) => {
+      if (progress.id !== id) return;
+      report(progress.message, ((progress.done - reported) / plan.steps.length) * 100);
+      reported = progress.done;
+      question.onProgress?.(progress);
+    });
+    try {
+      return await worker.request(planRequests.run, request, token);
+    } finally {
+      subscription.dispose();
+    }
+  });
 }
 
-function lossText(names: readonly string[]): string {
-  return names.length === 1
-    ? vscode.l10n.t(
-        'Data loss: volume claim {0} is being deleted. Its data will be lost when the pods that use it are deleted or re-created. Back up the data first, or set the reclaim policy of its PersistentVolume to Retain.',
-        listNames(names),
-      )
-    : vscode.l10n.t(
-        'Data loss: volume claims {0} are being deleted. Their data will be lost when the pods that use them are deleted or re-created. Back up the data first, or set the reclaim policy of their PersistentVolumes to Retain.',
-        listNames(names),
-      );
+/** @throws UserError with the failures, unless the user wants to try again */
+async function assertRetry(
+  { question, plan }: Asked,
+  { done, failures }: { readonly done: number; readonly failures: readonly Failure[] },
+): Promise<void> {
+  const [{ error }] = failures as [Failure];
+  const objects = new Set(plan.steps.map(({ object }) => objectLabel(object)));
+  if (objects.size === 1 && done === 0) throw new UserError(error);
+  const lines = failures.map((one) => `${objectLabel(one.object)}: ${one.error.message}`);
+  const progress = vscode.l10n.t('Completed {0} of {1} steps.', done, plan.steps.length);
+  if (question.canRetry && done > 0) {
+    const actions = [vscode.l10n.t('Try Again')];
+    if (await showDialog({ message: progress, detail: [lines, error.remedy ?? []], actions })) return;
+    throw cancelled();
+  }
+  // Show a remedy only if it applies to all failures.
+  const remedy = failures.every((one) => one.error.remedy === error.remedy) ? error.remedy : undefined;
+  throw new UserError({
+    ...error,
+    message: lines.join(' '),
+    remedy: [done > 0 && progress, remedy].filter(Boolean).join(' '),
+  });
 }

@@ -2,9 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import type { ClusterSettings } from '../../host/settings.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
-
-/** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
-export type KubectlCommand = readonly (string | { readonly to: string })[];
+import type { KubectlCommand } from './protocol.ts';
 
 /** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
 export function kubectlText(
@@ -20,12 +18,6 @@ export function kubectlText(
   return chain(
     commands.map((args) => `${prefix}${['kubectl', '--context', context, ...args].map(argument).join(' ')}`),
   );
-}
-
-/** Formats a patch for `spec`. Avoids double quotes if possible, because cmd.exe and Windows PowerShell don't preserve them. */
-export function specPatch(spec: object): string {
-  const json = JSON.stringify(spec);
-  return /['\\]|[^ -~]/.test(json) ? `{"spec":${json}}` : `spec: ${json.replaceAll('"', "'")}`;
 }
 
 interface Shell {

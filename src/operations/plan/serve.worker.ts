@@ -1,111 +1,103 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { ExpiringCache } from '../../base/cache.ts';
-import { abortable } from '../../base/waiting.ts';
-import { readOnlyError, type Api } from '../../kube/api/api.ts';
-import { accessReview, allItems, typedClients } from '../../kube/api/typedClients.ts';
-import type { Permission } from '../../kube/api/types.ts';
+import { poll } from '../../base/waiting.ts';
+import { readOnlyError } from '../../kube/api/api.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
-import type { Session } from '../../state/session/session.ts';
+import { clusterRef, type SetKind } from '../../state/objects/refs.ts';
+import { everyMemberRow } from '../../state/rows/memberRows.ts';
+import { present } from '../../state/rows/present.ts';
 import type { Services } from '../../state/session/services.ts';
-import { planRequests, type AffectedPods, type TerminatingClaims } from './protocol.ts';
-import { readSetSpec } from './sets.worker.ts';
-import { METADATA_LIST } from '../../kube/api/list.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
-import { parseOrdinal } from '../../state/objects/names.ts';
-import type { Meta } from '../../state/objects/objects.ts';
-import { trimPod, trimMeta } from '../../state/objects/trim.ts';
+import { findSet, type Session } from '../../state/session/session.ts';
+import { replacePod, type Forwards } from '../pods/replacePod.worker.ts';
+import { isClaim } from '../prediction/item.ts';
+import { savedSetChanged } from '../volumes/protocol.ts';
+import { makePlan } from './plan.worker.ts';
+import { refusalOf } from './planText.ts';
+import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
+import { readSet } from './requests.worker.ts';
+import { runPlan, tryPlan, type Runner } from './run.worker.ts';
 
-/** How long (ms) the result of a permission check is cached. */
-const CACHE_MS = 60_000;
-
-/** Serves what a command needs before it shows its dialog: a set's spec, its terminating claims, and whether the operation can be offered. */
-export function servePlan({ router, sessions }: Services): void {
-  const reviews = new ExpiringCache(CACHE_MS);
-  const isAllowed = async ({ client }: Session, need: Permission, signal: AbortSignal): Promise<boolean> =>
-    (
-      await abortable(
-        reviews.get(client, JSON.stringify(need), () => accessReview(client, need)),
-        signal,
-      )
-    ).allowed;
-  router.on(planRequests.setSpec, async ({ set }, signal) =>
-    readSetSpec((await sessions.of(set)).client, set, signal),
-  );
-  router.on(planRequests.terminatingClaims, async ({ target, pods }, signal) =>
-    terminatingClaims((await sessions.of(target)).client, pods, signal),
-  );
-  router.on(planRequests.checkChange, async ({ target, needs }, signal) => {
+/** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
+export function servePlans(services: Services, forwards: Forwards): void {
+  const { router, sessions } = services;
+  const open = async ({ target, operation }: PlanRequest): Promise<Session> => {
     const session = await sessions.of(target);
     const { context } = session.target;
-    if (sessions.isReadOnly(context)) throw readOnlyError(context.name);
-    const allowed = await Promise.all(needs.map((need) => isAllowed(session, need, signal)));
-    const denied = new Set(needs.filter((_, i) => !allowed[i]).map(permissionText));
-    if (denied.size > 0) {
-      throw new UserError({
-        code: 'forbidden',
-        reason: 'Forbidden',
-        message: l10n.t("You don't have permission to {0}.", [...denied].join(', ')),
-        remedy: l10n.t('Ask your cluster administrator for a role that allows this.'),
-      });
+    if (operation.type !== 'drain' && sessions.isReadOnly(context)) throw readOnlyError(context.name);
+    if (operation.type === 'drill' && isProtected(session)) {
+      const message = l10n.t('{0} is a protected context. Run failover drills elsewhere.', context.name);
+      throw new UserError({ code: 'forbidden', message });
     }
-    return matchesContext(sessions.settings.protectedContexts ?? [], context);
+    return session;
+  };
+  const isProtected = ({ target }: Session): boolean =>
+    matchesContext(sessions.settings.protectedContexts ?? [], target.context);
+
+  router.on(planRequests.plan, async (request, signal) => {
+    const session = await open(request);
+    const { client, store } = session;
+    const cluster = { ...clusterRef(store), server: client.server, isProtected: isProtected(session) };
+    return {
+      cluster,
+      plan: await sessions.pinned(session, () => makePlan(client, request.operation, signal)),
+    };
   });
-}
-
-function permissionText({ verb, resource, subresource, namespace }: Permission): string {
-  const what = subresource === undefined ? resource : `${resource}/${subresource}`;
-  return namespace === undefined
-    ? `${verb} ${what}`
-    : l10n.t('{0} {1} in namespace {2}', verb, what, namespace);
-}
-
-/**
- * Finds the claims that are being deleted while the affected pods use them. Such a claim disappears with its last pod.
- * If the server rejects a request, the result says so. @throws UserError if the server can't be reached
- */
-async function terminatingClaims(
-  client: Api,
-  affected: readonly AffectedPods[],
-  signal: AbortSignal,
-): Promise<TerminatingClaims> {
-  const namespaces = [...new Set(affected.map(({ namespace }) => namespace))];
-  const { core } = await typedClients(client, { signal });
-  const { core: onlyMetadata } = await typedClients(client, { signal, accept: METADATA_LIST });
-  const found = await Promise.all(
-    namespaces.map(async (namespace): Promise<TerminatingClaims> => {
-      const deleted = await allItems(
-        (page) => onlyMetadata.listNamespacedPersistentVolumeClaim({ namespace, ...page }),
-        ({ metadata }) => Boolean(metadata?.deletionTimestamp),
-      ).catch(rejection);
-      if (!(deleted instanceof ApiError) && deleted.length === 0) return { names: [] };
-      const used = await allItems(
-        (page) => core.listNamespacedPod({ namespace, ...page }),
-        (pod) => affected.some((one) => includes(one, trimMeta(pod.metadata, []))),
-      ).catch(rejection);
-      if (used instanceof ApiError) return { names: [], error: used.message };
-      const mounted = new Set(used.flatMap((pod) => trimPod(pod).claims));
-      if (deleted instanceof ApiError)
-        return { names: [], ...(mounted.size > 0 ? { error: deleted.message } : {}) };
-      const names = deleted.map(({ metadata }) => metadata?.name ?? '').filter((name) => mounted.has(name));
-      return { names: namespaces.length > 1 ? names.map((name) => `${namespace}/${name}`) : names };
-    }),
+  router.on(planRequests.run, async (request, signal) => {
+    const session = await open(request);
+    return sessions.pinned(session, () => run(services, forwards, session, request, signal));
+  });
+  router.on(planRequests.readSet, async ({ set }, signal) =>
+    readSet((await sessions.of(set)).client, set, signal),
   );
-  return { ...found.find(({ error }) => error !== undefined), names: found.flatMap(({ names }) => names) };
 }
 
-function rejection(error: unknown): ApiError {
-  if (error instanceof ApiError) return error;
-  throw error;
-}
-
-function includes(
-  { kind, namespace, name, lowest = 0, highest = Infinity }: AffectedPods,
-  meta: Meta,
-): boolean {
-  if (meta.namespace !== namespace) return false;
-  if (kind === undefined) return meta.name === name;
-  if (meta.owner?.kind !== kind || meta.owner.name !== name) return false;
-  const ordinal = kind === 'StatefulSet' ? parseOrdinal(name, meta.name) : undefined;
-  return ordinal === undefined || (ordinal >= lowest && ordinal <= highest);
+async function run(
+  { router, sessions, rows, clock }: Services,
+  forwards: Forwards,
+  session: Session,
+  { operation, confirmed, id, dryRun }: RunRequest,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const { client, store } = session;
+  const plan = await makePlan(client, operation, signal);
+  if (plan.fingerprint !== confirmed || refusalOf(plan)) return { changed: plan };
+  if (dryRun) return tryPlan(client, plan, signal);
+  if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
+  // Replacing pods needs the watches of their namespace, even if the window shows another context.
+  const watched = new Set(
+    plan.steps.flatMap(({ type, object }) => (type === 'replacePod' ? object.namespace : [])),
+  );
+  const pins = [...watched].map((namespace) => sessions.pin(session, namespace));
+  const runner: Runner = {
+    client,
+    signal,
+    report: (progress) => router.notify(planProgress, { id, ...progress }),
+    savedSets: {
+      save: (saved) =>
+        router.request(savedSetChanged, {
+          saved: { ...saved, set: { ...saved.set, ...clusterRef(store) } },
+          isDone: false,
+        }),
+      forget: (saved) => router.request(savedSetChanged, { saved, isDone: true }),
+    },
+    async untilReady({ kind, name, namespace = '' }, report) {
+      await sessions.listed(session, namespace, signal);
+      const isReady = (): boolean => {
+        const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
+        const unready = everyMemberRow(set, rows.of(session).sources).find(
+          ({ state }) => state !== 'ready' && state !== 'misscheduled',
+        );
+        if (unready) report(l10n.t('Waiting for {0}', present(unready).label));
+        return !unready;
+      };
+      await poll(isReady, { clock, interval: 250, signal });
+    },
+    replacePod: ({ namespace = '', name, uid = '' }) =>
+      replacePod(session, forwards, { ...clusterRef(store), namespace, name, uid }, signal),
+  };
+  try {
+    return await runPlan(runner, operation, plan);
+  } finally {
+    for (const pin of pins) pin.dispose();
+  }
 }

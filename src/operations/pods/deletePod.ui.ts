@@ -1,94 +1,48 @@
 import * as vscode from 'vscode';
-import { selectedPods, type SelectedPod } from '../../host/pickers.ts';
-import { forEachSelected } from '../../host/selection.ts';
-import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { deletions, podDeletions } from '../rollout/rolloutText.ts';
-import { podRequests } from './protocol.ts';
+import { selectedPods } from '../../host/pickers.ts';
+import type { PodRef } from '../../state/objects/refs.ts';
+import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
-export async function deletePod(
-  { worker, settings }: ConfirmDeps,
-  ...args: readonly unknown[]
-): Promise<void> {
-  const targets = await selectedPods(worker, args, vscode.l10n.t('Delete Pod'));
-  const pods = targets.map(({ pod }) => pod.ref);
-  const [first] = pods;
-  if (!first) return;
-  const one = pods.length === 1;
-  const claims = await checkClaims({ worker }, first, pods);
-  await confirmChange(
-    { worker, settings },
-    {
-      message: one
-        ? vscode.l10n.t('Delete pod {0}?', first.name)
-        : vscode.l10n.t('Delete {0} pods?', pods.length),
-      detail: [
-        ...(one ? [] : [pods.map(({ namespace, name }) => `${namespace}/${name}`)]),
-        consequences(targets, claims.areKept),
-      ],
-      claims,
-      action: vscode.l10n.t('Delete'),
-      name: one ? first.name : first.context,
-      target: first,
-      ...(one ? { namespace: first.namespace } : {}),
-      needs: podDeletions(pods),
-      kubectl: deletions(pods),
-      run: (dryRun) =>
-        forEachSelected(
-          pods,
-          ({ name }) => name,
-          (pod) => worker.request(podRequests.deletePod, { pod, dryRun }),
-        ),
-    },
-  );
+export async function deletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+  await confirmPlan(deps, question(await podsOf(deps, args, vscode.l10n.t('Delete Pod'))));
 }
 
-function consequences(targets: readonly SelectedPod[], keepsVolumes: boolean): readonly string[] {
-  const lines = new Set(targets.map((target) => consequence(target, targets, keepsVolumes)));
-  lines.add(vscode.l10n.t('Open connections will be closed. Port forwards reconnect automatically.'));
-  return [...lines].filter(Boolean);
+/** *Force Delete Pod* removes pods from the API server without waiting for their nodes. Offers a normal deletion if a node is ready. */
+export async function forceDeletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
+  const pods = await podsOf(deps, args, vscode.l10n.t('Force Delete Pod'));
+  const normal = question(pods);
+  await confirmPlan(deps, {
+    ...normal,
+    operation: { type: 'deletePods', pods, force: true },
+    message:
+      pods.length === 1
+        ? vscode.l10n.t('Force delete pod {0}?', pods[0].name)
+        : vscode.l10n.t('Force delete {0} pods?', pods.length),
+    action: vscode.l10n.t('Force Delete'),
+    detail: undefined,
+    alternatives: ({ risks }) =>
+      risks.some(({ code }) => code === 'node-ready') ? [[vscode.l10n.t('Delete Normally…'), normal]] : [],
+  });
 }
 
-function consequence(target: SelectedPod, all: readonly SelectedPod[], keepsVolumes: boolean): string {
-  const { set } = target;
-  if (!set) return '';
-  const node = target.kind === 'nodeMember' ? target.node : (target.pod.node ?? '');
-  if (target.state === 'misscheduled') {
-    return vscode.l10n.t(
-      "The pod won't be re-created, because DaemonSet {1} excludes node {0}.",
-      node,
-      set.name,
-    );
-  }
-  const several = all.length > 1;
-  const isNodeFailed = target.reasons.some(({ code }) => code === 'nodeNotReady');
-  if (set.kind === 'StatefulSet') {
-    if (isNodeFailed) {
-      const stuck = vscode.l10n.t(
-        "Node {0} is not ready, so its pods might stay Terminating. They aren't re-created until the deletion completes.",
-        node,
-      );
-      return keepsVolumes ? `${stuck} ${vscode.l10n.t('Data outside the volumes is lost.')}` : stuck;
-    }
-    if (!keepsVolumes) return vscode.l10n.t('StatefulSet {0} will re-create each deleted pod.', set.name);
-    return several
-      ? vscode.l10n.t(
-          'StatefulSet {0} will re-create its deleted pods with the same names and volumes. Data outside the volumes is lost.',
-          set.name,
-        )
-      : vscode.l10n.t(
-          'StatefulSet {0} will re-create it with the same name and volumes. Data outside the volumes is lost.',
-          set.name,
-        );
-  }
-  if (isNodeFailed) {
-    return vscode.l10n.t(
-      'DaemonSet {0} might not create a new pod until node {1} is ready again.',
-      set.name,
-      node,
-    );
-  }
-  return several
-    ? vscode.l10n.t('DaemonSet {0} will create new pods on the same nodes.', set.name)
-    : vscode.l10n.t('DaemonSet {0} will create a new pod on node {1}.', set.name, node);
+type Pods = readonly [PodRef, ...PodRef[]];
+
+async function podsOf({ worker }: ConfirmDeps, args: readonly unknown[], title: string): Promise<Pods> {
+  return (await selectedPods(worker, args, title)).map(({ pod }) => pod.ref) as unknown as Pods;
+}
+
+function question(pods: Pods): Question {
+  const name = pods.length === 1 ? pods[0].name : undefined;
+  return {
+    target: targetOf(pods),
+    operation: { type: 'deletePods', pods },
+    message:
+      name === undefined
+        ? vscode.l10n.t('Delete {0} pods?', pods.length)
+        : vscode.l10n.t('Delete pod {0}?', name),
+    action: vscode.l10n.t('Delete'),
+    name,
+    detail: vscode.l10n.t('Files outside of volumes are lost. Port forwards reconnect automatically.'),
+  };
 }

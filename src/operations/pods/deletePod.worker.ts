@@ -2,53 +2,45 @@ import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { readPod, typedClients } from '../../kube/api/typedClients.ts';
-import type { PodRef } from '../../state/objects/refs.ts';
+import { isTrue } from '../../state/objects/podStatus.ts';
 import { trimPod } from '../../state/objects/trim.ts';
-import { ATTEMPTS, isReady } from '../plan/sets.worker.ts';
+import type { Named } from '../plan/protocol.ts';
+import { retryOnConflict } from '../plan/requests.worker.ts';
 
 /**
- * Deletes exactly this pod, never its successor of the same name. `gracePeriodSeconds: 0` forces the deletion. Resolves when the
- * server has marked the pod for deletion.
+ * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod for deletion. With `after`, it
+ * skips a pod that is ready or no longer exists.
  * @throws UserError `conflict` if the pod was replaced, `not-found` if it is gone
  */
 export async function deletePod(
   client: Api,
-  pod: PodRef,
-  options: { gracePeriodSeconds?: number; resourceVersion?: string; signal?: AbortSignal } = {},
+  {
+    object,
+    force,
+    after,
+  }: { readonly object: Named; readonly force?: boolean | undefined; readonly after?: unknown },
+  signal?: AbortSignal,
 ): Promise<void> {
-  const { gracePeriodSeconds, resourceVersion, signal } = options;
+  const { namespace = '', name, uid } = object;
   const { core } = await typedClients(client, { signal });
+  const send = (resourceVersion?: string): Promise<unknown> => {
+    const body = { preconditions: { uid, resourceVersion }, gracePeriodSeconds: force ? 0 : undefined };
+    return core.deleteNamespacedPod({ namespace, name, body });
+  };
+  const sendIfUnready = async (): Promise<void> => {
+    const live = await readPod(client, { namespace, name }, signal);
+    if (live && live.metadata?.uid === uid && !isTrue(trimPod(live), 'Ready'))
+      await send(live.metadata?.resourceVersion);
+  };
   try {
-    const body = { preconditions: { uid: pod.uid, resourceVersion }, gracePeriodSeconds };
-    await core.deleteNamespacedPod({ namespace: pod.namespace, name: pod.name, body });
+    await (after ? retryOnConflict(sendIfUnready) : send());
   } catch (error) {
     if (!hasCode(error, 'conflict', 'not-found')) throw error;
-    throw new UserError(
-      {
-        code: error.code,
-        message:
-          error.code === 'conflict'
-            ? l10n.t("Pod {0} was already re-created. The new pod wasn't deleted.", pod.name)
-            : l10n.t('Pod {0} was already deleted.', pod.name),
-        ...(error.reason === undefined ? {} : { reason: error.reason }),
-      },
-      { cause: error },
-    );
-  }
-}
-
-/** Deletes a pod unless it is ready. Returns whether it was deleted. @throws UserError like {@link deletePod} */
-export async function deleteIfUnready(client: Api, pod: PodRef, signal?: AbortSignal): Promise<boolean> {
-  for (let attempt = 1; ; attempt++) {
-    const live = await readPod(client, pod, signal);
-    const isSame = live?.metadata?.uid === pod.uid;
-    if (isSame && isReady(trimPod(live))) return false;
-    try {
-      await deletePod(client, pod, { resourceVersion: live?.metadata?.resourceVersion, signal });
-      return true;
-    } catch (error) {
-      const isChanged = isSame && hasCode(error, 'conflict');
-      if (!isChanged || attempt === ATTEMPTS) throw error;
-    }
+    if (after && error.code === 'not-found') return;
+    const message =
+      error.code === 'conflict'
+        ? l10n.t("Pod {0} was already re-created. The new pod wasn't deleted.", name)
+        : l10n.t('Pod {0} was already deleted.', name);
+    throw new UserError({ code: error.code, message, reason: error.reason }, { cause: error });
   }
 }

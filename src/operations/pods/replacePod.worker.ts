@@ -13,8 +13,8 @@ import type { Pod } from '../../state/objects/objects.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { ForwardRow } from '../../state/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
+import type { Recovery } from '../plan/protocol.ts';
 import { deletePod } from './deletePod.worker.ts';
-import type { Recovery } from './protocol.ts';
 
 type Slice = Json<V1EndpointSlice>;
 
@@ -53,7 +53,7 @@ export async function replacePod(
   try {
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
-    await deletePod(client, ref, { signal });
+    await deletePod(client, { object: ref }, signal);
     const next = await successor(store, ref, memberOf(pod), signal);
     const ready = await untilReady(session, next, 0, signal);
     const now = client.clock.now();

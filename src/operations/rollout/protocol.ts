@@ -1,7 +1,7 @@
 import { request } from '../../rpc/messages.ts';
-import type { PodRef, SetRef } from '../../state/objects/refs.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
 import type { RolloutBlocker, OrdinalRow } from '../../state/rows/rows.ts';
-import type { SetChange, ObjectChange } from '../plan/protocol.ts';
+import type { FieldChange } from '../plan/explainChange.ts';
 
 /** A stored version of a set's pod template. */
 export interface Revision {
@@ -11,7 +11,7 @@ export interface Revision {
   readonly created: number;
   readonly images: readonly string[];
   /** The differences from the previous revision. Empty for the oldest one. */
-  readonly changes: readonly ObjectChange[];
+  readonly changes: readonly FieldChange[];
   readonly pods: readonly string[];
   /** The pod template as YAML. */
   readonly template: string;
@@ -25,12 +25,7 @@ export interface Blocked {
 }
 
 export const rolloutRequests = {
-  restartSet: request<SetChange & { unready: readonly PodRef[] }, void>('set/restart'),
   revisions: request<{ set: SetRef }, readonly Revision[]>('set/revisions'),
-  rollBack: request<SetChange & { from: string; to: string; unready: readonly PodRef[] }, void>(
-    'set/rollBack',
-  ),
   /** Returns why a rolling update can't continue, or null if it can. */
   blockedRollout: request<{ set: SetRef }, Blocked | null>('set/blockedRollout'),
-  setPartition: request<SetChange & { from: number; to: number }, void>('set/partition'),
 };

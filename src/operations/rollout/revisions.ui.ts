@@ -1,21 +1,15 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
 import { UserError } from '../../base/errors.ts';
-import { setPath, selectedSet } from '../../host/pickers.ts';
+import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
 import { changeText } from '../plan/changeText.ts';
-import { checkClaims, confirmChange, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { planRequests } from '../plan/protocol.ts';
+import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { type Revision, rolloutRequests } from './protocol.ts';
-import { deletions, rolloutPermissions, rolloutPods, rolloutText } from './rolloutText.ts';
-
-export interface RevisionDeps extends ConfirmDeps {
-  readonly differences: DiffDocuments;
-}
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
 export async function showRevisions(
@@ -33,46 +27,20 @@ export async function showRevisions(
   await compare(deps, set, older, newer);
 }
 
-export async function rollBack(deps: RevisionDeps, arg?: unknown): Promise<void> {
+export async function rollBack(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const title = vscode.l10n.t('Roll Back');
   const { set, revisions } = await read(deps, arg, title);
   const [current, ...earlier] = revisions;
   if (earlier.length === 0) throw noRevisions(set);
   const placeHolder = vscode.l10n.t('Select a revision to roll back to');
   const revision = await pickRevision(earlier, `${title}: ${set.name}`, placeHolder);
-  await compare(deps, set, current, revision);
-  const spec = await deps.worker.request(planRequests.setSpec, { set });
-  // Pods that already run the target revision aren't replaced.
-  const unready = spec.unready.filter((pod) => pod.revision !== revision.name);
-  const claims = await checkClaims(deps, set, [rolloutPods(set, spec)]);
-  await confirmChange(deps, {
-    message: vscode.l10n.t('Roll back {0} {1} to revision {2}?', set.kind, set.name, revision.number),
-    detail: [
-      current.images.join() === revision.images.join()
-        ? vscode.l10n.t('The images stay the same. The editor shows the other changes.')
-        : vscode.l10n.t('Images: {0} → {1}', current.images.join(', '), revision.images.join(', ')),
-      ...rolloutText(set, spec, claims.areKept, unready),
-    ],
-    claims,
-    action: vscode.l10n.t('Roll Back'),
-    hasDiff: true,
-    name: set.name,
+  await confirmPlan(deps, {
     target: set,
-    namespace: set.namespace,
-    needs: rolloutPermissions(set, unready),
-    kubectl: [
-      ['-n', set.namespace, 'rollout', 'undo', setPath(set), `--to-revision=${revision.number}`],
-      ...deletions(unready),
-    ],
-    run: (dryRun) =>
-      deps.worker.request(rolloutRequests.rollBack, {
-        set,
-        generation: spec.generation,
-        from: current.name,
-        to: revision.name,
-        unready,
-        dryRun,
-      }),
+    operation: { type: 'rollBack', set, revision: revision.name },
+    message: vscode.l10n.t('Roll back {0} {1} to revision {2}?', set.kind, set.name, revision.number),
+    action: vscode.l10n.t('Roll Back'),
+    name: set.name,
+    showDiff: () => compare(deps, set, current, revision),
   });
 }
 
@@ -113,7 +81,7 @@ async function pickRevision(
 }
 
 async function compare(
-  { differences }: Pick<RevisionDeps, 'differences'>,
+  { differences }: Pick<ConfirmDeps, 'differences'>,
   { kind, namespace, name }: SetRef,
   before: Revision,
   after: Revision,

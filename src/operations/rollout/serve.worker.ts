@@ -1,35 +1,43 @@
+import { UserError } from '../../base/errors.ts';
+import type { Client } from '../../kube/client.ts';
+import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { blockedRollout } from '../../state/members/rollout.ts';
-import { setResources } from '../../state/objects/refs.ts';
+import { setResources, type SetRef } from '../../state/objects/refs.ts';
 import { everyMemberRow } from '../../state/rows/memberRows.ts';
 import { ordinalMembersOf } from '../../state/rows/setRows.ts';
 import { sameCluster } from '../../state/session/sessions.ts';
 import type { Services } from '../../state/session/services.ts';
-import { confirmed, only } from '../plan/confirmed.worker.ts';
-import { rolloutRequests } from './protocol.ts';
-import { listRevisions, rollBack, deleteUnready, restartSet, setPartition } from './rollout.worker.ts';
+import { revisionOf, types } from '../prediction/item.ts';
+import { isUnchecked } from '../prediction/model.ts';
+import { revisionsOf, templateChanges } from '../prediction/revisions.ts';
+import { Snapshot } from '../prediction/snapshot.worker.ts';
+import { unlistedRevisions } from './planRollout.worker.ts';
+import { rolloutRequests, type Revision } from './protocol.ts';
+
+/** Lists a set's revisions, newest first. The newest revision is the current one. @throws UserError if they can't be listed */
+export async function listRevisions(
+  client: Client,
+  ref: SetRef,
+  signal?: AbortSignal,
+): Promise<readonly Revision[]> {
+  const snapshot = new Snapshot(client, signal);
+  const set = await snapshot.set(ref);
+  if (isUnchecked(snapshot, types.Revision, ref.namespace))
+    throw new UserError({ code: 'forbidden', message: unlistedRevisions(set) });
+  const pods = snapshot.podsOf(set);
+  return revisionsOf(set, snapshot.items.values()).map(
+    ({ name, label, number, created, template }, i, all) => ({
+      ...{ name, number, created, template: toYaml(template) },
+      images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
+      changes: templateChanges(all[i + 1]?.template ?? template, template),
+      pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
+    }),
+  );
+}
 
 export function serveRollout({ router, sessions, rows }: Services): void {
-  router.on(rolloutRequests.restartSet, ({ set, generation, unready, dryRun }, signal) =>
-    confirmed(sessions, set, async (client) => {
-      const api = only(client, dryRun);
-      await restartSet(api, { ...set, generation }, signal);
-      await deleteUnready(api, set, unready, signal);
-    }),
-  );
-  router.on(rolloutRequests.setPartition, ({ set, generation, from, to, dryRun }, signal) =>
-    confirmed(sessions, set, (client) =>
-      setPartition(only(client, dryRun), { ...set, generation }, { from, to }, signal),
-    ),
-  );
   router.on(rolloutRequests.revisions, async ({ set }, signal) =>
     listRevisions((await sessions.of(set)).client, set, signal),
-  );
-  router.on(rolloutRequests.rollBack, ({ set, generation, from, to, unready, dryRun }, signal) =>
-    confirmed(sessions, set, async (client) => {
-      const api = only(client, dryRun);
-      await rollBack(api, { ...set, generation }, { from, to }, signal);
-      await deleteUnready(api, set, unready, signal);
-    }),
   );
   router.on(rolloutRequests.blockedRollout, async ({ set }, signal) => {
     const session = await sessions.live([...setResources, 'pods'], signal);

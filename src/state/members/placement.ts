@@ -72,7 +72,10 @@ function unmetRequirement(term: NodeSelectorTerm, node: Node): SelectorRequireme
   );
 }
 
-function matchesLabels(requirement: SelectorRequirement, labels: Readonly<Record<string, string>>): boolean {
+export function matchesLabels(
+  requirement: SelectorRequirement,
+  labels: Readonly<Record<string, string | undefined>>,
+): boolean {
   const have = Object.hasOwn(labels, requirement.key) ? labels[requirement.key] : undefined;
   const values = requirement.values ?? [];
   switch (requirement.operator) {

@@ -70,18 +70,33 @@ const LABELED_OPERATORS = [
  * resource. Operators come first, because they copy the marks of other tools from their resource.
  */
 export function managerOf(kind: string, metadata: Metadata = {}): Manager | undefined {
-  return operatorOf(metadata) ?? fluxOf(metadata) ?? argoOf(kind, metadata) ?? helmOf(metadata);
+  return (
+    operator(ownerOf(metadata)) ??
+    fluxOf(metadata) ??
+    argoOf(kind, metadata) ??
+    helmOf(metadata) ??
+    // Charts without an operator can have the same labels.
+    operator(labeledResource(metadata))
+  );
 }
 
-function operatorOf({ ownerReferences = [], labels = {} }: Metadata): Manager | undefined {
-  const labeled = LABELED_OPERATORS.find(
+type Resource = Json<Pick<V1OwnerReference, 'apiVersion' | 'kind' | 'name'>>;
+
+function ownerOf({ ownerReferences: all = [] }: Metadata): Resource | undefined {
+  return (
+    all.find(({ controller }) => controller) ?? all.find((owner) => replicasFieldOf(owner) !== undefined)
+  );
+}
+
+function labeledResource({ labels = {} }: Metadata): Resource | undefined {
+  const found = LABELED_OPERATORS.find(
     ({ marks, nameLabel }) =>
       labels[nameLabel] !== undefined && Object.entries(marks).every(([key, value]) => labels[key] === value),
   );
-  const resource =
-    ownerReferences.find(({ controller }) => controller) ??
-    ownerReferences.find((owner) => replicasFieldOf(owner) !== undefined) ??
-    (labeled && { ...labeled, name: labels[labeled.nameLabel] });
+  return found && { ...found, name: labels[found.nameLabel] };
+}
+
+function operator(resource: Resource | undefined): Manager | undefined {
   if (!resource) return undefined;
   const { apiVersion = '', kind = '', name = '' } = resource;
   const replicasField = replicasFieldOf(resource);

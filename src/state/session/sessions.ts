@@ -188,6 +188,16 @@ export class Sessions implements Disposable {
     });
   }
 
+  /** Keeps a session until `work` is done, even if the window switches to another context. */
+  async pinned<T>(session: Session, work: () => Promise<T>): Promise<T> {
+    const pin = this.pin(session);
+    try {
+      return await work();
+    } finally {
+      pin.dispose();
+    }
+  }
+
   isReadOnly(context: ContextInfo): boolean {
     return matchesContext(this.settings.readOnlyContexts ?? [], context);
   }

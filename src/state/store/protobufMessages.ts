@@ -70,7 +70,7 @@ const container: Message = {
   24: ['restartPolicy', 'string'],
 };
 
-const nodeSelector: Message = {
+export const nodeSelector: Message = {
   1: [
     'nodeSelectorTerms',
     {

@@ -98,6 +98,21 @@ export class Linter implements Disposable {
     return findings;
   }
 
+  /**
+   * Returns the messages of the findings that mean that pods can't work although the server accepts their objects. The file doesn't have to
+   * be open.
+   */
+  async runtimeErrors(file: ManifestFile): Promise<readonly string[]> {
+    const { loader, facts } = this.#deps;
+    const uri = vscode.Uri.parse(file.uri);
+    const { enabled, severities } = lintSettings(uri);
+    if (enabled) await loader.load();
+    const options = { severities, version: facts.version ?? versionSetting(uri) };
+    return ((enabled && loader.code?.lint(file, this.#scope(file.uri), options)) || [])
+      .filter(({ severity, basis }) => severity === 'error' && basis === 'runtime')
+      .map(({ message }) => message);
+  }
+
   /** Returns edits that add comments to ignore the findings. */
   ignoreFixes(
     document: vscode.TextDocument,

@@ -366,7 +366,7 @@ export function versionOf(image: string): readonly number[] | undefined {
 
 // Patterns that identify a voting member by its arguments and variables. Only systems that also have non-voting members are listed.
 const voting: Readonly<Record<string, RegExp>> = {
-  mongodb: /--replSet\b/,
+  mongodb: /--replSet\b|\bMONGODB_REPLICA_SET_NAME\b/,
   kafka: /\bcontroller\b/i,
   consul: /(?:^|\s)-server\b/,
   vault: /\braft\b/,
@@ -375,10 +375,20 @@ const voting: Readonly<Record<string, RegExp>> = {
 
 /** Returns whether the container runs a voting member, judged by its arguments and variables. */
 export function isVoter(container: ContainerView): boolean {
-  const facts = imageFacts(container.image);
-  if (!facts?.quorum) return false;
-  const needed = voting[facts.system];
-  return needed === undefined || needed.test(commandLine(container));
+  return (
+    imageFacts(container.image) !== undefined && runsVoter(container.image ?? '', commandLine(container))
+  );
+}
+
+const baseName = (repository: string): string => repository.slice(repository.lastIndexOf('/') + 1);
+
+/** Like {@link isVoter}, but also recognizes copies and rebuilds of an image by its name, such as `bitnami/zookeeper`. */
+export function runsVoter(image: string, commandLine: string): boolean {
+  const name = baseName(imageOf(image).repository);
+  const row = rows.find(
+    ({ system, images }) => system === name || words(images).map(baseName).includes(name),
+  );
+  return row?.quorum === true && (voting[row.system]?.test(commandLine) ?? true);
 }
 
 /** Joins the container's command, arguments and environment variable values into one string. */

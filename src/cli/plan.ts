@@ -1,0 +1,104 @@
+import { readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { UserError } from '../base/errors.ts';
+import { kubeconfigPaths, loadKubeconfig } from '../kube/auth/kubeconfig.ts';
+import { Client } from '../kube/client.ts';
+import { makePlan } from '../operations/plan/plan.worker.ts';
+import { losesData, planText, refusalOf } from '../operations/plan/planText.ts';
+import type { Operation, Plan } from '../operations/plan/protocol.ts';
+import { types } from '../operations/prediction/item.ts';
+import { UsageError, type Options } from './options.ts';
+
+/** The names that kubectl accepts for the kinds that can be planned. */
+const kinds = [
+  [types.StatefulSet, /^(?:sts|statefulsets?(?:\.apps)?)$/i],
+  [types.DaemonSet, /^(?:ds|daemonsets?(?:\.apps)?)$/i],
+  [types.Pod, /^(?:po|pods?)$/i],
+  [types.Claim, /^(?:pvc|persistentvolumeclaims?)$/i],
+] as const;
+
+/**
+ * Prints the plan of an operation without running it. Returns whether it loses data or is refused.
+ * @throws UsageError for invalid arguments, or UserError if the cluster or the object can't be read
+ */
+export async function printPlan(options: Options): Promise<boolean> {
+  const paths = kubeconfigPaths(
+    options.kubeconfig === undefined ? [] : [options.kubeconfig],
+    process.env,
+    homedir(),
+  );
+  const operationIn = parseOperation(options);
+  const kubeconfig = await loadKubeconfig(paths, { readFile: (path) => readFile(path, 'utf8') });
+  const target = kubeconfig.target(options.context);
+  const client = new Client(target, { env: process.env, log: () => undefined, isReadOnly: () => true });
+  try {
+    client.allowSignIn();
+    const operation = operationIn(options.namespace ?? target.context.namespace);
+    const plan = await makePlan(client, operation);
+    if (operation.type === 'delete' && plan.steps.length + plan.kept.length === 0)
+      throw new UserError({
+        code: 'not-found',
+        message: `${options.paths[2]} doesn't exist in namespace ${operation.namespace}.`,
+      });
+    process.stdout.write(
+      options.format === 'json' ? `${JSON.stringify(toJson(plan))}\n` : planText(plan) || 'No changes.\n',
+    );
+    return losesData(plan) || refusalOf(plan) !== undefined;
+  } finally {
+    client.dispose();
+  }
+}
+
+function parseOperation({ paths, replicas, format }: Options): (namespace: string) => Operation {
+  const [, verb = '', path = '', ...rest] = paths;
+  const [kindName = '', name = '', ...more] = path.split('/');
+  const type = kinds.find(([, pattern]) => pattern.test(kindName))?.[0];
+  if (!type || name === '' || rest.length + more.length > 0 || format === 'sarif')
+    throw new UsageError(
+      'Usage: plan <restart|scale|rollback|delete> <kind>/<name>, for example: plan restart statefulset/db',
+    );
+  const { apiVersion, kind } = type;
+  if ((verb === 'scale') !== (replicas !== undefined))
+    throw new UsageError('Use --replicas with scale, and only with scale.');
+  if (verb === 'delete' && kind === 'Pod')
+    return (namespace) => ({ type: 'deletePods', pods: [{ namespace, name }] });
+  if (verb === 'delete') {
+    const keep = type === types.Claim ? 'nothing' : 'data';
+    return (namespace) => ({
+      type: 'delete',
+      objects: [{ apiVersion, kind, namespace, name, text: '' }],
+      namespace,
+      keep,
+    });
+  }
+  return setOperation(verb, kind, name, replicas);
+}
+
+function setOperation(
+  verb: string,
+  kind: string,
+  name: string,
+  replicas = '',
+): (namespace: string) => Operation {
+  if (!['restart', 'scale', 'rollback'].includes(verb))
+    throw new UsageError(`Unknown operation "${verb}". Use restart, scale, rollback or delete.`);
+  if (kind !== 'StatefulSet' && (kind !== 'DaemonSet' || verb === 'scale'))
+    throw new UsageError(`Can't ${verb} a ${kind}.`);
+  if (verb === 'scale' && !/^\d{1,9}$/.test(replicas))
+    throw new UsageError(`Invalid number of replicas "${replicas}".`);
+  return (namespace) => {
+    const set = { kind, namespace, name } as const;
+    if (verb === 'scale') return { type: 'scale', set, replicas: Number(replicas) };
+    return verb === 'restart' ? { type: 'restart', sets: [set] } : { type: 'rollBack', set };
+  };
+}
+
+function toJson({ effects, risks }: Plan): object {
+  return {
+    effects: effects.map(({ action, kind, namespace = '', name, losesData, revision, node, isDelayed }) => ({
+      ...{ action, kind, namespace, name, losesData },
+      ...{ revision, node, delayed: isDelayed },
+    })),
+    risks: risks.map(({ code, message }) => ({ code, message })),
+  };
+}

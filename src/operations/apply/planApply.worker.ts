@@ -1,0 +1,242 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { V1StatefulSetSpec } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { resourceOf } from '../../kube/api/discovery.ts';
+import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
+import { managerOf } from '../../state/objects/managers.ts';
+import { applyOrder } from '../delete/deleteOrder.ts';
+import { namesText, objectLabel } from '../plan/changeText.ts';
+import type { Draft } from '../plan/draft.worker.ts';
+import type { KubectlCommand, OperationOf, Risk, Step, StepObject, StepOf } from '../plan/protocol.ts';
+import { FIELD_MANAGER } from '../plan/requests.worker.ts';
+import { hasType, stepObject, types, type AnySet } from '../prediction/item.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { bytes } from '../volumes/growClaim.worker.ts';
+import { recreation } from '../volumes/planVolumes.worker.ts';
+import { definitionOf, REPLACEABLE } from '../volumes/protocol.ts';
+import { tryCreation } from '../volumes/recreateSet.worker.ts';
+import { tryAll, type Trial } from './apply.worker.ts';
+import { failureOf } from './applyOutcomes.ts';
+import { Provided, written } from './provided.ts';
+
+/** A dry run, and the step that has to come first if the manifest changes immutable fields. */
+interface Planned extends Trial {
+  readonly recreation?: StepOf<'recreateSet'>;
+}
+
+/** Plans to apply manifests with server-side apply. It has no steps if nothing would change. */
+export async function planApply(snapshot: Snapshot, operation: OperationOf<'apply'>): Promise<Draft> {
+  const { objects, namespace, problems = [] } = operation;
+  const tried = await tryAll(snapshot.client, objects, {
+    defaultNamespace: namespace,
+    signal: snapshot.signal,
+  });
+  const all: Planned[] = [];
+  for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
+  const outcomes = all.map(({ outcome }) => outcome);
+  const failure = failureOf(objects, outcomes);
+  if (failure) {
+    const missing = all.flatMap(({ object, outcome }) =>
+      outcome.is === 'failed' && outcome.error.reason === 'NotFound'
+        ? { ...types.Namespace, name: object.namespace ?? namespace }
+        : [],
+    );
+    const message = [failure.message, failure.remedy].filter(Boolean).join(' ');
+    const code = failure.code === 'forbidden' ? 'forbidden' : 'rejected';
+    return { steps: [], outcomes, risks: [{ code, level: 'refusal', message, objects: missing }] };
+  }
+  if (all.every(({ outcome, recreation }) => outcome.is === 'unchanged' && !recreation))
+    return { steps: [], outcomes };
+  const provided = new Provided(objects);
+  for (const { object, outcome } of all) provided.settle(object, outcome);
+  const steps: Step[] = [];
+  for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind }))))
+    steps.push(...(await stepsOf(snapshot, planned, namespace, provided)));
+  const warnings = new Set(outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : [])));
+  const risks = [
+    ...all.flatMap(conflictRisks),
+    ...problems.map((message): Risk => ({ code: 'lint', level: 'availability', message })),
+    ...all.flatMap(({ recreation }) => (recreation ? recreationRisk(recreation) : [])),
+    ...[...warnings].map((one): Risk => ({
+      code: 'warning',
+      level: 'other',
+      message: l10n.t('Warning from the server: {0}', one),
+    })),
+  ];
+  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps) };
+}
+
+async function stepsOf(
+  snapshot: Snapshot,
+  planned: Planned,
+  defaultNamespace: string,
+  provided: Provided,
+): Promise<readonly Step[]> {
+  const { object: manifest, outcome, before, conflict, recreation } = planned;
+  const { apiVersion, kind, name } = manifest;
+  const isKindNew = provided.hasKindOf(manifest);
+  // The server knows the resource and the scope of a new kind only after its definition was applied.
+  const resource =
+    isKindNew && !planned.after ? undefined : await resourceOf(snapshot.client, manifest, snapshot.signal);
+  const namespace = resource?.namespaced === false ? undefined : (manifest.namespace ?? defaultNamespace);
+  const named: StepObject = {
+    apiVersion,
+    kind,
+    namespace,
+    name,
+    resource: resource?.name ?? kind.toLowerCase(),
+  };
+  const live = before && stepObject(snapshot.include(named, before));
+  const { data: _data, stringData: _strings, ...rest } = planned.after ?? written(manifest);
+  const after = { ...rest, metadata: { ...rest.metadata, namespace, name } };
+  const changes = outcome.is === 'configured' ? (outcome.changes ?? []) : [];
+  const group = objectLabel(named);
+  const object = live && !recreation ? live : named;
+  return [
+    ...(recreation ? [{ ...recreation, group }] : []),
+    { type: 'apply', object, group, manifest, force: conflict !== undefined, changes, after, isKindNew },
+    ...(isAppliedByManager(before)
+      ? [{ type: 'releaseFields', object: named, group, includesApplied: true } as const]
+      : []),
+  ];
+}
+
+function isAppliedByManager({ kind = '', metadata }: RawObject = {}): boolean {
+  const isApplied = metadata?.managedFields?.some(
+    ({ manager, operation }) => operation === 'Apply' && manager !== FIELD_MANAGER,
+  );
+  return isApplied === true && managerOf(kind, metadata) !== undefined;
+}
+
+function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
+  const byManager = Map.groupBy(
+    conflict?.causes ?? [],
+    ({ message }) => /"([^"]*)"/.exec(message)?.[1] ?? message,
+  );
+  return [...byManager].map(([manager, causes]) => ({
+    code: 'conflict',
+    level: 'data',
+    message: l10n.t(
+      'Takes over fields of {0} from {1}: {2}.',
+      objectLabel(object),
+      manager,
+      namesText(
+        causes.map(({ field }) => field),
+        Infinity,
+      ),
+    ),
+  }));
+}
+
+function recreationRisk({ object }: StepOf<'recreateSet'>): Risk {
+  const message = l10n.t(
+    'StatefulSet {0} is re-created without its pods, because immutable fields change. Existing claims keep their size. To change it, use Grow Volumes.',
+    object.name,
+  );
+  return { code: 'immutable', level: 'other', message };
+}
+
+/** Returns a command that applies the same files, if there is one. */
+function applyCommand(
+  { objects, namespace, files }: OperationOf<'apply'>,
+  steps: readonly Step[],
+): KubectlCommand | undefined {
+  const applied = steps.filter((step) => step.type === 'apply');
+  const others = objects.some((object) => object.namespace !== undefined && object.namespace !== namespace);
+  const unnamed = applied.some(
+    ({ manifest, object }) => manifest.namespace === undefined && object.namespace !== undefined,
+  );
+  // With `-n`, kubectl rejects objects in other namespaces.
+  if (!files || (others && unnamed)) return undefined;
+  // After a re-creation with kubectl, kubectl manages all fields.
+  const force = steps.some((step) => step.type === 'recreateSet' || (step.type === 'apply' && step.force));
+  const options = [
+    '--server-side',
+    `--field-manager=${FIELD_MANAGER}`,
+    ...(force ? ['--force-conflicts'] : []),
+  ];
+  return [...(others ? [] : ['-n', namespace]), 'apply', ...options, ...files];
+}
+
+/**
+ * Plans to re-create a StatefulSet if the server has rejected a change of its immutable fields, and tries the other changes without them.
+ * Returns undefined if that wouldn't help.
+ * @throws UserError if the new set is invalid, or if the selector changes, because it may not match the existing pods
+ */
+async function withRecreation(
+  snapshot: Snapshot,
+  trial: Trial,
+  defaultNamespace: string,
+): Promise<Planned | undefined> {
+  const { client, signal } = snapshot;
+  const { object, outcome } = trial;
+  const causes = outcome.is === 'failed' ? outcome.causes : [];
+  const isImmutable =
+    causes.length > 0 &&
+    causes.every(({ message }) => /updates to statefulset spec|immutable/i.test(message));
+  if (!isImmutable || !hasType(object, types.StatefulSet)) return undefined;
+  const set = await snapshot.set({
+    kind: 'StatefulSet',
+    namespace: object.namespace ?? defaultNamespace,
+    name: object.name,
+  });
+  const manifest: AnySet = written(object);
+  const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
+  if (next.selector !== undefined && !isDeepStrictEqual(old.selector, next.selector)) {
+    throw new UserError({
+      code: 'invalid',
+      message: l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
+      remedy: l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
+    });
+  }
+  const [from, to] = [comparable(old), comparable(next)];
+  const fields = REPLACEABLE.filter(
+    (field) =>
+      (next[field] !== undefined || isOnlyOurs(set.raw, field)) && !isDeepStrictEqual(from[field], to[field]),
+  );
+  if (fields.length === 0) return undefined;
+  const valuesIn = (spec: object): object =>
+    Object.fromEntries(fields.map((field) => [field, (spec as RawObject)[field]]));
+  const first = recreation(snapshot, set, valuesIn(next));
+  // Use the server's version, with its defaults.
+  const changed = valuesIn((await tryCreation(client, first.object, first.saved, signal)).spec ?? {});
+  const step = recreation(snapshot, set, changed);
+  const unchanged: ManifestObject = {
+    ...object,
+    text: JSON.stringify({ ...manifest, spec: { ...next, ...valuesIn(old) } }),
+  };
+  const [rest = trial] = await tryAll(client, [unchanged], { defaultNamespace, signal });
+  const after = rest.after && {
+    ...rest.after,
+    spec: { ...(rest.after['spec'] as object), ...valuesIn(definitionOf(step.saved).spec ?? {}) },
+  };
+  return { ...rest, object, after, conflict: trial.conflict, recreation: step };
+}
+
+/** Server-side apply removes an omitted field only if no other manager owns it. */
+function isOnlyOurs({ metadata }: AnySet, field: string): boolean {
+  const owners = (metadata?.managedFields ?? []).filter(
+    ({ fieldsV1 }) => `f:${field}` in ((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {}),
+  );
+  return owners.length === 1 && owners[0]?.manager === FIELD_MANAGER;
+}
+
+/** Returns the replaceable fields, with the server's defaults filled in. */
+function comparable(spec: Json<V1StatefulSetSpec>): Record<(typeof REPLACEABLE)[number], unknown> {
+  return {
+    serviceName: spec.serviceName ?? '',
+    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
+    volumeClaimTemplates: (spec.volumeClaimTemplates ?? []).map(({ metadata = {}, spec: claim = {} }) => {
+      const resources = [claim.resources?.requests, claim.resources?.limits].map((amounts) =>
+        bytes(amounts?.storage),
+      );
+      return [
+        metadata.name,
+        metadata.labels ?? {},
+        metadata.annotations ?? {},
+        { volumeMode: 'Filesystem', ...claim, resources },
+      ];
+    }),
+  };
+}

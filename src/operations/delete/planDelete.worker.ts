@@ -1,0 +1,179 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { objectPath } from '../../kube/api/discovery.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
+import { written } from '../apply/provided.ts';
+import { namesText } from '../plan/changeText.ts';
+import type { Draft } from '../plan/draft.worker.ts';
+import type { OperationOf, Risk, Step } from '../plan/protocol.ts';
+import { isSnapshot } from '../prediction/effects.ts';
+import { hasType, isClaim, isPod, isSet, itemOf, stepObject, types } from '../prediction/item.ts';
+import type { Item, SetItem } from '../prediction/item.ts';
+import { isUnchecked, type ClusterState } from '../prediction/model.ts';
+import { predict } from '../prediction/predict.worker.ts';
+import { claimTemplatesOf } from '../prediction/rollout.ts';
+import { isTemplateClaim, retainedOwners, simulate } from '../prediction/simulate.ts';
+import { missingError, type Snapshot } from '../prediction/snapshot.worker.ts';
+import { deleteOrder } from './deleteOrder.ts';
+
+/** Plans to delete objects in the order of their dependencies, and the claims that their StatefulSets have created at any ordinal. */
+export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
+  const { found, sets, risks } = await findObjects(snapshot, operation);
+  const all = [...snapshot.items.values()];
+  const claims = all.filter(
+    (item) =>
+      isClaim(item) &&
+      sets.some((set) => set.namespace === item.namespace && isTemplateClaim(item.name, set)),
+  );
+  if (operation.keep === 'pods') {
+    const steps = found
+      .filter(isSet)
+      .flatMap((set) => [...retention(snapshot, set), { ...deletion(set), orphan: true }]);
+    const message = l10n.t(
+      "The pods keep running, but won't be re-created. A new workload with the same selector adopts them.",
+    );
+    return {
+      steps,
+      kept: [...found.flatMap((set) => snapshot.podsOf(set)), ...claims],
+      risks: [{ code: 'orphaned', level: 'other', message }],
+    };
+  }
+  const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
+  await predict(snapshot, objects.map(deletion));
+  if (operation.keep === 'data') return { ...keepingData(snapshot, objects), risks };
+  // A claim in a deleted namespace goes with it, after the other pods that may use it.
+  const emptied = new Set(objects.flatMap((item) => (hasType(item, types.Namespace) ? item.name : [])));
+  const deletions = objects
+    .filter((item) => !isClaim(item) || !emptied.has(item.namespace ?? ''))
+    .map(deletion);
+  // A set waits for the claims that it owns, and they would wait for the pods of workloads that come later.
+  const isShared = (set: Item): boolean =>
+    all
+      .filter(isPod)
+      .some(
+        (pod) =>
+          pod.namespace === set.namespace &&
+          !pod.owners.some(({ uid }) => uid === set.uid) &&
+          pod.claims.some((name) => isTemplateClaim(name, set as SetItem)),
+      );
+  const detached = objects.filter(isSet).flatMap((set) => (isShared(set) ? retention(snapshot, set) : []));
+  return { steps: [...detached, ...deletions], risks };
+}
+
+function deletion(item: Item): Step & { readonly type: 'delete' } {
+  return { type: 'delete', object: { ...stepObject(item), generation: undefined } };
+}
+
+/** Returns the step that detaches a set's claims, if it owns any or its controller could make it their owner. */
+function retention(
+  { items }: ClusterState,
+  set: SetItem & Item,
+  others: readonly Item[] = [],
+): readonly Step[] {
+  const claims = others.map(({ uid }) => uid);
+  const takesClaims =
+    set.raw.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' &&
+    claimTemplatesOf(set).length > 0;
+  const isOwned = (item: Item): boolean =>
+    isClaim(item) &&
+    item.namespace === set.namespace &&
+    retainedOwners(set, item, claims).length < item.owners.length;
+  return takesClaims || [...items.values()].some(isOwned)
+    ? [{ type: 'retainClaims', object: stepObject(set), claims }]
+    : [];
+}
+
+/** Tries the objects in turn, and skips each whose deletion would delete data in any way. The claims of a set are detached instead. */
+function keepingData(state: ClusterState, objects: readonly Item[]): Pick<Draft, 'steps' | 'kept'> {
+  const retentions: Step[] = [];
+  const deletions: Step[] = [];
+  const kept: Item[] = [];
+  for (const item of objects) {
+    const lostWith = (more: readonly Step[]): readonly Item[] =>
+      lostData(state, [...retentions, ...more, ...deletions, deletion(item)]);
+    let lost = lostWith([]);
+    // Another StatefulSet would take its claims back.
+    const isFree = (claim: Item): boolean =>
+      isClaim(claim) && claim.owners.every(({ kind, uid }) => kind !== 'StatefulSet' || uid === item.uid);
+    const detaching = isSet(item) ? retention(state, item, lost.filter(isFree)) : [];
+    if (detaching.length > 0) lost = lostWith(detaching);
+    if (lost.length > 0 || hasUnknownContents(state, item)) kept.push(item, ...lost.filter(isClaim));
+    else {
+      retentions.push(...detaching);
+      deletions.push(deletion(item));
+    }
+  }
+  return {
+    steps: [...retentions, ...deletions],
+    kept: kept.filter((item) => !item.isTerminating || !isClaim(item)),
+  };
+}
+
+/** Returns the data that the steps delete, except what can't be kept: ephemeral volumes, and claims that are already being deleted. */
+function lostData(state: ClusterState, steps: readonly Step[]): readonly Item[] {
+  const { fates } = simulate(state, steps).model;
+  const ephemeral = new Set([...fates.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
+  return [...fates].flatMap(([item, { isDeleted, isCreated, cause }]) => {
+    if (!isDeleted || isCreated || cause === 'terminating' || cause === 'reclaim') return [];
+    const isData = isClaim(item)
+      ? !ephemeral.has(item.name)
+      : hasType(item, types.Volume) || isSnapshot(item) || cause === 'definition';
+    return isData ? (state.items.get(item.uid) ?? item) : [];
+  });
+}
+
+function hasUnknownContents(state: ClusterState, item: Item): boolean {
+  if (hasType(item, types.Namespace)) return isUnchecked(state, types.Claim, item.name);
+  return (
+    hasType(item, types.Definition) &&
+    state.unchecked.some(({ resource }) => item.name.startsWith(`${resource}.`))
+  );
+}
+
+/** `sets` also has the StatefulSets that exist only in the manifest, because their claims may still exist. */
+async function findObjects(
+  snapshot: Snapshot,
+  { objects, namespace: defaultNamespace }: OperationOf<'delete'>,
+): Promise<{ found: readonly Item[]; sets: readonly SetItem[]; risks: readonly Risk[] }> {
+  const found = new Set<Item>();
+  const sets: SetItem[] = [];
+  const unknown: string[] = [];
+  for (const object of objects) {
+    const location = await locate(snapshot, object, defaultNamespace);
+    if (!location) {
+      unknown.push(`${object.kind} ${object.name}`);
+      continue;
+    }
+    const { namespace } = location;
+    const { text: _, ...ref } = { ...object, namespace };
+    const live = await snapshot.find(ref);
+    if (object.uid !== undefined && live && live.uid !== object.uid) throw missingError(ref, live);
+    if (live) found.add(live);
+    if (namespace !== undefined) await snapshot.loadNamespace(namespace);
+    if (hasType(ref, types.StatefulSet))
+      sets.push(
+        (live ??
+          itemOf(types.StatefulSet, {
+            ...written(object),
+            metadata: { namespace, name: ref.name },
+          })) as SetItem,
+      );
+  }
+  const message = l10n.t("Skipped objects whose kind doesn't exist in the cluster: {0}", namesText(unknown));
+  return {
+    found: [...found],
+    sets,
+    risks: unknown.length > 0 ? [{ code: 'unknown-kind', level: 'other', message }] : [],
+  };
+}
+
+/** Returns undefined for a kind that the server doesn't serve. */
+async function locate({ client, signal }: Snapshot, object: ManifestObject, defaultNamespace: string) {
+  try {
+    return await objectPath(client, object, defaultNamespace, signal);
+  } catch (error) {
+    if (error instanceof UserError && (error.reason === 'UnknownKind' || error.reason === 'UnknownVersion'))
+      return undefined;
+    throw error;
+  }
+}

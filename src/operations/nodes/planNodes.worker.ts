@@ -1,0 +1,89 @@
+import * as l10n from '@vscode/l10n';
+import { hasCode } from '../../base/errors.ts';
+import { dryRun } from '../../kube/api/api.ts';
+import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { objectsText } from '../plan/changeText.ts';
+import type { Draft } from '../plan/draft.worker.ts';
+import type { OperationOf, Risk } from '../plan/protocol.ts';
+import { controllerOf, metadataItem, stepObject, types, type Item } from '../prediction/item.ts';
+import { inParallel, type Snapshot } from '../prediction/snapshot.worker.ts';
+
+export async function planCordon(
+  snapshot: Snapshot,
+  { nodes, unschedulable }: OperationOf<'cordon'>,
+): Promise<Draft> {
+  const found = await Promise.all(nodes.map(({ name, uid }) => snapshot.existing(types.Node, { name, uid })));
+  const patch = { spec: { unschedulable: unschedulable || null } };
+  return {
+    steps: found.map((node) => ({
+      type: 'patch',
+      object: stepObject(node),
+      group: node.uid,
+      patch,
+      kubectl: [unschedulable ? 'cordon' : 'uncordon', node.name],
+    })),
+  };
+}
+
+/** Plans to evict the pods of a node. DaemonSet pods and static pods stay, as with `kubectl drain --ignore-daemonsets`. */
+export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain'>): Promise<Draft> {
+  const { client, signal } = snapshot;
+  const { objects } = await listAll({
+    ...{ client, signal, path: apiPath('v1', 'pods'), accept: METADATA_LIST },
+    query: { fieldSelector: `spec.nodeName=${node},status.phase!=Succeeded,status.phase!=Failed` },
+    trim: (raw) => metadataItem(types.Pod, raw as RawObject),
+  });
+  const pods = objects.filter((pod) => !['DaemonSet', 'Node'].includes(controllerOf(pod)?.kind ?? ''));
+  const problems = new Map<Item, string | undefined>();
+  await inParallel(pods, async (pod) => problems.set(pod, await evictionProblem(snapshot, pod)));
+  const risks = [...Map.groupBy(pods, (pod) => problems.get(pod))].flatMap(
+    ([problem, all]): readonly Risk[] => {
+      if (problem === undefined) return [];
+      const names = objectsText(all, undefined, true);
+      return problem === UNCHECKED
+        ? [
+            {
+              code: 'unchecked',
+              level: 'other',
+              message: l10n.t("Couldn't check whether {0} can be evicted: no permission.", names),
+            },
+          ]
+        : [
+            {
+              code: 'eviction-blocked',
+              level: 'availability',
+              message: l10n.t("{0} can't be evicted now: {1}", names, problem),
+            },
+          ];
+    },
+  );
+  return { steps: pods.map((pod) => ({ type: 'evictPod', object: stepObject(pod) })), risks };
+}
+
+const UNCHECKED = '';
+
+/** Tries an eviction in a dry run, which also asks admission webhooks. Returns why the server doesn't allow it, or `UNCHECKED`. */
+async function evictionProblem(
+  { client, signal }: Snapshot,
+  { namespace = '', name }: Item,
+): Promise<string | undefined> {
+  const { core } = await typedClients(dryRun(client), { signal });
+  try {
+    const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } };
+    await core.createNamespacedPodEviction({ namespace, name, body });
+    return undefined;
+  } catch (error) {
+    // A 403 from admission control applies to every user.
+    const isPolicy = error instanceof ApiError && /denied (the )?request/.test(error.body?.message ?? '');
+    if (hasCode(error, 'forbidden') && !isPolicy) return UNCHECKED;
+    // If a pod has several disruption budgets, the server rejects its eviction with status 500.
+    if (!(error instanceof ApiError) || error.status === 401 || error.status > 500) throw error;
+    if (error.status === 404) return undefined;
+    const causes = error.body?.details?.causes?.flatMap(({ message }) => message ?? []) ?? [];
+    return causes.join('; ') || error.message;
+  }
+}

@@ -1,0 +1,65 @@
+import * as l10n from '@vscode/l10n';
+import { ExpiringCache } from '../../base/cache.ts';
+import { abortable } from '../../base/waiting.ts';
+import { accessReview } from '../../kube/api/typedClients.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import type { ApplyOutcome } from '../apply/protocol.ts';
+import { stepObject, type Item, type SetItem } from '../prediction/item.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import type { KubectlCommand, ObjectRef, Risk, Step, StepOf } from './protocol.ts';
+import { permissionOn } from './steps.ts';
+
+/** The part of a plan that is specific to an operation. Everything else follows from the steps. */
+export interface Draft {
+  readonly steps: readonly Step[];
+  readonly risks?: readonly Risk[];
+  readonly kept?: readonly ObjectRef[];
+  readonly outcomes?: readonly ApplyOutcome[];
+  /** The command that does what the `apply` steps do. */
+  readonly applyCommand?: KubectlCommand | undefined;
+}
+
+/** Returns the draft of an operation that isn't possible in the current state. */
+export function refused(code: string, message: string): Draft {
+  return { steps: [], risks: [{ code, level: 'refusal', message }] };
+}
+
+const reviews = new ExpiringCache(60_000);
+
+export async function isAllowed({ client, signal }: Snapshot, permission: Permission): Promise<boolean> {
+  const review = reviews.get(client, JSON.stringify(permission), () => accessReview(client, permission));
+  return (await abortable(review, signal)).allowed;
+}
+
+/**
+ * Returns the steps that patch a set. A patch takes fields from their managers, and the next server-side apply would then fail with a
+ * conflict. So another step gives them up again.
+ */
+export async function patchSet(
+  snapshot: Snapshot,
+  set: SetItem & Item,
+  change: Pick<StepOf<'patch'>, 'patch' | 'subresource' | 'kubectl'>,
+  { handsOver = false } = {},
+): Promise<Draft> {
+  const object = stepObject(set);
+  const patch: Step = { type: 'patch', object, group: set.uid, ...change };
+  if (!set.raw.metadata?.managedFields?.some(({ operation }) => operation === 'Apply'))
+    return { steps: [patch] };
+  if (await isAllowed(snapshot, permissionOn(object, 'patch')))
+    return {
+      steps: [
+        patch,
+        { type: 'releaseFields', object: { ...object, generation: undefined }, group: set.uid, handsOver },
+      ],
+    };
+  const message = l10n.t(
+    'The next server-side apply of {0}, such as helm upgrade, will need --force-conflicts. Preventing this requires permission to patch {1}.',
+    set.name,
+    set.resource,
+  );
+  return { steps: [patch], risks: [{ code: 'breaks-deploy', level: 'other', message }] };
+}
+
+export function combined(drafts: readonly Draft[]): Draft {
+  return { steps: drafts.flatMap(({ steps }) => steps), risks: drafts.flatMap(({ risks = [] }) => risks) };
+}

@@ -1,0 +1,180 @@
+import * as l10n from '@vscode/l10n';
+import type { Permission } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
+import { workloadsUsing } from '../../state/session/claimUsers.ts';
+import { planApply } from '../apply/planApply.worker.ts';
+import { planDelete } from '../delete/planDelete.worker.ts';
+import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
+import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
+import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
+import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../prediction/item.ts';
+import { predict } from '../prediction/predict.worker.ts';
+import { risksOf, type Prediction } from '../prediction/risks.ts';
+import { inParallel, Snapshot } from '../prediction/snapshot.worker.ts';
+import {
+  planContinue,
+  planHold,
+  planRestart,
+  planRollBack,
+  planUnblock,
+} from '../rollout/planRollout.worker.ts';
+import { planScale } from '../scale/planScale.worker.ts';
+import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
+import { isAllowed, type Draft } from './draft.worker.ts';
+import { isDerived } from './planText.ts';
+import type { Effect, KubectlCommand, Operation, Plan, Risk, Step } from './protocol.ts';
+import { permissionText, stepCommands, stepPermissions } from './steps.ts';
+
+/**
+ * Predicts what an operation will do, from the objects as they are now. Changes nothing.
+ * @throws UserError if the server can't be reached, or an object of the operation can't be read or no longer exists
+ */
+export async function makePlan(client: Client, operation: Operation, signal?: AbortSignal): Promise<Plan> {
+  const snapshot = new Snapshot(client, signal);
+  const draft = await draftOf(snapshot, operation);
+  const steps = [
+    ...(operation.retainVolumes ? await retainSteps(snapshot, draft.steps) : []),
+    ...draft.steps,
+  ];
+  const prediction = await assess(snapshot, operation, steps);
+  const { effects, availability } = prediction;
+  // A dry run has checked the permissions to apply.
+  const checked = steps.filter(({ type }) => type !== 'apply' && type !== 'evictPod');
+  const risks = risksOf(prediction, [
+    ...(draft.risks ?? []),
+    ...(await denied(snapshot, permissionsOf(checked))),
+  ]);
+  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)].map(refOf);
+  return {
+    ...{ steps, effects, risks, availability, outcomes: draft.outcomes },
+    kept: [...new Map(kept.map((object) => [object.uid, object])).values()],
+    permissions: permissionsOf(steps),
+    kubectl: commandsOf(operation, steps, draft),
+    fingerprint: fingerprintOf(prediction, risks),
+  };
+}
+
+function draftOf(snapshot: Snapshot, operation: Operation): Promise<Draft> {
+  switch (operation.type) {
+    case 'scale':
+      return planScale(snapshot, operation);
+    case 'restart':
+      return planRestart(snapshot, operation);
+    case 'rollBack':
+      return planRollBack(snapshot, operation);
+    case 'hold':
+      return planHold(snapshot, operation);
+    case 'continue':
+      return planContinue(snapshot, operation);
+    case 'unblock':
+      return planUnblock(snapshot, operation);
+    case 'deletePods':
+      return planDeletePods(snapshot, operation);
+    case 'drill':
+      return planDrill(snapshot, operation);
+    case 'grow':
+      return planGrow(snapshot, operation);
+    case 'resume':
+      return planResume(snapshot, operation.saved);
+    case 'discard':
+      return planDiscard(snapshot, operation.saved);
+    case 'apply':
+      return planApply(snapshot, operation);
+    case 'delete':
+      return planDelete(snapshot, operation);
+    case 'cordon':
+      return planCordon(snapshot, operation);
+    case 'drain':
+      return planDrain(snapshot, operation);
+  }
+}
+
+/** Predicts the effects of steps, and collects everything that their risks depend on. */
+export async function assess(
+  snapshot: Snapshot,
+  operation: Operation,
+  steps: readonly Step[],
+): Promise<Prediction> {
+  const outcome = await predict(snapshot, steps);
+  const { model, rollouts } = outcome;
+  const effects = effectsOf(outcome);
+  const claims = effects.filter(
+    (effect) => operation.type === 'delete' && effect.action === 'delete' && isClaim(effect),
+  );
+  const users = [...Map.groupBy(claims, ({ namespace = '' }) => namespace)].map(([namespace, all]) =>
+    workloadsUsing(
+      snapshot.client,
+      namespace,
+      all.map(({ name }) => name),
+      snapshot.signal,
+    ).then((found) => found.map((user) => ({ ...user, namespace }))),
+  );
+  const claimUsers = (await Promise.all(users)).flat();
+  return { model, rollouts, operation, steps, effects, availability: availabilityOf(outcome), claimUsers };
+}
+
+async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
+  const { model } = await predict(snapshot, steps);
+  const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
+  return [...model.fates]
+    .filter(([item, { cause }]) => hasType(item, types.Volume) && cause === 'reclaim')
+    .map(([volume]) => ({ type: 'patch', object: stepObject(volume), patch }));
+}
+
+function permissionsOf(steps: readonly Step[]): readonly Permission[] {
+  return [...new Map(steps.flatMap(stepPermissions).map((one) => [JSON.stringify(one), one])).values()];
+}
+
+async function denied(snapshot: Snapshot, permissions: readonly Permission[]): Promise<readonly Risk[]> {
+  const missing = new Set<Permission>();
+  await inParallel(permissions, async (one) => (await isAllowed(snapshot, one)) || missing.add(one));
+  const texts = new Set(permissions.filter((one) => missing.has(one)).map(permissionText));
+  if (texts.size === 0) return [];
+  const message = l10n.t(
+    "You don't have permission to {0}. Ask your cluster administrator for a role that allows this.",
+    [...texts].join(', '),
+  );
+  return [{ code: 'forbidden', level: 'refusal', message }];
+}
+
+function commandsOf(
+  operation: Operation,
+  steps: readonly Step[],
+  { applyCommand }: Draft,
+): readonly KubectlCommand[] {
+  if (operation.type === 'drain')
+    return [['drain', operation.node, '--ignore-daemonsets', '--dry-run=server']];
+  const all = [...steps.map(stepCommands), operation.type === 'apply' ? applyCommand && [applyCommand] : []];
+  return all.includes(undefined) ? [] : all.flatMap((commands) => commands ?? []);
+}
+
+/**
+ * Leaves out what changes all the time without changing the decision: derived objects, the names of pods that have no identity, and new
+ * values, which a webhook may generate. Hold Rollout ignores all but data, because the rollout goes on until it is confirmed.
+ */
+function fingerprintOf(
+  { operation, effects, availability, model }: Prediction,
+  risks: readonly Risk[],
+): string {
+  const isHold = operation.type === 'hold';
+  const identity = (effect: Effect): string | undefined => {
+    const owner = model.state.items.get(effect.uid ?? '')?.owners.find(({ controller }) => controller);
+    if (!hasType(effect, types.Pod) || owner?.kind === 'StatefulSet') return effect.uid ?? nameKey(effect);
+    return effect.node === undefined ? (owner?.uid ?? effect.uid ?? nameKey(effect)) : 'DaemonSet';
+  };
+  const parts = [
+    ...effects
+      .filter((effect) => (isHold ? effect.losesData : !isDerived(effect)))
+      .map((effect) => {
+        const { action, losesData, revision, changes = [] } = effect;
+        return [action, identity(effect), losesData, revision, changes.map(({ path, from }) => [path, from])];
+      }),
+    ...risks
+      .filter(({ level }) => (isHold ? level === 'data' : level !== 'detail'))
+      .map(({ message }) => message),
+    ...availability
+      .filter(({ set }) => !isHold && set.kind === 'StatefulSet')
+      .map(({ set, fewest }) => [set.uid, fewest]),
+  ];
+  return [...new Set(parts.map((part) => JSON.stringify(part)))].sort().join('\n');
+}

@@ -1,0 +1,136 @@
+import type { V1ManagedFieldsEntry } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { poll } from '../../base/waiting.ts';
+import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type Api } from '../../kube/api/api.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { getObject, METADATA } from '../../kube/api/typedClients.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import type { SetRef } from '../../state/objects/refs.ts';
+import { types, type AnySet } from '../prediction/item.ts';
+import { merged } from '../prediction/simulate.ts';
+import { missingError } from '../prediction/snapshot.worker.ts';
+import type { StepObject, StepOf } from './protocol.ts';
+
+// The requests that several steps share. They use raw JSON, because a step's object can be of any kind.
+
+export const FIELD_MANAGER = 'kube-sets';
+
+/** The maximum number of attempts when another client changes an object between the read and the write. */
+const ATTEMPTS = 10;
+/** How long (ms) to wait for a controller to observe a change. */
+const OBSERVED_WITHIN = 30_000;
+
+export function pathOf(object: StepObject): string {
+  return apiPath(object.apiVersion, object.resource, object);
+}
+
+/** Reads the object of a step. @throws UserError (`conflict`) if it was replaced or deleted, or if its generation differs */
+export async function readSame<T extends RawObject = RawObject>(
+  client: Api,
+  object: StepObject,
+  signal: AbortSignal | undefined,
+  accept?: string,
+): Promise<T> {
+  const { kind, name, uid, generation } = object;
+  const live = await getObject<T>(client, pathOf(object), signal, accept);
+  if (!live || (uid !== undefined && live.metadata?.uid !== uid)) throw missingError(object, live);
+  if (generation === undefined || generation === live.metadata?.generation) return live;
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t('{0} {1} was changed in the meantime. Your change was canceled.', kind, name),
+    remedy: l10n.t('Run the command again.'),
+  });
+}
+
+/** @throws UserError (`conflict`) if the set was replaced or deleted */
+export function readSet(client: Api, set: SetRef, signal?: AbortSignal): Promise<AnySet> {
+  return readSame(client, { ...set, ...types[set.kind] }, signal);
+}
+
+export async function retryOnConflict<T>(change: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await change();
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.status !== 409 || attempt === ATTEMPTS) throw error;
+    }
+  }
+}
+
+/**
+ * Patches an object, unless `patchOf` returns undefined. The server rejects the patch if the object has changed since `patchOf` saw it.
+ * @throws UserError like {@link readSame}
+ */
+export async function patchSame(
+  client: Api,
+  object: StepObject,
+  patchOf: (live: RawObject) => { readonly metadata?: object; readonly spec?: object } | undefined,
+  {
+    signal,
+    subresource,
+  }: { readonly signal?: AbortSignal | undefined; readonly subresource?: string | undefined } = {},
+): Promise<void> {
+  await retryOnConflict(async () => {
+    const live = await readSame(client, object, signal, METADATA);
+    const patch = patchOf(live);
+    if (!patch) return;
+    const { uid, resourceVersion } = live.metadata ?? {};
+    await client.json({
+      method: 'PATCH',
+      path: subresource === undefined ? pathOf(object) : `${pathOf(object)}/${subresource}`,
+      query: { fieldManager: FIELD_MANAGER },
+      contentType: JSON.stringify(patch).includes('"$patch"') ? STRATEGIC_MERGE_PATCH : MERGE_PATCH,
+      body: { ...patch, metadata: { ...patch.metadata, uid, resourceVersion } },
+      signal,
+    });
+  });
+}
+
+type Entry = Json<V1ManagedFieldsEntry>;
+
+export function isOwnPatch({ manager, operation }: Entry): boolean {
+  return manager === FIELD_MANAGER && operation === 'Update';
+}
+
+/**
+ * Removes our entries from `managedFields`. With `handsOver`, the tool that applied the object gets the fields of the pod template, so that
+ * its next apply also removes those that its manifest lacks.
+ */
+export async function releaseFields(
+  client: Api,
+  {
+    object,
+    includesApplied,
+    handsOver,
+  }: Pick<StepOf<'releaseFields'>, 'object' | 'includesApplied' | 'handsOver'>,
+): Promise<void> {
+  await patchSame(client, object, ({ metadata: { managedFields: all = [] } = {} }) => {
+    const isOurs = (entry: Entry): boolean =>
+      includesApplied ? entry.manager === FIELD_MANAGER : isOwnPatch(entry);
+    const others = all.filter((entry) => !isOurs(entry));
+    // The server ignores an empty list.
+    if (others.length === all.length || others.length === 0) return undefined;
+    const templateOf = ({ fieldsV1 }: Entry): unknown =>
+      (fieldsV1 as { 'f:spec'?: { 'f:template'?: object } })['f:spec']?.['f:template'];
+    const heir = others.find((entry) => handsOver && entry.operation === 'Apply' && templateOf(entry));
+    const fields = { 'f:spec': { 'f:template': all.filter(isOurs).map(templateOf).find(Boolean) ?? {} } };
+    const managedFields = others.map((entry) =>
+      entry === heir ? merged(entry, { fieldsV1: fields }) : entry,
+    );
+    return { metadata: { managedFields } };
+  });
+}
+
+/** Waits until the controller has seen the latest change of a set. Returns false after a timeout. */
+export async function untilObserved(client: Api, set: StepObject, signal?: AbortSignal): Promise<boolean> {
+  const isObserved = async (): Promise<boolean> => {
+    const { metadata, status } = await readSame<AnySet>(client, { ...set, generation: undefined }, signal);
+    return (status?.observedGeneration ?? 0) >= Number(metadata?.generation);
+  };
+  return (
+    (await poll(isObserved, { clock: client.clock, interval: 100, timeout: OBSERVED_WITHIN, signal })) ===
+    true
+  );
+}

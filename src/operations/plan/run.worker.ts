@@ -1,0 +1,183 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { dryRun } from '../../kube/api/api.ts';
+import type { Client } from '../../kube/client.ts';
+import { applyStep, FATAL } from '../apply/apply.worker.ts';
+import { deleteObject, sendDeletion } from '../delete/deleteObject.worker.ts';
+import { retainClaims } from '../delete/retainClaims.worker.ts';
+import { deletePod } from '../pods/deletePod.worker.ts';
+import { isClaim, nameKey } from '../prediction/item.ts';
+import { risksOf } from '../prediction/risks.ts';
+import { Snapshot } from '../prediction/snapshot.worker.ts';
+import { growClaim, resize } from '../volumes/growClaim.worker.ts';
+import { recreateSet, tryCreation, type SavedSets } from '../volumes/recreateSet.worker.ts';
+import { objectLabel, objectsText } from './changeText.ts';
+import { assess } from './plan.worker.ts';
+import type {
+  Effect,
+  Failure,
+  Operation,
+  Plan,
+  Progress,
+  Recovery,
+  RunResult,
+  Step,
+  StepOf,
+} from './protocol.ts';
+import { patchSame, readSame, releaseFields, untilObserved } from './requests.worker.ts';
+import { isSlow, stepText } from './steps.ts';
+
+/** What the steps need from the rest of the worker. */
+export interface Runner {
+  readonly client: Client;
+  readonly signal: AbortSignal;
+  readonly savedSets: SavedSets;
+  report(progress: Omit<Progress, 'id'>): void;
+  /** Waits until all pods of the set are ready. */
+  untilReady(set: StepOf<'replacePod'>['set'], report: (message: string) => void): Promise<void>;
+  /** Deletes a pod, and waits until its successor is ready. */
+  replacePod(pod: Step['object']): Promise<Recovery>;
+}
+
+/** After this time (ms), a prediction is checked again before the next step that can delete data. */
+const FRESH_MS = 1_000;
+
+/**
+ * Runs the steps of a confirmed plan in order. After a failure, it continues with the steps of other groups, unless the connection is lost.
+ * @throws UserError (`cancelled`)
+ */
+export async function runPlan(runner: Runner, operation: Operation, plan: Plan): Promise<RunResult> {
+  const { client, signal } = runner;
+  const { clock } = client;
+  const failures: Failure[] = [];
+  const failed = new Set<string | undefined>();
+  let [done, predicted] = [0, clock.now()];
+  for (const [at, step] of plan.steps.entries()) {
+    if (failed.has(step.group)) continue;
+    const report = (message: string): void => runner.report({ done, message });
+    const assertCovered = async (): Promise<void> => {
+      if (clock.now() - predicted < FRESH_MS || !canDeleteData(step)) return;
+      // Pods are replaced one at a time, and each is checked when its turn comes.
+      const rest = plan.steps.slice(at, step.type === 'replacePod' ? at + 1 : undefined);
+      await assertNoMoreLoss(new Snapshot(client, signal), operation, rest, plan);
+      predicted = clock.now();
+    };
+    try {
+      signal.throwIfAborted();
+      report(stepText(step));
+      if (step.type === 'replacePod') await runner.untilReady(step.set, report);
+      await assertCovered();
+      const recovery = await runStep(runner, step, report);
+      runner.report({ done: ++done, message: '', recovery });
+    } catch (error) {
+      if (!(error instanceof UserError) || error.code === 'cancelled') throw error;
+      failures.push({ object: step.object, error: error.toData() });
+      failed.add(step.group);
+      if (step.group === undefined || FATAL.includes(error.code)) break;
+    }
+  }
+  return { done, failures };
+}
+
+/** The pods of a DaemonSet are exempt, because checking each of thousands would take too long. */
+function canDeleteData(step: Step): boolean {
+  if (step.type === 'replacePod') return step.set.kind === 'StatefulSet';
+  return step.type === 'apply'
+    ? step.object.generation !== undefined
+    : isSlow(step) && step.type !== 'growClaim';
+}
+
+/** @throws UserError (`conflict`) if the steps would now delete data that the confirmed plan didn't list, or a claim that is in use */
+async function assertNoMoreLoss(
+  snapshot: Snapshot,
+  operation: Operation,
+  steps: readonly Step[],
+  confirmed: Plan,
+): Promise<void> {
+  const prediction = await assess(snapshot, operation, steps);
+  const remedy = l10n.t('Run the command again to see what it will do now.');
+  // The garbage collector may not have reached everything that earlier steps have deleted.
+  const leaving = new Set(confirmed.effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
+  const inUse = risksOf(prediction, []).find(
+    ({ code, objects: [user] = [] }) => code === 'claim-in-use' && !leaving.has(user?.uid ?? ''),
+  );
+  if (inUse) throw new UserError({ code: 'conflict', message: inUse.message });
+  // An ephemeral claim gets a new UID with each pod.
+  const keyOf = (effect: Effect): string =>
+    `${effect.cause === 'owner' ? nameKey(effect) : effect.uid} ${effect.losesData}`;
+  const known = new Set(
+    confirmed.effects.flatMap((one) => [`${one.uid} ${one.losesData}`, `${nameKey(one)} ${one.losesData}`]),
+  );
+  const added = prediction.effects.filter(
+    (effect) =>
+      effect.action === 'delete' &&
+      effect.cause !== 'reclaim' &&
+      (effect.losesData || isClaim(effect)) &&
+      !known.has(keyOf(effect)),
+  );
+  const [first] = added;
+  if (!first) return;
+  const what = added.length === 1 ? objectLabel(first) : objectsText(added);
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t('Stopped, because the change would now also delete {0}.', what),
+    remedy,
+  });
+}
+
+async function runStep(
+  runner: Runner,
+  step: Step,
+  report: (message: string) => void,
+): Promise<Recovery | undefined> {
+  const { client, signal } = runner;
+  switch (step.type) {
+    case 'patch':
+      await patchSame(client, step.object, () => step.patch, { signal, subresource: step.subresource });
+      break;
+    case 'releaseFields':
+      await releaseFields(client, step);
+      break;
+    case 'deletePod':
+      // Otherwise, the controller could re-create the pod from the old template.
+      if (step.after) await untilObserved(client, step.after, signal);
+      await deletePod(client, step, signal);
+      break;
+    case 'replacePod':
+      await readSame(client, step.set, signal);
+      return runner.replacePod(step.object);
+    case 'delete':
+      await deleteObject(client, step, { signal, report });
+      break;
+    case 'retainClaims':
+      await retainClaims(client, step, signal);
+      break;
+    case 'growClaim':
+      await growClaim(client, step, { signal, report });
+      break;
+    case 'recreateSet':
+      await recreateSet(client, step, runner);
+      break;
+    case 'apply':
+      await applyStep(client, step, signal);
+      break;
+    case 'evictPod':
+      throw new Error('A drain can only be previewed');
+  }
+  return undefined;
+}
+
+/** Lets the server validate the steps without changing anything. Making the plan has already validated those of the type `apply`. */
+export async function tryPlan(client: Client, { steps }: Plan, signal: AbortSignal): Promise<RunResult> {
+  const api = dryRun(client);
+  for (const step of steps) {
+    const { type, object } = step;
+    if (type === 'patch')
+      await patchSame(api, object, () => step.patch, { signal, subresource: step.subresource });
+    else if (type === 'deletePod' || type === 'replacePod') await deletePod(api, step, signal);
+    else if (type === 'delete') await sendDeletion(api, step, signal);
+    else if (type === 'growClaim') await resize(api, object, step.size, signal);
+    else if (type === 'recreateSet') await tryCreation(client, object, step.saved, signal);
+  }
+  return { done: steps.length, failures: [] };
+}

@@ -1,0 +1,73 @@
+import * as l10n from '@vscode/l10n';
+import { isOutage, placementOn } from '../../state/members/placement.ts';
+import { isInRange } from '../../state/members/ordinalMembers.ts';
+import { roleOf } from '../../state/objects/managers.ts';
+import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
+import { refused, type Draft } from '../plan/draft.worker.ts';
+import type { OperationOf, Step } from '../plan/protocol.ts';
+import { stepObject, types, type Item, type PodItem, type SetItem } from '../prediction/item.ts';
+import { isAvailable } from '../prediction/rollout.ts';
+import { missingError, type Snapshot } from '../prediction/snapshot.worker.ts';
+
+export async function planDeletePods(
+  snapshot: Snapshot,
+  { pods, force }: OperationOf<'deletePods'>,
+): Promise<Draft> {
+  const found = await Promise.all(pods.map((pod) => snapshot.existing(types.Pod, pod)));
+  return {
+    steps: found.map((pod) => ({ type: 'deletePod', object: stepObject(pod), group: pod.uid, force })),
+  };
+}
+
+export async function planDrill(snapshot: Snapshot, operation: OperationOf<'drill'>): Promise<Draft> {
+  const set = await snapshot.set(operation.set);
+  const members = await membersOf(snapshot, set);
+  const unready = members.find((pod) => !isAvailable(pod));
+  if (unready || members.length < Math.max(1, desiredPods(set))) {
+    const name = (unready ?? set).name;
+    return refused(
+      'not-ready',
+      l10n.t("{0} isn't ready. Wait until all pods of {1} are ready.", name, set.name),
+    );
+  }
+  const { pod } = operation;
+  const chosen = members.filter(({ uid }) => pod === undefined || pod.uid === uid);
+  if (pod && chosen.length === 0) throw missingError({ ...types.Pod, ...pod }, true);
+  return { steps: replacements(set, chosen) };
+}
+
+/** Returns the pods that a set would re-create, without leftover and misscheduled pods. */
+export async function membersOf(snapshot: Snapshot, set: SetItem & Item): Promise<readonly PodItem[]> {
+  const pods = snapshot.podsOf(set);
+  if (set.kind === 'StatefulSet') {
+    const spec = trimStatefulSet(set.raw);
+    return pods.filter(({ name }) => isInRange(spec, parseOrdinal(set.name, name) ?? -1));
+  }
+  await snapshot.loadNodes();
+  const spec = placementSpec(set.raw.spec?.template?.spec);
+  return pods.filter((pod) => {
+    const node = snapshot.nodes.get(pod.node ?? '');
+    const placement = node && placementOn(spec, node);
+    return !placement || placement.shouldRun || isOutage(placement.reasons);
+  });
+}
+
+function desiredPods({ kind, raw }: SetItem): number {
+  return (kind === 'StatefulSet' ? raw.spec?.replicas : raw.status?.desiredNumberScheduled) ?? 0;
+}
+
+/** Returns the steps that replace pods one at a time: the highest ordinal first, but a primary last. */
+export function replacements(set: SetItem & Item, pods: readonly PodItem[]): readonly Step[] {
+  const rank = ({ labels }: PodItem): number => Number(roleOf(labels) === 'primary');
+  const position = ({ name, node = '' }: PodItem): string => (set.kind === 'StatefulSet' ? name : node);
+  const common = {
+    type: 'replacePod',
+    set: stepObject(set),
+    pods: desiredPods(set),
+    group: set.uid,
+  } as const;
+  return pods
+    .toSorted((a, b) => rank(a) - rank(b) || compareNames(position(b), position(a)))
+    .map((pod) => ({ ...common, object: stepObject(pod) }));
+}

@@ -1,0 +1,90 @@
+import { isOutage, placementOn } from '../../state/members/placement.ts';
+import { placementSpec } from '../../state/objects/trim.ts';
+import { revisionOf, scaled, type PodItem } from './item.ts';
+import { isAvailable, type Rollout } from './rollout.ts';
+
+// Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
+
+interface NodeState {
+  readonly name: string;
+  readonly shouldRun: boolean;
+  readonly keep: boolean;
+  /** Includes terminating pods. */
+  readonly pods: readonly PodItem[];
+}
+
+/** Does what the controller does until it has to wait for a pod (`podsShouldBeOnNode` and `rollingUpdate`). */
+export function syncDaemonSet(rollout: Rollout): void {
+  const { model } = rollout;
+  const { type, rollingUpdate = {} } = rollout.set.raw.spec?.updateStrategy ?? {};
+  const nodes = nodeStates(rollout);
+  const desired = nodes.filter(({ shouldRun }) => shouldRun).length;
+  const surges = type !== 'OnDelete' && scaled(rollingUpdate.maxSurge ?? 0, 1) > 0;
+  const version = model.version;
+  for (const { name, shouldRun, keep, pods } of nodes) {
+    for (const pod of pods) if (!keep || pod.hasEnded) model.delete(pod, 'controller');
+    const isEmpty = surges ? pods.every((pod) => pod.isTerminating) : pods.length === 0;
+    if (shouldRun && isEmpty) rollout.createPod(name, rollout.update);
+  }
+  if (type === 'OnDelete' || model.version !== version) return;
+  if (surges) surge(rollout, nodes);
+  else replace(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxUnavailable ?? 1, desired)));
+}
+
+/** If nodes can't be listed, the pods are assumed to be where they belong. */
+function nodeStates(rollout: Rollout): readonly NodeState[] {
+  const { state, isRecovered } = rollout.model;
+  const spec = placementSpec(rollout.template.spec);
+  const byNode = Map.groupBy(rollout.pods, ({ node }) => node ?? '');
+  const used = new Set(rollout.initialPods.map(({ node }) => node ?? ''));
+  return [...(state.hasAllNodes ? state.nodes.keys() : used)].flatMap((name) => {
+    const node = state.nodes.get(name);
+    const pods = byNode.get(name) ?? [];
+    if (!node) return { name, shouldRun: true, keep: true, pods };
+    const { shouldRun, keep, reasons } = placementOn(spec, node);
+    const isBack = isRecovered && used.has(name) && isOutage(reasons);
+    return shouldRun || isBack || pods.length > 0 ? { name, shouldRun: shouldRun || isBack, keep, pods } : [];
+  });
+}
+
+function outdatedPod({ update }: Rollout, { pods }: NodeState): PodItem | undefined {
+  return pods.find((pod) => !pod.isTerminating && revisionOf(pod) !== update);
+}
+
+/** Replaces old pods after deleting them. Goes on for as long as their successors become ready, which keeps large sets fast. */
+function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: number): void {
+  const { model } = rollout;
+  const budget = maxUnavailable - nodes.filter(({ pods }) => !pods.some(isAvailable)).length;
+  const outdated = nodes.flatMap((node) => {
+    const pod = outdatedPod(rollout, node);
+    return pod ? [{ node, pod }] : [];
+  });
+  for (const { pod } of outdated) if (!pod.isReady) model.delete(pod, 'controller');
+  // The controller's order is random. Assume the worst: it begins with the pods that can't terminate.
+  const canEnd = ({ pod }: { pod: PodItem }): number =>
+    Number(pod.finalizers.length === 0 && !model.hasFailed(pod.node));
+  const candidates = outdated.filter(({ pod }) => pod.isReady).sort((a, b) => canEnd(a) - canEnd(b));
+  for (let at = 0; budget > 0 && at < candidates.length; at += budget) {
+    const batch = candidates.slice(at, at + budget);
+    const pods = batch.map(({ pod }) => pod);
+    for (const pod of pods) model.delete(pod, 'controller');
+    model.finishDeletions(pods);
+    if (pods.some(({ uid }) => model.items.has(uid))) return;
+    const created = batch.flatMap(({ node }) =>
+      node.shouldRun ? rollout.createPod(node.name, rollout.update) : [],
+    );
+    model.startPods(created);
+    if (!created.every(isAvailable)) return;
+  }
+}
+
+/** Starts each new pod before deleting the old one. `maxSurge` only limits the speed. */
+function surge(rollout: Rollout, nodes: readonly NodeState[]): void {
+  for (const node of nodes) {
+    const old = outdatedPod(rollout, node);
+    if (!old) continue;
+    const next = node.pods.find((pod) => !pod.isTerminating && pod !== old);
+    if (node.shouldRun && !next) rollout.createPod(node.name, rollout.update);
+    else if (!old.isReady || !next || next.isReady) rollout.model.delete(old, 'controller');
+  }
+}

@@ -1,0 +1,114 @@
+import { memo } from '../../base/memo.ts';
+import type { FieldChange } from '../plan/explainChange.ts';
+import type { Availability, Effect } from '../plan/protocol.ts';
+import {
+  groupOf,
+  hasType,
+  isClaim,
+  isPod,
+  refOf,
+  revisionOf,
+  types,
+  type Item,
+  type PodItem,
+} from './item.ts';
+import { reclaimPolicyOf, volumeOf, type Fate, type Model } from './model.ts';
+import { templateChanges } from './revisions.ts';
+import type { Rollout } from './rollout.ts';
+import type { Outcome } from './simulate.ts';
+
+/** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
+export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {
+  const fates = [...model.fates].filter(([, { isCreated, isDeleted }]) => !(isCreated && isDeleted));
+  const newPods = new Map(fates.flatMap(([item, { member }]) => (member ? [[member, item] as const] : [])));
+  const rolloutOf = new Map(rollouts.flatMap((one) => one.initialPods.map((pod) => [pod, one] as const)));
+  const successorOf = (item: Item): Item | undefined => {
+    const member = isPod(item) ? rolloutOf.get(item)?.memberOf(item) : undefined;
+    return model.fates.get(item)?.successor ?? newPods.get(member ?? '');
+  };
+  const successors = new Set(
+    fates.flatMap(([item, { isDeleted }]) => (isDeleted && successorOf(item)) || []),
+  );
+  const known = new Map<string, readonly FieldChange[]>();
+  return fates.flatMap(([item, fate]): readonly Effect[] => {
+    const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...delayOf(fate) };
+    if (fate.isCreated)
+      return successors.has(item)
+        ? []
+        : [{ ...base, uid: undefined, action: 'create', revision: fate.revision }];
+    if (!fate.isDeleted) {
+      const { successor, changes = [] } = fate;
+      return successor || changes.length > 0
+        ? [{ ...base, action: successor ? 'recreate' : 'update', changes }]
+        : [];
+    }
+    const successor = successorOf(item);
+    if (!successor)
+      return [{ ...base, action: 'delete', cause: fate.cause, losesData: holdsData(model, item) }];
+    const next = model.fates.get(successor) ?? {};
+    const changes = revisionChanges(rolloutOf.get(item as PodItem), item, successor, known);
+    return [{ ...base, ...delayOf(next), action: 'recreate', revision: next.revision, changes }];
+  });
+}
+
+function nodeOf(item: Item): Pick<Effect, 'node'> {
+  return isPod(item) && item.owners.some(({ kind }) => kind === 'DaemonSet') ? { node: item.node } : {};
+}
+
+function delayOf({ isDelayed, isDeleted, isGone }: Fate): Pick<Effect, 'isDelayed'> {
+  return isDelayed || (isDeleted && !isGone) ? { isDelayed: true } : {};
+}
+
+function revisionChanges(
+  rollout: Rollout | undefined,
+  pod: Item,
+  successor: Item,
+  known: Map<string, readonly FieldChange[]>,
+): readonly FieldChange[] {
+  const [from, to] = [revisionOf(pod), revisionOf(successor)];
+  if (!rollout || from === to) return [];
+  return memo(known, `${rollout.set.uid} ${from} ${to}`, () => {
+    const [old, next] = [rollout.templateOf(from), rollout.templateOf(to)];
+    return old && next ? templateChanges(old, next) : [{ path: 'spec.template' }];
+  });
+}
+
+export function isSnapshot(item: Pick<Item, 'apiVersion' | 'kind'>): boolean {
+  return groupOf(item) === 'snapshot.storage.k8s.io' && /^VolumeSnapshot(Content)?$/.test(item.kind);
+}
+
+/** Returns whether deleting an object loses data. A volume that couldn't be read is assumed to be deleted with its claim. */
+function holdsData(model: Model, item: Item): boolean {
+  if (hasType(item, types.Volume)) return reclaimPolicyOf(item) !== 'Retain';
+  if (!isClaim(item)) return isSnapshot(item) || model.fates.get(item)?.cause === 'definition';
+  const name = volumeOf(item);
+  return name !== undefined && reclaimPolicyOf(model.named(types.Volume, undefined, name)) !== 'Retain';
+}
+
+/** Counts the selected pods that are ready for clients: now, and at the worst moment of the change. */
+export function readyPods(model: Model, isSelected: (pod: PodItem) => boolean): Omit<Availability, 'set'> {
+  const all = [...model.state.items.values()].filter(isPod);
+  const now = all.filter((pod) => model.wasServing(pod) && isSelected(pod)).length;
+  let [count, fewest] = [now, now];
+  for (const { pod, change } of model.timeline)
+    if (isSelected(pod)) fewest = Math.min(fewest, (count += change));
+  return { now, fewest };
+}
+
+/** Returns the availability of the sets that stay. */
+export function availabilityOf({ model, rollouts }: Outcome): readonly Availability[] {
+  return rollouts
+    .filter(({ set }) => !set.isTerminating && !model.fates.get(set)?.isCreated)
+    .map(({ set }) => ({
+      set: refOf(set),
+      ...readyPods(model, ({ owners }) => owners.some(({ uid }) => uid === set.uid)),
+    }));
+}
+
+/** Returns the claims of deleted pods that stay. */
+export function keptClaims({ model }: Outcome): readonly Item[] {
+  const pods = [...model.fates].flatMap(([item, fate]) => (isPod(item) && fate.isDeleted ? item : []));
+  return [...new Set(pods.flatMap((pod) => model.claimsOf(pod)))].filter(
+    ({ uid, isTerminating }) => !isTerminating && model.state.items.has(uid),
+  );
+}

@@ -1,0 +1,171 @@
+import type { V1DaemonSet, V1LabelSelector, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
+import type { Json, RawObject } from '../../kube/api/types.ts';
+import { matchesLabels } from '../../state/members/placement.ts';
+import type { SetKind } from '../../state/objects/refs.ts';
+import { targetNode } from '../../state/objects/trim.ts';
+import type { ObjectRef, StepObject } from '../plan/protocol.ts';
+
+export interface OwnerRef {
+  readonly uid: string;
+  readonly kind: string;
+  readonly controller: boolean;
+}
+
+/** An object, reduced to what controllers base their decisions on. A simulation changes its own copies. */
+export interface Item<Raw = RawObject> extends ObjectRef {
+  readonly uid: string;
+  /** The plural name in the API. */
+  readonly resource: string;
+  readonly labels: Readonly<Record<string, string | undefined>>;
+  /** The finalizers that Kubernetes doesn't remove itself. */
+  readonly finalizers: readonly string[];
+  owners: readonly OwnerRef[];
+  isTerminating: boolean;
+  /** The whole object. Empty for pods, and if only the metadata was read. */
+  raw: Raw;
+}
+
+export interface PodItem extends Item {
+  /** The node that the pod runs on, or that its DaemonSet has selected. */
+  readonly node: string | undefined;
+  /** The names of its claims, including those of `ephemeralClaims`. */
+  readonly claims: readonly string[];
+  readonly ephemeralClaims: readonly string[];
+  readonly hasEnded: boolean;
+  /** False if the server removes the pod without waiting for its node. */
+  hasGracePeriod: boolean;
+  isScheduled: boolean;
+  /** The condition Ready. It can stay true on a failed node. */
+  isReady: boolean;
+}
+
+/** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
+export type AnySet = Json<V1StatefulSet> & Json<V1DaemonSet>;
+export type SetItem = Item<AnySet> & { readonly kind: SetKind };
+
+export type Type = Pick<Item, 'apiVersion' | 'kind' | 'resource'>;
+
+const type = (apiVersion: string, kind: string, resource = `${kind.toLowerCase()}s`): Type => ({
+  apiVersion,
+  kind,
+  resource,
+});
+
+export const types = {
+  Pod: type('v1', 'Pod'),
+  Node: type('v1', 'Node'),
+  Namespace: type('v1', 'Namespace'),
+  Service: type('v1', 'Service'),
+  Endpoints: type('v1', 'Endpoints', 'endpoints'),
+  Claim: type('v1', 'PersistentVolumeClaim'),
+  Volume: type('v1', 'PersistentVolume'),
+  StatefulSet: type('apps/v1', 'StatefulSet'),
+  DaemonSet: type('apps/v1', 'DaemonSet'),
+  Deployment: type('apps/v1', 'Deployment'),
+  Revision: type('apps/v1', 'ControllerRevision'),
+  Budget: type('policy/v1', 'PodDisruptionBudget'),
+  Autoscaler: type('autoscaling/v2', 'HorizontalPodAutoscaler'),
+  Definition: type('apiextensions.k8s.io/v1', 'CustomResourceDefinition'),
+};
+
+export function groupOf({ apiVersion }: Pick<Type, 'apiVersion'>): string {
+  return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
+}
+
+/** Compares the group, too, because custom resources can have the same kind. */
+export function hasType(object: Omit<Type, 'resource'>, wanted: Type): boolean {
+  return object.kind === wanted.kind && groupOf(object) === groupOf(wanted);
+}
+
+export const isPod = (item: Item): item is PodItem => 'claims' in item;
+export const isClaim = (object: ObjectRef): boolean => hasType(object, types.Claim);
+
+export function isSet(item: Item): item is SetItem & Item {
+  return (hasType(item, types.StatefulSet) || hasType(item, types.DaemonSet)) && 'spec' in item.raw;
+}
+
+/** Returns a key that stays the same when an object is re-created. */
+export function nameKey(object: Pick<ObjectRef, 'apiVersion' | 'kind' | 'namespace' | 'name'>): string {
+  return `${groupOf(object)}/${object.kind}/${object.namespace ?? ''}/${object.name}`;
+}
+
+export function refOf({ apiVersion, kind, namespace, name, uid }: ObjectRef): ObjectRef {
+  return { apiVersion, kind, namespace, name, uid };
+}
+
+/** Returns the object of a step. The step on a set fails if its spec changes after it was read. */
+export function stepObject(item: Item): StepObject {
+  const generation = isSet(item) ? item.raw.metadata?.generation : undefined;
+  return { ...refOf(item), resource: item.resource, generation };
+}
+
+const BUILT_IN_FINALIZER =
+  /^(?:foregroundDeletion|orphan|external-attacher\/.*)$|(?:kubernetes|k8s)\.io(?:\/|$)/;
+
+/** Keeps only the metadata of an object. */
+export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = {} }: RawObject): Item {
+  const { namespace, name = '', uid = '', labels = {}, finalizers = [], ownerReferences = [] } = metadata;
+  const owners = ownerReferences.map(({ uid = '', kind = '', controller = false }) => ({
+    uid,
+    kind,
+    controller,
+  }));
+  // The token controller deletes a token with its ServiceAccount, as if that were its owner.
+  const account = kind === 'Secret' && metadata.annotations?.['kubernetes.io/service-account.uid'];
+  return {
+    ...{ apiVersion, kind, resource, namespace, name, uid, labels },
+    finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
+    owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
+    isTerminating: Boolean(metadata.deletionTimestamp),
+    raw: {},
+  };
+}
+
+export function itemOf(itemType: Type, raw: RawObject): Item {
+  const item = metadataItem(itemType, raw);
+  if (hasType(itemType, types.Pod)) return podItem(item, raw as Json<V1Pod>);
+  // The items of a list have no type.
+  return { ...item, raw: { ...raw, apiVersion: item.apiVersion, kind: item.kind } };
+}
+
+function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
+  const { volumes = [], nodeName, terminationGracePeriodSeconds: seconds } = spec;
+  const ephemeralClaims = volumes.flatMap(({ name, ephemeral }) => (ephemeral ? `${item.name}-${name}` : []));
+  const isReady = status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+  return {
+    ...item,
+    node: targetNode(spec),
+    claims: [...volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []), ...ephemeralClaims],
+    ephemeralClaims,
+    hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
+    // Protobuf lists omit zeros.
+    hasGracePeriod: Boolean(item.isTerminating ? metadata?.deletionGracePeriodSeconds : seconds),
+    isScheduled: Boolean(nodeName),
+    isReady: status.phase === 'Running' && isReady === true,
+  };
+}
+
+export function controllerOf({ owners }: Item): OwnerRef | undefined {
+  return owners.find(({ controller }) => controller);
+}
+
+export function revisionOf({ labels }: Item): string {
+  return labels['controller-revision-hash'] ?? '';
+}
+
+/** A missing selector selects nothing, and an empty one everything. */
+export function selects(selector: Json<V1LabelSelector> | undefined, { labels }: Item): boolean {
+  if (!selector) return false;
+  const { matchLabels = {}, matchExpressions = [] } = selector;
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+    matchExpressions.every(({ key = '', operator = '', values }) =>
+      matchesLabels({ key, operator, values }, labels),
+    )
+  );
+}
+
+/** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */
+export function scaled(value: number | string, total: number, round = Math.ceil): number {
+  return typeof value === 'number' ? value : round((parseInt(value) * total) / 100);
+}

@@ -1,0 +1,113 @@
+import * as l10n from '@vscode/l10n';
+import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
+import type { Operation, Risk, Step } from '../plan/protocol.ts';
+import { isSet, refOf, type Item } from './item.ts';
+import type { Fate, Model } from './model.ts';
+import type { Outcome } from './simulate.ts';
+
+/** What a change does to a managed object. `pods` means that only pods are replaced. */
+type Change = 'delete' | 'immutable' | 'replicas' | 'partition' | 'rollBack' | 'fields' | 'pods';
+
+/** Says what the managers of the affected objects will do to a change, and how to make it last. Refuses to fight an operator. */
+export function* managerRisks(
+  operation: Operation,
+  steps: readonly Step[],
+  { model, rollouts }: Outcome,
+): Iterable<Risk> {
+  const targets = new Set(steps.map(({ object }) => object.uid));
+  const changed = [...model.fates].flatMap(([item, { isCreated }]) =>
+    !isCreated && targets.has(item.uid) ? item : [],
+  );
+  const said = new Set<string>();
+  for (const item of new Set([...rollouts.map(({ set }) => set), ...changed])) {
+    const manager = managerOf(item.kind, item.raw.metadata);
+    const fate = model.fates.get(item) ?? {};
+    if (!manager || fate.isCreated || (fate.isDeleted && !targets.has(item.uid))) continue;
+    if (manager.type === 'operator' && (!isSet(item) || isDeleted(model, manager))) continue;
+    const change = changeOf(operation, fate);
+    const message =
+      `${l10n.t('Managed by {0}.', managerText(manager))} ${consequence(manager, change)}`.trim();
+    if (said.has(message)) continue;
+    said.add(message);
+    yield { ...classify(manager, change, operation), message, objects: [refOf(item)] };
+  }
+}
+
+function isDeleted({ fates }: Model, { kind, name }: Manager): boolean {
+  return [...fates].some(
+    ([item, fate]: [Item, Fate]) => fate.isDeleted && item.kind === kind && item.name === name,
+  );
+}
+
+function changeOf({ type }: Operation, { isDeleted, successor, changes = [] }: Fate): Change {
+  if (isDeleted) return 'delete';
+  if (successor) return 'immutable';
+  if (type === 'scale') return 'replicas';
+  if (type === 'hold' || type === 'continue') return 'partition';
+  if (type === 'rollBack') return 'rollBack';
+  return type === 'restart' || changes.length === 0 ? 'pods' : 'fields';
+}
+
+function classify({ type }: Manager, change: Change, operation: Operation): Omit<Risk, 'message'> {
+  const fights = change !== 'pods' && change !== 'fields' && operation.type !== 'resume';
+  if (type === 'operator' && fights) return { code: 'managed', level: 'refusal' };
+  return { code: change === 'immutable' ? 'breaks-deploy' : 'managed', level: 'other' };
+}
+
+function consequence(manager: Manager, change: Change): string {
+  if (manager.type === 'operator') return operatorText(manager, change);
+  if (change === 'pods') return '';
+  if (manager.type === 'helm') return helmText(manager, change);
+  if (change === 'immutable')
+    return l10n.t('It fails to update the StatefulSet until you make the same change in its source.');
+  if (change === 'partition')
+    return l10n.t(
+      'If its source sets a partition, it restores that. Otherwise, its updates skip the held pods.',
+    );
+  if (manager.type === 'argocd')
+    return l10n.t(
+      'The next sync reverts this change, with selfHeal at once. Make the change in Git instead.',
+    );
+  return manager.kind === 'Flux HelmRelease'
+    ? l10n.t(
+        'The next upgrade reverts this change, with drift detection at once. Change the HelmRelease instead.',
+      )
+    : l10n.t(
+        'The next reconciliation reverts this change. Make the change in Git instead, or suspend the Kustomization.',
+      );
+}
+
+function operatorText({ kind, replicasField }: Manager, change: Change): string {
+  if (change === 'pods') return l10n.t('Its operator may replace pods at the same time.');
+  if (change === 'delete') return l10n.t('Its operator would create it again. Delete the {0} instead.', kind);
+  return change === 'replicas' && replicasField !== undefined
+    ? l10n.t('Its operator would revert this change. Set {0} of the {1} instead.', replicasField, kind)
+    : l10n.t('Its operator would revert this change. Change the {0} instead.', kind);
+}
+
+function helmText({ name }: Manager, change: Change): string {
+  switch (change) {
+    case 'delete':
+      return l10n.t(
+        'The next helm upgrade creates it again. To remove the release, run helm uninstall {0}.',
+        name,
+      );
+    case 'immutable':
+      return l10n.t(
+        'helm upgrade fails until the values have the same change, and so does helm rollback to an earlier revision.',
+      );
+    case 'partition':
+      return l10n.t(
+        'If the chart sets a partition, helm upgrade restores it. Otherwise, helm upgrade skips the held pods.',
+      );
+    case 'rollBack':
+      return l10n.t(
+        'The next helm upgrade reverts this change. To roll back ConfigMaps and Secrets, too, run helm rollback {0} instead.',
+        name,
+      );
+    default:
+      return l10n.t(
+        'The next helm upgrade reverts this change. To keep it, change the values of the release.',
+      );
+  }
+}

@@ -1,0 +1,324 @@
+import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import { memo } from '../../base/memo.ts';
+import { MultiMap } from '../../base/multiMap.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
+import { isNodeReady } from '../../state/members/podState.ts';
+import type { Node } from '../../state/objects/objects.ts';
+import type { FieldChange } from '../plan/explainChange.ts';
+import type { Cause, ObjectRef } from '../plan/protocol.ts';
+import { groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
+import type { Item, PodItem, SetItem, Type } from './item.ts';
+
+/** A kind of object that couldn't be read completely. */
+export interface Unchecked {
+  /** The plural name in the API, or an API version whose kinds are unknown. */
+  readonly resource: string;
+  readonly namespace: string | undefined;
+  readonly isForbidden?: boolean;
+}
+
+/** What was read from the server. */
+export interface ClusterState {
+  /** By UID. */
+  readonly items: ReadonlyMap<string, Item>;
+  /** By name. The value is undefined for a node that doesn't exist. */
+  readonly nodes: ReadonlyMap<string, Node | undefined>;
+  readonly hasAllNodes: boolean;
+  readonly unchecked: readonly Unchecked[];
+  /** The minor version of Kubernetes, or 0 if it wasn't read. */
+  readonly minorVersion: number;
+}
+
+export function isUnchecked({ unchecked }: ClusterState, { resource }: Type, namespace?: string): boolean {
+  return unchecked.some((one) => one.resource === resource && one.namespace === namespace);
+}
+
+/** What a simulation did to an object. */
+export interface Fate {
+  isCreated?: true;
+  isDeleted?: true;
+  isGone?: true;
+  /** True if something of this happened only after `recover`. */
+  isDelayed?: true;
+  cause?: Cause | undefined;
+  changes?: readonly FieldChange[];
+  /** For a new pod: identifies its ordinal or node, and its revision. */
+  member?: string;
+  revision?: string;
+  successor?: Item;
+}
+
+/** Something that makes controllers wait, and that can end without this change. */
+export type Blocker =
+  | { readonly type: 'pod' | 'node'; readonly name: string }
+  | { readonly type: 'finalizer'; readonly name: string; readonly object: ObjectRef };
+
+/**
+ * A copy of a part of the cluster, with the rules of the API server, the garbage collector (pkg/controller/garbagecollector), and the
+ * controllers for namespaces, volume protection and reclaiming. `simulate` adds the controllers of sets, and lets time pass.
+ */
+export class Model {
+  readonly state: ClusterState;
+  /** The objects that exist, by UID. */
+  readonly items = new Map<string, Item>();
+  readonly fates = new Map<Item, Fate>();
+  /** The sets whose controllers react, because they or their pods were changed. */
+  readonly active = new Set<SetItem & Item>();
+  /** Each time that a pod started or stopped serving, in order. */
+  readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
+  readonly blockers = new Map<string, Blocker>();
+  /** True once unready pods and failed nodes are assumed to have recovered, and finalizers to have been removed. */
+  isRecovered = false;
+  /** Increases with each change. */
+  version = 0;
+
+  readonly #byName = new Map<string, Item>();
+  readonly #dependents = new MultiMap<Item>();
+  readonly #claimUsers = new MultiMap<PodItem>();
+  readonly #terminating = new Set<Item>();
+  /** The UIDs of the owners that no longer keep their dependents. */
+  readonly #released = new Set<string>();
+  readonly #starting = new Set<PodItem>();
+  readonly #serving = new Set<PodItem>();
+
+  constructor(state: ClusterState) {
+    this.state = state;
+    for (const item of state.items.values()) this.#index({ ...item });
+    for (const pod of [...this.items.values()].filter(isPod)) {
+      if (this.wasServing(pod)) this.#serving.add(pod);
+      if (isUnchecked(state, types.Claim, pod.namespace)) this.#assumeClaims(pod);
+    }
+  }
+
+  named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
+    return this.#byName.get(nameKey({ ...type, namespace, name }));
+  }
+
+  dependentsOf({ uid }: Item): readonly Item[] {
+    return [...this.#dependents.get(uid)];
+  }
+
+  usersOf(claim: Item): readonly PodItem[] {
+    return [...this.#claimUsers.get(nameKey(claim))];
+  }
+
+  /** Returns the claims of a pod that exist. */
+  claimsOf({ namespace, claims }: PodItem): readonly Item[] {
+    return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
+  }
+
+  /** Returns the names of the claims that prevent a pod from starting. */
+  unusableClaims({ namespace, claims }: PodItem): readonly string[] {
+    const isKnown = !isUnchecked(this.state, types.Claim, namespace);
+    return claims.filter((name) => this.named(types.Claim, namespace, name)?.isTerminating ?? isKnown);
+  }
+
+  /** Returns whether a node wasn't ready when it was read. A node that couldn't be read counts as ready. */
+  hasFailed(name: string | undefined): boolean {
+    const node = this.state.nodes.get(name ?? '');
+    return node !== undefined && !isNodeReady(node);
+  }
+
+  /** Returns whether a pod was ready for clients when it was read. */
+  wasServing({ uid }: PodItem): boolean {
+    const pod = this.state.items.get(uid);
+    return pod !== undefined && isPod(pod) && pod.isReady && !pod.isTerminating && !this.hasFailed(pod.node);
+  }
+
+  /** Records a change of an object. */
+  note(item: Item, more: Fate): Fate {
+    this.version++;
+    const fate = memo(this.fates, item, () => ({}));
+    return Object.assign(fate, more, this.isRecovered ? { isDelayed: true } : {});
+  }
+
+  /** Creates an object. A pod becomes ready in {@link startPods}. */
+  create(type: Type, raw: RawObject, more: Fate = {}): Item {
+    const item = itemOf(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
+    this.#index(item);
+    this.note(item, { ...more, isCreated: true });
+    if (isSet(item)) this.active.add(item);
+    if (isPod(item)) this.#starting.add(item);
+    return item;
+  }
+
+  update(item: Item, raw: RawObject, changes: readonly FieldChange[]): void {
+    item.raw = raw;
+    const earlier = this.fates.get(item)?.changes ?? [];
+    this.note(item, { changes: [...earlier, ...changes] });
+    if (isSet(item)) this.active.add(item);
+    // A new reclaim policy also applies to a volume that was released earlier.
+    if ((item.raw as Json<V1PersistentVolume>).status?.phase === 'Released') this.#reclaim(item);
+  }
+
+  setOwners(item: Item, owners: Item['owners']): void {
+    for (const { uid } of item.owners) this.#dependents.remove(uid, item);
+    item.owners = owners;
+    for (const { uid } of owners) this.#dependents.add(uid, item);
+  }
+
+  /** Lets the controllers finish a deletion that began before the simulation. */
+  follow(item: Item): void {
+    if (item.isTerminating) this.#terminating.add(item);
+  }
+
+  /** Marks an object for deletion, with everything that depends on it. The objects disappear in {@link finishDeletions}. */
+  delete(item: Item, cause?: Cause): void {
+    if (this.fates.get(item)?.isDeleted) return;
+    this.note(item, { isDeleted: true, cause: item.isTerminating ? 'terminating' : cause });
+    item.isTerminating = true;
+    this.#terminating.add(item);
+    if (isPod(item)) this.#stop(item);
+    else this.#collect(item);
+    for (const [other, why] of this.#contentsOf(item)) this.delete(other, why);
+  }
+
+  /** Removes the terminating objects that nothing holds. */
+  finishDeletions(only?: readonly Item[]): void {
+    for (const item of only ?? [...this.#terminating]) if (!this.#isHeld(item)) this.#remove(item);
+  }
+
+  isStarting(pod: PodItem): boolean {
+    return this.#starting.has(pod);
+  }
+
+  /** Makes the new pods ready, unless one of their claims is missing. */
+  startPods(only?: readonly PodItem[]): void {
+    for (const pod of only ?? [...this.#starting]) {
+      for (const name of pod.ephemeralClaims) this.#createEphemeralClaim(pod, name);
+      if (this.unusableClaims(pod).length > 0) continue;
+      this.#starting.delete(pod);
+      this.#makeReady(pod);
+    }
+  }
+
+  /** Assumes that everything that blocks controllers now ends. All later effects are delayed. */
+  recover(pods: readonly PodItem[]): void {
+    this.isRecovered = true;
+    for (const pod of pods) {
+      if (pod.isTerminating || pod.hasEnded || this.#serving.has(pod) || this.#starting.has(pod)) continue;
+      if (this.hasFailed(pod.node)) this.#block({ type: 'node', name: pod.node ?? '' });
+      else if (this.unusableClaims(pod).length > 0 && !pod.isScheduled) continue;
+      else this.#block({ type: 'pod', name: pod.name });
+      this.#makeReady(pod);
+    }
+  }
+
+  #index(item: Item): void {
+    this.items.set(item.uid, item);
+    this.#byName.set(nameKey(item), item);
+    this.setOwners(item, item.owners);
+    if (!isPod(item)) return;
+    for (const name of item.claims) this.#claimUsers.add(nameKey({ ...item, ...types.Claim, name }), item);
+  }
+
+  /** If claims can't be listed, those that pods name are assumed to exist. */
+  #assumeClaims(pod: PodItem): void {
+    const { namespace } = pod;
+    for (const name of pod.claims.filter((one) => !this.named(types.Claim, namespace, one))) {
+      const ownerReferences = pod.ephemeralClaims.includes(name) ? [{ ...pod, controller: true }] : [];
+      const metadata = { namespace, name, uid: `assumed-${namespace}/${name}`, ownerReferences };
+      this.#index(itemOf(types.Claim, { metadata, spec: { volumeName: '' } }));
+    }
+  }
+
+  #createEphemeralClaim(pod: PodItem, name: string): void {
+    if (this.named(types.Claim, pod.namespace, name)) return;
+    const ownerReferences = [{ ...pod, controller: true }];
+    this.create(types.Claim, { metadata: { namespace: pod.namespace, name, ownerReferences } });
+  }
+
+  #makeReady(pod: PodItem): void {
+    this.version++;
+    pod.isReady = pod.isScheduled = true;
+    this.#serving.add(pod);
+    this.timeline.push({ pod, change: 1 });
+  }
+
+  #stop(pod: PodItem): void {
+    this.#starting.delete(pod);
+    if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
+    for (const { uid } of pod.owners) {
+      const owner = this.items.get(uid);
+      if (owner && isSet(owner)) this.active.add(owner);
+    }
+  }
+
+  /** Deletes the dependents that have no other owner. An owner that wasn't read is assumed to stay. */
+  #collect(owner: Item): void {
+    this.#released.add(owner.uid);
+    for (const item of this.dependentsOf(owner)) {
+      // The garbage collector never deletes a cluster-scoped object because of a namespaced owner.
+      const isValid = owner.namespace === undefined || owner.namespace === item.namespace;
+      if (isValid && item.owners.every(({ uid }) => this.#released.has(uid))) this.delete(item, 'owner');
+    }
+  }
+
+  /** Returns the objects that are deleted with a container, although it doesn't own them. */
+  #contentsOf(item: Item): readonly (readonly [Item, Cause])[] {
+    const all = (cause: Cause, test: (other: Item) => boolean) =>
+      [...this.items.values()].filter(test).map((other) => [other, cause] as const);
+    if (hasType(item, types.Namespace)) return all('namespace', ({ namespace }) => namespace === item.name);
+    if (hasType(item, types.Definition))
+      return all('definition', (other) => `${other.resource}.${groupOf(other)}` === item.name);
+    const endpoints = hasType(item, types.Service) && this.named(types.Endpoints, item.namespace, item.name);
+    return endpoints ? [[endpoints, 'owner']] : [];
+  }
+
+  #isHeld(item: Item): boolean {
+    const blockers = item.finalizers.map((name): Blocker => ({ type: 'finalizer', name, object: item }));
+    if (isPod(item) && item.isScheduled && item.hasGracePeriod && !item.hasEnded && this.hasFailed(item.node))
+      blockers.push({ type: 'node', name: item.node ?? '' });
+    for (const blocker of blockers) this.#block(blocker);
+    if (blockers.length > 0 && !this.isRecovered) return true;
+    // The pvc-protection controller ignores pods that aren't scheduled.
+    if (isClaim(item)) return this.usersOf(item).some(({ isScheduled }) => isScheduled);
+    if (hasType(item, types.Volume)) {
+      const { namespace, name = '' } = (item.raw as Json<V1PersistentVolume>).spec?.claimRef ?? {};
+      return volumeOf(this.named(types.Claim, namespace, name)) === item.name;
+    }
+    if (isPod(item)) return false;
+    const waits = [...this.dependentsOf(item).filter(isPod), ...this.#contentsOf(item).map(([one]) => one)];
+    return waits.some(({ isTerminating }) => isTerminating);
+  }
+
+  #block(blocker: Blocker): void {
+    this.blockers.set(
+      `${blocker.type} ${blocker.name} ${'object' in blocker ? blocker.object.uid : ''}`,
+      blocker,
+    );
+  }
+
+  #remove(item: Item): void {
+    this.note(item, this.fates.get(item)?.isDeleted ? { isGone: true } : TERMINATED);
+    this.#terminating.delete(item);
+    this.items.delete(item.uid);
+    this.#byName.delete(nameKey(item));
+    for (const { uid } of item.owners) this.#dependents.remove(uid, item);
+    this.#collect(item);
+    if (isPod(item)) {
+      for (const claim of this.claimsOf(item)) this.follow(claim);
+      for (const name of item.claims)
+        this.#claimUsers.remove(nameKey({ ...item, ...types.Claim, name }), item);
+    }
+    const volume = isClaim(item) && this.named(types.Volume, undefined, volumeOf(item) ?? '');
+    if (!volume) return;
+    this.follow(volume);
+    this.#reclaim(volume);
+  }
+
+  #reclaim(volume: Item): void {
+    if (reclaimPolicyOf(volume) === 'Delete') this.delete(volume, 'reclaim');
+  }
+}
+
+const TERMINATED: Fate = { isDeleted: true, isGone: true, cause: 'terminating' };
+
+/** Returns the name of a claim's volume: undefined if it has none, and '' if it is unknown. */
+export function volumeOf(claim: Item | undefined): string | undefined {
+  return (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.spec?.volumeName;
+}
+
+export function reclaimPolicyOf(volume: Item | undefined): string | undefined {
+  return (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec?.persistentVolumeReclaimPolicy;
+}

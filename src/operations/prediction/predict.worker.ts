@@ -1,0 +1,51 @@
+import type { Step } from '../plan/protocol.ts';
+import { hasType, isClaim, isPod, types } from './item.ts';
+import { volumeOf } from './model.ts';
+import { simulate, type Outcome } from './simulate.ts';
+import { inParallel, type Snapshot } from './snapshot.worker.ts';
+
+/**
+ * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read, such as the dependents of a
+ * deleted object, so it repeats until nothing is missing.
+ * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
+ */
+export async function predict(snapshot: Snapshot, steps: readonly Step[]): Promise<Outcome> {
+  const namespaces = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
+  await inParallel([...namespaces], (namespace) => snapshot.loadNamespace(namespace));
+  // The preview of a drain spans many namespaces, and deletes nothing.
+  const isPreview = steps.some(({ type }) => type === 'evictPod');
+  for (;;) {
+    const outcome = simulate(snapshot, steps);
+    const { loads } = snapshot;
+    await loadAffected(snapshot, outcome, isPreview);
+    if (snapshot.loads === loads) return outcome;
+  }
+}
+
+async function loadAffected(
+  snapshot: Snapshot,
+  { model, rollouts }: Outcome,
+  isPreview: boolean,
+): Promise<void> {
+  const deleted = [...model.fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+  // The dependents of a cluster-scoped object can be anywhere. Volumes aren't worth a search of the whole cluster.
+  const scopes = new Set(
+    deleted.flatMap((item) => {
+      if (hasType(item, types.Namespace)) return [item.name, undefined];
+      return hasType(item, types.Volume) ? [] : [item.namespace];
+    }),
+  );
+  for (const volume of deleted.filter((item) => hasType(item, types.Volume))) {
+    const { claimRef } = (volume.raw['spec'] ?? {}) as { claimRef?: { namespace?: string } };
+    if (claimRef?.namespace !== undefined) await snapshot.loadNamespace(claimRef.namespace);
+  }
+  const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
+  const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
+  await Promise.all([
+    snapshot.loadNodes(hasDaemonSet ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))]),
+    snapshot.loadVolumes(deleted.filter(isClaim).flatMap((claim) => volumeOf(claim) || [])),
+    rollouts.length > 0 && snapshot.loadVersion(),
+    ...[...scopes].map((namespace) => namespace !== undefined && snapshot.loadNamespace(namespace)),
+  ]);
+  if (!isPreview) for (const namespace of scopes) await snapshot.loadDependents(namespace);
+}

@@ -1,0 +1,46 @@
+import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
+import { explainChange, type FieldChange } from '../plan/explainChange.ts';
+import { controllerOf, hasType, revisionOf, selects, types, type Item, type SetItem } from './item.ts';
+
+export type Template = Json<V1PodTemplateSpec>;
+
+/** A stored pod template. */
+export interface Revision {
+  readonly name: string;
+  /** The value of `controller-revision-hash` on its pods: the name for a StatefulSet, and only the hash for a DaemonSet. */
+  readonly label: string;
+  readonly number: number;
+  readonly created: number;
+  /** Raw JSON, with the fields that the client library doesn't know. */
+  readonly template: Template;
+}
+
+/** The name of a revision that the controller hasn't created yet. */
+export const NEW_REVISION = 'new';
+
+/** Returns whether a set owns an object, or will adopt it. */
+export function belongsTo(set: SetItem, item: Item): boolean {
+  if (item.namespace !== set.namespace) return false;
+  const owner = controllerOf(item);
+  return owner ? owner.uid === set.uid : selects(set.raw.spec?.selector, item);
+}
+
+/** Returns the revisions of a set among `items`, newest first. */
+export function revisionsOf(set: SetItem, items: Iterable<Item>): readonly Revision[] {
+  return [...items]
+    .filter((item) => hasType(item, types.Revision) && 'data' in item.raw && belongsTo(set, item))
+    .map((item) => {
+      const { metadata, revision = 0, data } = item.raw as Json<V1ControllerRevision>;
+      const { $patch: _, ...template } =
+        (data as { spec?: { template?: { $patch?: string } } }).spec?.template ?? {};
+      const label = set.kind === 'StatefulSet' ? item.name : revisionOf(item);
+      const created = Date.parse(String(metadata?.creationTimestamp));
+      return { name: item.name, label, number: revision, created, template };
+    })
+    .sort((a, b) => b.number - a.number);
+}
+
+export function templateChanges(from: Template, to: Template): readonly FieldChange[] {
+  return explainChange({ spec: { template: from } }, { spec: { template: to } });
+}

@@ -1,0 +1,236 @@
+import type { V1Deployment } from '@kubernetes/client-node';
+import { memo } from '../../base/memo.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
+import { parseOrdinal } from '../../state/objects/names.ts';
+import { explainChange } from '../plan/explainChange.ts';
+import type { Step, StepOf } from '../plan/protocol.ts';
+import { definitionOf } from '../volumes/protocol.ts';
+import { syncDaemonSet } from './daemonSetController.ts';
+import { controllerOf, hasType, isClaim, isPod, isSet, selects, types } from './item.ts';
+import type { Item, PodItem, SetItem } from './item.ts';
+import { isUnchecked, Model, type ClusterState } from './model.ts';
+import { claimTemplatesOf, isAvailable, Rollout } from './rollout.ts';
+import { syncStatefulSet } from './statefulSetController.ts';
+
+/** The result of a simulation. */
+export interface Outcome {
+  readonly model: Model;
+  /** The sets that the steps affect. */
+  readonly rollouts: readonly Rollout[];
+}
+
+/**
+ * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless a claim is missing, and that
+ * controllers act at the worst moment for availability. Where they wait for something that is broken now, it continues as if that had been
+ * repaired, and marks all later effects as delayed.
+ */
+export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
+  const simulation = new Simulation(state);
+  for (const step of steps) if (!simulation.run(step)) break;
+  simulation.waitUntil(() => false);
+  return simulation;
+}
+
+class Simulation implements Outcome {
+  readonly model: Model;
+  readonly #rollouts = new Map<Item, Rollout>();
+
+  constructor(state: ClusterState) {
+    this.model = new Model(state);
+  }
+
+  get rollouts(): readonly Rollout[] {
+    return [...this.model.active].map((set) => this.#rolloutOf(set));
+  }
+
+  /** Returns false if the step never ends. */
+  run(step: Step): boolean {
+    const { model } = this;
+    const { object } = step;
+    if (step.type === 'recreateSet') return this.#recreate(step);
+    if (step.type === 'apply') return this.#apply(step);
+    const item = model.items.get(object.uid ?? '');
+    if (!item) return true;
+    const isGone = (): boolean => !model.items.has(item.uid);
+    switch (step.type) {
+      case 'patch':
+        return this.#patch(item, step.patch);
+      case 'growClaim':
+        return this.#patch(item, { spec: { resources: { requests: { storage: step.size } } } });
+      case 'releaseFields':
+        return true;
+      case 'retainClaims':
+        return this.#retainClaims(item as SetItem & Item, step.claims);
+      case 'deletePod':
+      case 'evictPod':
+        return this.#deletePod(item as PodItem, 'force' in step && step.force === true);
+      case 'replacePod': {
+        const set = model.items.get(step.set.uid ?? '');
+        if (!set || !isSet(set)) return false;
+        model.active.add(set);
+        const isReady = (): boolean => {
+          const { pods } = this.#rolloutOf(set);
+          const isUp = (pod: PodItem): boolean =>
+            isAvailable(pod) && (model.isRecovered || !model.hasFailed(pod.node));
+          return pods.length >= step.pods && pods.every(isUp);
+        };
+        if (!this.waitUntil(isReady)) return false;
+        model.delete(item);
+        return this.waitUntil(() => isGone() && isReady());
+      }
+      case 'delete':
+        if (step.orphan) this.#orphanDependents(item);
+        model.delete(item);
+        return this.waitUntil(isGone);
+    }
+  }
+
+  /** Lets the controllers settle. If the condition doesn't hold then, repairs what blocks them. Returns whether it holds. */
+  waitUntil(condition: () => boolean): boolean {
+    this.#settle();
+    if (condition()) return true;
+    this.model.recover(this.rollouts.flatMap(({ pods }) => pods));
+    this.#settle();
+    return condition();
+  }
+
+  /** Time passes only when the controllers have nothing left to do, and pods end before new ones are ready. */
+  #settle(): void {
+    const { model } = this;
+    const phases = [() => this.#sync(), () => model.finishDeletions(), () => model.startPods()];
+    const changes = (phase: () => void): boolean => {
+      const { version } = model;
+      phase();
+      return model.version !== version;
+    };
+    while (phases.some(changes));
+  }
+
+  #sync(): void {
+    for (const rollout of this.rollouts) {
+      const { set } = rollout;
+      if (set.isTerminating || isUnchecked(this.model.state, types.Pod, set.namespace)) continue;
+      (set.kind === 'StatefulSet' ? syncStatefulSet : syncDaemonSet)(rollout);
+    }
+  }
+
+  #rolloutOf(set: SetItem & Item): Rollout {
+    const { model } = this;
+    return memo(
+      this.#rollouts,
+      set,
+      () => new Rollout(model, set, (model.state.items.get(set.uid) ?? set) as SetItem),
+    );
+  }
+
+  /** Controllers other than those of sets aren't simulated. They are assumed to create a successor. */
+  #deletePod(pod: PodItem, force: boolean): true {
+    const { model } = this;
+    if (force) pod.hasGracePeriod = false;
+    model.delete(pod);
+    const controller = controllerOf(pod);
+    const owner = model.items.get(controller?.uid ?? '');
+    if (controller && !(owner && isSet(owner)) && !pod.hasEnded) model.note(pod, { successor: pod });
+    return true;
+  }
+
+  #patch(item: Item, patch: object): true {
+    const raw = merged(item.raw, patch) as RawObject;
+    this.model.update(item, raw, explainChange(item.raw, raw));
+    return true;
+  }
+
+  #apply({ object, after, changes }: StepOf<'apply'>): true {
+    const { model } = this;
+    const item = model.named(object, object.namespace, object.name);
+    if (!item) model.create(object, after);
+    else if (changes.length > 0) model.update(item, after, changes);
+    if (
+      item &&
+      hasType(item, types.Deployment) &&
+      changes.some(({ path }) => path.startsWith('spec.template.'))
+    )
+      this.#replacePodsOf(item);
+    return true;
+  }
+
+  /** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. */
+  #replacePodsOf(deployment: Item): void {
+    const { model } = this;
+    const { selector, template } = (deployment.raw as Json<V1Deployment>).spec ?? {};
+    for (const pod of [...model.items.values()].filter(isPod)) {
+      const isOwn = pod.namespace === deployment.namespace && controllerOf(pod)?.kind === 'ReplicaSet';
+      if (!isOwn || !selects(selector, pod)) continue;
+      const metadata = { namespace: pod.namespace, name: `${deployment.name}-*`, labels: pod.labels };
+      const successor = model.create(types.Pod, { metadata, spec: template?.spec }) as PodItem;
+      model.startPods([successor]);
+      model.delete(pod, 'controller');
+      model.note(pod, { successor });
+    }
+  }
+
+  #orphanDependents(owner: Item): void {
+    for (const item of this.model.dependentsOf(owner))
+      this.model.setOwners(
+        item,
+        item.owners.filter(({ uid }) => uid !== owner.uid),
+      );
+  }
+
+  #retainClaims(set: SetItem & Item, others: readonly string[]): true {
+    const { model } = this;
+    set.raw = merged(set.raw, { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } }) as RawObject;
+    for (const claim of [...model.items.values()].filter(isClaim)) {
+      if (claim.namespace === set.namespace) model.setOwners(claim, retainedOwners(set, claim, others));
+    }
+    return true;
+  }
+
+  /** The set keeps its item, because its successor adopts the same pods and revisions. */
+  #recreate({ object, saved }: StepOf<'recreateSet'>): true {
+    const { model } = this;
+    const definition = definitionOf(saved);
+    const item = model.named(object, object.namespace, object.name);
+    if (!item) model.create(object, definition as RawObject);
+    else {
+      if (item.uid === saved.set.uid) {
+        this.#retainClaims(item as SetItem & Item, []);
+        item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
+        model.note(item, { successor: item });
+      }
+      model.update(
+        item,
+        definition as RawObject,
+        explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }),
+      );
+    }
+    return true;
+  }
+}
+
+export const RETAIN = { whenDeleted: 'Retain', whenScaled: 'Retain' };
+
+/** Returns whether a claim is named `<template>-<set>-<ordinal>`, for any ordinal. */
+export function isTemplateClaim(claim: string, set: SetItem, templates = claimTemplatesOf(set)): boolean {
+  return templates.some((template) => parseOrdinal(`${template}-${set.name}`, claim) !== undefined);
+}
+
+/** Returns the owners that a claim keeps in the step `retainClaims`. */
+export function retainedOwners(set: SetItem, claim: Item, others: readonly string[]): Item['owners'] {
+  if (others.includes(claim.uid)) return [];
+  const isOwn = isTemplateClaim(claim.name, set);
+  return claim.owners.filter(({ uid, kind }) => uid !== set.uid && !(isOwn && kind === 'Pod'));
+}
+
+/** Applies a merge patch (RFC 7386). A map with `$patch: replace` replaces the old map. */
+export function merged(target: unknown, patch: unknown): unknown {
+  if (typeof patch !== 'object' || patch === null || Array.isArray(patch)) return patch;
+  const { $patch, ...fields } = patch as Record<string, unknown>;
+  if ($patch === 'replace') return fields;
+  const result = { ...(target as Record<string, unknown> | undefined) };
+  for (const [key, value] of Object.entries(fields)) {
+    if (value === null) delete result[key];
+    else result[key] = merged(result[key], value);
+  }
+  return result;
+}

@@ -1,0 +1,276 @@
+import * as l10n from '@vscode/l10n';
+import { hasCode, UserError } from '../../base/errors.ts';
+import { memo } from '../../base/memo.ts';
+import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
+import { listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
+import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
+import type { Message } from '../../kube/api/protobuf.ts';
+import { getObject, METADATA } from '../../kube/api/typedClients.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import type { Node } from '../../state/objects/objects.ts';
+import { trimNode } from '../../state/objects/trim.ts';
+import { NODE, nodeSelector } from '../../state/store/protobufMessages.ts';
+import type { Named, NamedSet, ObjectRef } from '../plan/protocol.ts';
+import { hasType, isPod, itemOf, metadataItem, nameKey, types } from './item.ts';
+import type { Item, PodItem, SetItem, Type } from './item.ts';
+import type { ClusterState, Unchecked } from './model.ts';
+
+/** The fields that `itemOf` reads. Field numbers: k8s.io/api/core/v1/generated.proto */
+const POD: Message = {
+  1: [
+    'metadata',
+    {
+      1: ['name', 'string'],
+      3: ['namespace', 'string'],
+      5: ['uid', 'string'],
+      9: ['deletionTimestamp', 'time'],
+      10: ['deletionGracePeriodSeconds', 'number'],
+      11: ['labels', 'strings'],
+      13: [
+        'ownerReferences',
+        { 1: ['kind', 'string'], 4: ['uid', 'string'], 6: ['controller', 'boolean'] },
+        'repeated',
+      ],
+      14: ['finalizers', 'string', 'repeated'],
+    },
+  ],
+  2: [
+    'spec',
+    {
+      1: [
+        'volumes',
+        {
+          1: ['name', 'string'],
+          2: ['', { 10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }], 29: ['ephemeral', {}] }],
+        },
+        'repeated',
+      ],
+      4: ['terminationGracePeriodSeconds', 'number'],
+      10: ['nodeName', 'string'],
+      18: [
+        'affinity',
+        { 1: ['nodeAffinity', { 1: ['requiredDuringSchedulingIgnoredDuringExecution', nodeSelector] }] },
+      ],
+    },
+  ],
+  3: [
+    'status',
+    {
+      1: ['phase', 'string'],
+      2: ['conditions', { 1: ['type', 'string'], 2: ['status', 'string'] }, 'repeated'],
+    },
+  ],
+};
+
+/** The kinds whose spec or status affects a prediction. Of all others, only the metadata is read. */
+const NAMESPACED = [
+  types.Pod,
+  types.Claim,
+  types.StatefulSet,
+  types.DaemonSet,
+  types.Revision,
+  types.Budget,
+  types.Autoscaler,
+];
+
+/** The maximum number of objects of one kind that are searched for dependents. */
+const MAX_DEPENDENTS = 10_000;
+/** Up to this number of nodes are read one by one instead of listing all. */
+const FEW_NODES = 20;
+const PARALLEL_REQUESTS = 16;
+
+/** The objects that one plan is based on. Each is read from the server once, when the prediction first needs it. */
+export class Snapshot implements ClusterState {
+  readonly client: Client;
+  readonly signal: AbortSignal | undefined;
+  readonly items = new Map<string, Item>();
+  readonly nodes = new Map<string, Node | undefined>();
+  readonly unchecked: Unchecked[] = [];
+  hasAllNodes = false;
+  minorVersion = 0;
+  readonly #loads = new Map<string, Promise<unknown>>();
+  /** The UIDs of the items of which only the metadata was read. */
+  readonly #partial = new Set<string>();
+
+  constructor(client: Client, signal?: AbortSignal) {
+    this.client = client;
+    this.signal = signal;
+  }
+
+  /** The number of things that have been requested. It grows whenever a method has read something new. */
+  get loads(): number {
+    return this.#loads.size;
+  }
+
+  /** Reads a set and its namespace. @throws UserError (`conflict` or `not-found`) if it was replaced or deleted */
+  async set(wanted: NamedSet): Promise<SetItem & Item> {
+    return (await this.existing(types[wanted.kind], wanted)) as SetItem & Item;
+  }
+
+  /** Like {@link set}, for any object. */
+  async existing(type: Type, { namespace, name, uid }: Named): Promise<Item> {
+    const found = await this.find({ ...type, namespace, name });
+    if (!found || (uid !== undefined && uid !== found.uid)) throw missingError({ ...type, name, uid }, found);
+    if (namespace !== undefined) await this.loadNamespace(namespace);
+    return found;
+  }
+
+  /** Reads the object with this name. @throws UserError if its kind is unknown or it can't be read */
+  find(ref: ObjectRef & { readonly resource?: string }): Promise<Item | undefined> {
+    return this.#once(nameKey(ref), async () => {
+      const { client, signal } = this;
+      for (const part of [ref.name, ref.namespace]) if (part !== undefined) assertPathSegment(part);
+      const type = { ...ref, resource: ref.resource ?? (await resourceOf(client, ref, signal)).name };
+      const isWhole = [...NAMESPACED, types.Volume, types.Node].some((one) => hasType(ref, one));
+      const path = apiPath(type.apiVersion, type.resource, ref);
+      const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
+      return raw && this.#add(isWhole ? itemOf(type, raw) : metadataItem(type, raw), !isWhole);
+    });
+  }
+
+  /** Adds an object that was read by other means. */
+  include(type: Type, raw: RawObject): Item {
+    return this.#add(itemOf(type, raw), false);
+  }
+
+  /** Returns the pods that a set owns. */
+  podsOf({ uid }: Item): readonly PodItem[] {
+    return [...this.items.values()]
+      .filter(isPod)
+      .filter(({ owners }) => owners.some((one) => one.uid === uid));
+  }
+
+  async loadNamespace(namespace: string): Promise<void> {
+    await this.#once(`namespace ${namespace}`, () =>
+      Promise.all(
+        NAMESPACED.map(async (type) => {
+          const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
+          const protobuf = type === types.Pod ? POD : undefined;
+          for (const item of await this.#list(type, namespace, { trim, protobuf })) this.#add(item, false);
+        }),
+      ),
+    );
+  }
+
+  /** Reads the metadata of everything that the garbage collector could delete, in one namespace or in the whole cluster. */
+  async loadDependents(namespace: string | undefined): Promise<void> {
+    await this.#once(`dependents ${namespace}`, async () => {
+      const { resources } = await this.#once('resources', async () => {
+        const found = await collectedResources(this.client, this.signal);
+        for (const resource of found.failures) this.unchecked.push({ resource, namespace: undefined });
+        return found;
+      });
+      const isNeeded = (type: Type & { namespaced: boolean }): boolean =>
+        type.kind !== 'Event' &&
+        (namespace === undefined || (type.namespaced && !NAMESPACED.some((one) => hasType(type, one))));
+      await inParallel(resources.filter(isNeeded), async (type) => {
+        const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
+        const options = { trim, accept: METADATA_LIST };
+        for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
+      });
+    });
+  }
+
+  /** Reads these nodes, or all nodes. */
+  async loadNodes(names?: readonly string[]): Promise<void> {
+    if (this.#loads.has('nodes')) return;
+    if (names && names.length <= FEW_NODES) {
+      await inParallel(names, (name) =>
+        this.#once(`node ${name}`, () =>
+          this.#orUnchecked(types.Node, undefined, async () => {
+            const raw = await getObject(this.client, apiPath('v1', 'nodes', { name }), this.signal);
+            this.nodes.set(name, raw && trimNode(raw));
+          }),
+        ),
+      );
+      return;
+    }
+    await this.#once('nodes', async () => {
+      const nodes = await this.#list(types.Node, undefined, { trim: trimNode, protobuf: NODE });
+      for (const node of nodes) this.nodes.set(node.meta.name, node);
+      this.hasAllNodes = !this.unchecked.some(({ resource }) => resource === 'nodes');
+    });
+  }
+
+  async loadVolumes(names: readonly string[]): Promise<void> {
+    await inParallel(names, (name) =>
+      this.#once(`volume ${name}`, () =>
+        this.#orUnchecked(types.Volume, undefined, () => this.find({ ...types.Volume, name })),
+      ),
+    );
+  }
+
+  async loadVersion(): Promise<void> {
+    await this.#once('version', async () => {
+      const { minor } = await this.client.json<{ minor: string }>({ path: '/version', signal: this.signal });
+      this.minorVersion = parseInt(minor);
+    });
+  }
+
+  #once<T>(key: string, load: () => Promise<T>): Promise<T> {
+    return memo(this.#loads, key, load) as Promise<T>;
+  }
+
+  /** Keeps the first version of an object, so that a step's precondition and its prediction agree. */
+  #add(item: Item, isPartial: boolean): Item {
+    const known = this.items.get(item.uid);
+    if (known && (isPartial || !this.#partial.delete(item.uid))) return known;
+    if (isPartial) this.#partial.add(item.uid);
+    this.items.set(item.uid, item);
+    return item;
+  }
+
+  async #list<T>(
+    type: Type,
+    namespace: string | undefined,
+    options: Pick<ListOptions<T>, 'trim' | 'accept' | 'protobuf'>,
+    most = Infinity,
+  ): Promise<readonly T[]> {
+    const { client, signal } = this;
+    const path = apiPath(type.apiVersion, type.resource, { namespace });
+    const page = await this.#orUnchecked(type, namespace, () =>
+      listFirst({ ...options, client, path, signal, multiplexed: true }, most),
+    );
+    if (page?.complete === false) this.unchecked.push({ resource: type.resource, namespace });
+    return page?.objects ?? [];
+  }
+
+  /** Notes a request that the server rejects, and returns undefined for it. A kind that no longer exists has no objects. */
+  async #orUnchecked<T>(
+    type: Type,
+    namespace: string | undefined,
+    read: () => Promise<T>,
+  ): Promise<T | undefined> {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof ApiError) || hasCode(error, 'unauthorized')) throw error;
+      const { resource } = type;
+      if (error.status !== 404)
+        this.unchecked.push({ resource, namespace, isForbidden: error.status === 403 });
+      return undefined;
+    }
+  }
+}
+
+export async function inParallel<T>(all: readonly T[], run: (one: T) => Promise<unknown>): Promise<void> {
+  const queue = all.values();
+  const work = async (): Promise<void> => {
+    for (const one of queue) await run(one);
+  };
+  await Promise.all(Array.from({ length: PARALLEL_REQUESTS }, work));
+}
+
+/** Returns the error for an object that doesn't exist, or that `successor` has replaced. */
+export function missingError({ kind, name, uid }: ObjectRef, successor: unknown): UserError {
+  if (uid === undefined)
+    return new UserError({ code: 'not-found', message: l10n.t("{0} {1} doesn't exist.", kind, name) });
+  return new UserError({
+    code: 'conflict',
+    message: successor
+      ? l10n.t('{0} {1} was replaced in the meantime. Your change was canceled.', kind, name)
+      : l10n.t('{0} {1} was deleted in the meantime.', kind, name),
+  });
+}

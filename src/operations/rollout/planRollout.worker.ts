@@ -1,0 +1,178 @@
+import * as l10n from '@vscode/l10n';
+import { parseOrdinal } from '../../state/objects/names.ts';
+import { trimStatefulSet } from '../../state/objects/trim.ts';
+import { namesText } from '../plan/changeText.ts';
+import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
+import type { OperationOf, Step } from '../plan/protocol.ts';
+import { kubectlPath } from '../plan/steps.ts';
+import { membersOf, replacements } from '../pods/planPods.worker.ts';
+import { revisionOf, stepObject, types, type Item, type PodItem, type SetItem } from '../prediction/item.ts';
+import { isUnchecked, Model } from '../prediction/model.ts';
+import { isAvailable, Rollout } from '../prediction/rollout.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
+
+type Set = SetItem & Item;
+
+export function rolloutOf(snapshot: Snapshot, set: Set): Rollout {
+  return new Rollout(new Model(snapshot), set, set);
+}
+
+export async function planRestart(snapshot: Snapshot, { sets }: OperationOf<'restart'>): Promise<Draft> {
+  return combined(
+    await Promise.all(sets.map(async (wanted) => restart(snapshot, await snapshot.set(wanted)))),
+  );
+}
+
+async function restart(snapshot: Snapshot, set: Set): Promise<Draft> {
+  if (set.raw.spec?.updateStrategy?.type === 'OnDelete') {
+    const members = await membersOf(snapshot, set);
+    if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
+    const unready = deletions(set, members.filter(isStuck));
+    return { steps: [...unready, ...replacements(set, members.filter(isAvailable))] };
+  }
+  const annotations = {
+    'kubectl.kubernetes.io/restartedAt': new Date(snapshot.client.clock.date()).toISOString(),
+  };
+  const patch = { spec: { template: { metadata: { annotations } } } };
+  const kubectl = ['rollout', 'restart', kubectlPath(set)];
+  return combined([
+    await patchSet(snapshot, set, { patch, kubectl }),
+    { steps: unblocking(snapshot, set, undefined) },
+  ]);
+}
+
+export function unlistedRevisions({ name }: Item): string {
+  return l10n.t(
+    "Can't list the revisions of {0}. Ask your cluster administrator for permission to list controllerrevisions.",
+    name,
+  );
+}
+
+export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'rollBack'>): Promise<Draft> {
+  const set = await snapshot.set(operation.set);
+  if (isUnchecked(snapshot, types.Revision, set.namespace))
+    return refused('forbidden', unlistedRevisions(set));
+  const { revisions, update } = rolloutOf(snapshot, set);
+  const wanted = operation.revision;
+  const revision = revisions.find(({ name, label }) =>
+    wanted === undefined ? label !== update : name === wanted,
+  );
+  if (!revision) {
+    return refused(
+      'no-revision',
+      wanted === undefined
+        ? l10n.t('{0} has no earlier revisions.', set.name)
+        : l10n.t(
+            'Revision {0} no longer exists. To keep more revisions, increase revisionHistoryLimit.',
+            wanted,
+          ),
+    );
+  }
+  if (revision.label === update)
+    return refused('no-revision', l10n.t('{0} already has this revision.', set.name));
+  const patch = { spec: { template: { ...revision.template, $patch: 'replace' } } };
+  const kubectl = ['rollout', 'undo', kubectlPath(set), `--to-revision=${revision.number}`];
+  const draft = await patchSet(snapshot, set, { patch, kubectl }, { handsOver: true });
+  return combined([draft, { steps: unblocking(snapshot, set, revision.label) }]);
+}
+
+/**
+ * Returns the steps that delete the pods which would block the update to a revision. With OrderedReady, the controller waits for them to
+ * become ready instead of replacing them (kubernetes/kubernetes#67250).
+ */
+function unblocking(snapshot: Snapshot, set: Set, revision: string | undefined): readonly Step[] {
+  const { podManagementPolicy, updateStrategy, partition } = trimStatefulSet(set.raw);
+  if (set.kind !== 'StatefulSet' || podManagementPolicy === 'Parallel' || updateStrategy !== 'RollingUpdate')
+    return [];
+  const pods = byOffset(snapshot, set).flatMap(({ pod, offset }) => (offset >= partition ? pod : []));
+  return deletions(
+    set,
+    pods.filter((pod) => isStuck(pod) && revisionOf(pod) !== revision),
+  );
+}
+
+/** Deletes the pods that aren't ready, and that the controller would create from another revision. */
+export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'unblock'>): Promise<Draft> {
+  const set = await snapshot.set(operation.set);
+  const { partition } = trimStatefulSet(set.raw);
+  const { current, update } = rolloutOf(snapshot, set);
+  const pods = byOffset(snapshot, set).flatMap(({ pod, offset }) =>
+    isStuck(pod) && revisionOf(pod) !== (offset < partition ? current : update) ? pod : [],
+  );
+  return pods.length > 0
+    ? { steps: deletions(set, pods) }
+    : refused('not-blocked', l10n.t('No outdated pod blocks the rollout of {0}.', set.name));
+}
+
+/** Keeps the remaining pods at their revision. If no rollout is in progress, it holds all pods. */
+export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'>): Promise<Draft> {
+  const set = await snapshot.set(operation.set);
+  const { partition, replicas } = trimStatefulSet(set.raw);
+  const { update } = rolloutOf(snapshot, set);
+  const pods = byOffset(snapshot, set);
+  const last = pods.findLast(({ pod }) => !pod.isTerminating && revisionOf(pod) !== update);
+  const to = last ? last.offset + 1 : replicas;
+  if (to <= partition) {
+    return refused(
+      'not-rolling',
+      partition > 0
+        ? l10n.t('The rollout of {0} is already on hold.', set.name)
+        : l10n.t('{0} currently has no pod.', set.name),
+    );
+  }
+  const held = namesText(pods.flatMap(({ pod, offset }) => (offset < to ? pod.name : [])));
+  const message = l10n.t("These pods aren't updated until you choose Continue Rollout: {0}.", held);
+  return combined([
+    await setPartition(snapshot, set, to),
+    { steps: [], risks: [{ code: 'not-updated', level: 'other', message }] },
+  ]);
+}
+
+export async function planContinue(snapshot: Snapshot, operation: OperationOf<'continue'>): Promise<Draft> {
+  const set = await snapshot.set(operation.set);
+  const { partition, replicas } = trimStatefulSet(set.raw);
+  if (partition === 0) return refused('not-held', l10n.t("The rollout of {0} isn't on hold.", set.name));
+  return setPartition(
+    snapshot,
+    set,
+    operation.pods === 'all' ? 0 : Math.max(0, Math.min(partition, replicas) - 1),
+  );
+}
+
+/** A partition of N leaves the first N pods unchanged. */
+async function setPartition(snapshot: Snapshot, set: Set, partition: number): Promise<Draft> {
+  const { updateStrategy } = trimStatefulSet(set.raw);
+  if (updateStrategy === 'RollingUpdate')
+    return patchSet(snapshot, set, { patch: { spec: { updateStrategy: { rollingUpdate: { partition } } } } });
+  return refused(
+    'not-rolling',
+    l10n.t("{0} doesn't use rolling updates: its update strategy is {1}.", set.name, updateStrategy),
+  );
+}
+
+/** Returns the pods of a StatefulSet that are in its range, with their offsets from the first ordinal, in order. */
+function byOffset(
+  snapshot: Snapshot,
+  set: Set,
+): readonly { readonly pod: PodItem; readonly offset: number }[] {
+  const { start, replicas } = trimStatefulSet(set.raw);
+  return snapshot
+    .podsOf(set)
+    .map((pod) => ({ pod, offset: (parseOrdinal(set.name, pod.name) ?? -1) - start }))
+    .filter(({ offset }) => offset >= 0 && offset < replicas)
+    .sort((a, b) => a.offset - b.offset);
+}
+
+/** Returns whether a pod isn't ready, and its controller doesn't replace it for that reason. */
+function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean {
+  return !isReady && !isTerminating && !hasEnded;
+}
+
+function deletions(set: Set, pods: readonly PodItem[]): readonly Step[] {
+  return pods.map((pod) => ({
+    type: 'deletePod',
+    object: stepObject(pod),
+    after: stepObject(set),
+    group: set.uid,
+  }));
+}

@@ -1,0 +1,13 @@
+import { patchSet, type Draft } from '../plan/draft.worker.ts';
+import type { OperationOf } from '../plan/protocol.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
+
+export async function planScale(
+  snapshot: Snapshot,
+  { set: wanted, replicas }: OperationOf<'scale'>,
+): Promise<Draft> {
+  const set = await snapshot.set(wanted);
+  if ((set.raw.spec?.replicas ?? 1) === replicas) return { steps: [] };
+  const kubectl = ['scale', `statefulset/${set.name}`, `--replicas=${replicas}`];
+  return patchSet(snapshot, set, { patch: { spec: { replicas } }, subresource: 'scale', kubectl });
+}

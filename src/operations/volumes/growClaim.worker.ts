@@ -1,0 +1,83 @@
+import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { ifForbidden, UserError } from '../../base/errors.ts';
+import { Backoff } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
+import type { Api } from '../../kube/api/api.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
+import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
+import { trimWarning } from '../../state/objects/trim.ts';
+import type { Named, StepOf } from '../plan/protocol.ts';
+import { readSame } from '../plan/requests.worker.ts';
+
+type Claim = Json<V1PersistentVolumeClaim>;
+
+/** Returns a size for comparisons, or 0 if it is missing. Strings may differ: the server rewrites 1.5Gi as 1536Mi. */
+export function bytes(size: string | number | undefined): bigint {
+  return parseQuantity(String(size ?? 0)) ?? 0n;
+}
+
+/** Grows a claim and waits until its volume has the new size. Reports the claim's latest event while it waits. Safe to repeat. */
+export async function growClaim(
+  client: Api,
+  { object, size }: Pick<StepOf<'growClaim'>, 'object' | 'size'>,
+  { signal, report }: { readonly signal: AbortSignal; readonly report: (message: string) => void },
+): Promise<void> {
+  await resize(client, object, size, signal);
+  const isGrown = async (): Promise<boolean> => {
+    const live = (await readSame(client, object, signal)) as Claim;
+    assertFeasible(live, bytes(size));
+    if (hasGrown(live, bytes(size))) return true;
+    const event = await latestResizeEvent(client, object, signal).catch(ifForbidden(undefined));
+    if (event !== undefined) report(`${object.name}: ${event}`);
+    return false;
+  };
+  await poll(isGrown, { clock: client.clock, interval: new Backoff(200, 2_000), signal });
+}
+
+async function latestResizeEvent(
+  client: Api,
+  { namespace = '', uid }: Named,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { core } = await typedClients(client, { signal });
+  const { items } = await core.listNamespacedEvent({ namespace, fieldSelector: `involvedObject.uid=${uid}` });
+  const events = items.filter(({ reason = '' }) => /Resiz|Expand/.test(reason));
+  // A warning explains more than the progress that is reported with it.
+  const warnings = events.filter(({ type }) => type === 'Warning');
+  return (warnings.length > 0 ? warnings : events).map(trimWarning).sort((a, b) => b.last - a.last)[0]
+    ?.message;
+}
+
+/** Throws if the storage driver has rejected this size. The status may still refer to an earlier request. */
+function assertFeasible({ metadata, status = {} }: Claim, wanted: bigint): void {
+  const state = status.allocatedResourceStatuses?.storage ?? '';
+  if (!/(Infeasible|Failed)$/.test(state) || bytes(status.allocatedResources?.storage) !== wanted) return;
+  const cause = status.conditions?.find(({ type }) => type?.endsWith('ResizeError'))?.message ?? state;
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
+    remedy: l10n.t('Check the limits of its storage driver, or try a smaller size.'),
+  });
+}
+
+/** Requests a new size for a claim. Returns that size in the server's canonical form. */
+export async function resize(client: Api, claim: Named, size: string, signal?: AbortSignal): Promise<string> {
+  const { namespace = '', name, uid } = claim;
+  const { core } = await typedClients(client, { signal });
+  const body = { metadata: { uid }, spec: { resources: { requests: { storage: size } } } };
+  const { spec } = await core.patchNamespacedPersistentVolumeClaim({ namespace, name, body });
+  return spec?.resources?.requests?.storage ?? size;
+}
+
+/**
+ * Returns whether the volume has grown as far as it can without a pod. An unbound claim gets its size later, when it is bound.
+ * Some file systems grow only when a pod uses them.
+ */
+export function hasGrown({ status }: Claim, wanted: bigint): boolean {
+  const isPending = status?.conditions?.some(
+    (c) => c.type === 'FileSystemResizePending' && c.status === 'True',
+  );
+  return status?.phase !== 'Bound' || isPending === true || bytes(status.capacity?.storage) >= wanted;
+}

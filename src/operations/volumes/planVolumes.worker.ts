@@ -1,0 +1,190 @@
+import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { dryRun } from '../../kube/api/api.ts';
+import type { Json } from '../../kube/api/types.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
+import type { OperationOf, Risk, Step, StepOf } from '../plan/protocol.ts';
+import {
+  isClaim,
+  isPod,
+  stepObject,
+  types,
+  type AnySet,
+  type Item,
+  type SetItem,
+} from '../prediction/item.ts';
+import { isUnchecked } from '../prediction/model.ts';
+import { isTemplateClaim, merged } from '../prediction/simulate.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { rolloutOf } from '../rollout/planRollout.worker.ts';
+import { bytes, hasGrown, resize } from './growClaim.worker.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from './protocol.ts';
+import { isHalfDone, retainsAll } from './recreateSet.worker.ts';
+
+type Set = SetItem & Item;
+type Claim = Json<V1PersistentVolumeClaim>;
+
+/**
+ * Plans to grow the volumes created from one claim template, including those of removed pods. Also re-creates the StatefulSet, so that future
+ * claims get the new size.
+ * @throws UserError with the server's reason if a claim can't grow
+ */
+export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'>): Promise<Draft> {
+  const { template, size } = operation;
+  const set = await snapshot.set(operation.set);
+  const templates = set.raw.spec?.volumeClaimTemplates ?? [];
+  const current = requested(templates.find(({ metadata }) => metadata?.name === template) ?? {});
+  if (bytes(size) < current) return refused('smaller', l10n.t("Volumes can't shrink. Enter a larger size."));
+  if (isUnchecked(snapshot, types.Claim, set.namespace))
+    return refused(
+      'forbidden',
+      l10n.t("Can't list the volume claims in namespace {0}.", set.namespace ?? ''),
+    );
+  const all = [...snapshot.items.values()].filter(({ namespace }) => namespace === set.namespace);
+  const mounted = new Set(all.filter(isPod).flatMap(({ claims }) => claims));
+  const claims = all
+    .filter((item) => isClaim(item) && !item.isTerminating && isTemplateClaim(item.name, set, [template]))
+    .filter(({ raw }) => requested(raw as Claim) < bytes(size) || !hasGrown(raw as Claim, bytes(size)))
+    .sort((a, b) => compareNames(a.name, b.name));
+  const steps: Step[] = [];
+  for (const claim of claims) {
+    const canonical = await tryResize(snapshot, claim, size);
+    steps.push({
+      type: 'growClaim',
+      object: stepObject(claim),
+      size: canonical,
+      isMounted: mounted.has(claim.name),
+    });
+  }
+  if (bytes(size) === current) return { steps };
+  const volumeClaimTemplates = templates.map((one) =>
+    one.metadata?.name === template
+      ? merged(one, { spec: { resources: { requests: { storage: size } } } })
+      : one,
+  );
+  return { steps: [...steps, recreation(snapshot, set, { volumeClaimTemplates })] };
+}
+
+function requested({ spec }: Claim): bigint {
+  return bytes(spec?.resources?.requests?.storage);
+}
+
+/** Resizes a claim in a dry run. Adds the name of the storage class, which the server's error omits. */
+async function tryResize({ client, signal }: Snapshot, claim: Item, size: string): Promise<string> {
+  try {
+    return await resize(dryRun(client), claim, size, signal);
+  } catch (error) {
+    const storageClassName = (claim.raw as Claim).spec?.storageClassName;
+    if (!storageClassName || !(error instanceof UserError) || !error.message.includes('must support resize'))
+      throw error;
+    throw new UserError({
+      ...error.toData(),
+      message: l10n.t("Storage class {0} doesn't allow claim {1} to grow.", storageClassName, claim.name),
+      remedy: l10n.t(
+        'If its driver supports expansion, set allowVolumeExpansion to true in the storage class.',
+      ),
+    });
+  }
+}
+
+/**
+ * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
+ * @throws UserError if a partition holds a rollout whose old revision can't be read
+ */
+export function recreation(snapshot: Snapshot, set: Set, fields: object): StepOf<'recreateSet'> {
+  const { client } = snapshot;
+  const { kind, namespace = '', name, uid, raw } = set;
+  const rollout = rolloutOf(snapshot, set);
+  const isHeld =
+    Boolean(raw.spec?.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
+  const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
+  if (isHeld && !heldTemplate) {
+    throw new UserError({
+      code: 'invalid',
+      message: l10n.t(
+        "Re-creating {0} would end the hold on its rollout, because revision {1} can't be read.",
+        name,
+        rollout.current,
+      ),
+      remedy: l10n.t('Continue the rollout or roll back first.'),
+    });
+  }
+  const saved = {
+    set: { kind, context: client.target.context.name, namespace, name, uid },
+    manifest: JSON.stringify({ ...raw, spec: { ...raw.spec, ...fields } }),
+    heldTemplate,
+    savedAt: client.clock.date(),
+  };
+  return { type: 'recreateSet', object: stepObject(set), saved };
+}
+
+/** Plans the rest of an interrupted re-creation. It has no steps if the set exists again. */
+export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
+  const { namespace, name, uid } = saved.set;
+  const live = await liveSet(snapshot, saved);
+  const definition = definitionOf(saved);
+  if (!live) {
+    const date =
+      saved.savedAt === undefined
+        ? '?'
+        : new Date(saved.savedAt).toISOString().slice(0, 16).replace('T', ' ');
+    const message = l10n.t(
+      '{0} will be created from the definition saved on {1} UTC, even if someone has changed or deleted it on purpose since then. Show Plan has the definition.',
+      name,
+      date,
+    );
+    const object = { ...types.StatefulSet, namespace, name };
+    return {
+      steps: [{ type: 'recreateSet', object, saved, isResumed: true }],
+      risks: [{ code: 'saved-definition', level: 'data', message }],
+    };
+  }
+  if (live.isTerminating)
+    return refused('terminating', l10n.t('{0} is still being deleted. Try again in a moment.', name));
+  const { spec = {} } = definition;
+  if (live.uid === uid) {
+    // Keep what others have changed since.
+    const fields = {
+      ...Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field]])),
+      ...ownPolicyChange(live, definition),
+    };
+    return { steps: [{ ...recreation(snapshot, live, fields), isResumed: true }] };
+  }
+  if (!isHalfDone(live.raw, saved)) return { steps: [] };
+  const { template, updateStrategy } = saved.heldTemplate ? spec : (live.raw.spec ?? {});
+  const manifest = JSON.stringify({ ...definition, spec: { ...live.raw.spec, template, updateStrategy } });
+  return {
+    steps: [
+      { type: 'recreateSet', object: stepObject(live), saved: { ...saved, manifest }, isResumed: true },
+    ],
+  };
+}
+
+/** Plans to undo what an interrupted re-creation has changed. Its risk says if the saved definition is still needed. */
+export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
+  const live = await liveSet(snapshot, saved);
+  if (!live || live.isTerminating || (saved.heldTemplate && isHalfDone(live.raw, saved))) {
+    const message = l10n.t(
+      'The saved definition is the only complete copy of StatefulSet {0}.',
+      saved.set.name,
+    );
+    return { steps: [], risks: [{ code: 'only-copy', level: 'data', message } satisfies Risk] };
+  }
+  const spec = live.uid === saved.set.uid ? ownPolicyChange(live, definitionOf(saved)) : undefined;
+  return combined(spec ? [await patchSet(snapshot, live, { patch: { spec } })] : []);
+}
+
+async function liveSet(snapshot: Snapshot, { set: { namespace, name } }: SavedSet): Promise<Set | undefined> {
+  const live = await snapshot.find({ ...types.StatefulSet, namespace, name });
+  await snapshot.loadNamespace(namespace);
+  return live as Set | undefined;
+}
+
+/** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
+function ownPolicyChange({ raw }: Set, definition: AnySet): object | undefined {
+  const isOnlyChange = raw.metadata?.generation === (definition.metadata?.generation ?? 0) + 1;
+  if (!isOnlyChange || !retainsAll(raw) || retainsAll(definition)) return undefined;
+  return { persistentVolumeClaimRetentionPolicy: definition.spec?.persistentVolumeClaimRetentionPolicy };
+}

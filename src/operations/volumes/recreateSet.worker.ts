@@ -1,0 +1,263 @@
+import * as l10n from '@vscode/l10n';
+import { hasCode, UserError } from '../../base/errors.ts';
+import { Backoff } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
+import { dryRun, type Api } from '../../kube/api/api.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { getObject } from '../../kube/api/typedClients.ts';
+import type { Client } from '../../kube/client.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { retainClaims } from '../delete/retainClaims.worker.ts';
+import type { StepObject, StepOf } from '../plan/protocol.ts';
+import {
+  FIELD_MANAGER,
+  isOwnPatch,
+  patchSame,
+  pathOf,
+  readSame,
+  releaseFields,
+  untilObserved,
+} from '../plan/requests.worker.ts';
+import type { AnySet } from '../prediction/item.ts';
+import { missingError } from '../prediction/snapshot.worker.ts';
+import { bytes } from './growClaim.worker.ts';
+import { definitionOf, type SavedSet } from './protocol.ts';
+
+// Definitions are raw JSON. The generated clients would drop the fields that they don't know.
+
+/** Stores a set outside the worker. Both functions resolve when that is done. */
+export interface SavedSets {
+  save(saved: SavedSet): Promise<void>;
+  forget(saved: SavedSet): Promise<void>;
+}
+
+/** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
+const RETRY_TIMEOUT_MS = 120_000;
+
+/** Marks a new set with the UID of the old one until it is complete. */
+const MARKER = 'kubesets/replaces';
+
+export function isHalfDone({ metadata }: AnySet, { set }: SavedSet): boolean {
+  return metadata?.annotations?.[MARKER] === set.uid;
+}
+
+export function retainsAll({ spec }: AnySet): boolean {
+  return !Object.values(spec?.persistentVolumeClaimRetentionPolicy ?? {}).includes('Delete');
+}
+
+/**
+ * Re-creates a StatefulSet to change fields that are immutable. Its pods and claims are kept, and the new set adopts them. The set is stored
+ * from the first change until it is complete or was left as it was.
+ * @throws UserError (`conflict`) if someone else has changed, deleted or created the set
+ */
+export async function recreateSet(
+  client: Client,
+  step: StepOf<'recreateSet'>,
+  { signal, savedSets }: { readonly signal?: AbortSignal; readonly savedSets: SavedSets },
+): Promise<void> {
+  const { object } = step;
+  let { saved } = step;
+  if (object.uid === saved.set.uid) {
+    const live = await readLiving(client, object, signal);
+    // Labels and annotations can have changed without a new generation.
+    saved = { ...saved, manifest: JSON.stringify({ ...live, spec: definitionOf(saved).spec }) };
+    await tryCreation(client, object, saved, signal);
+    await savedSets.save(saved);
+    await deleteOld(client, object, saved, { signal, savedSets });
+  }
+  try {
+    await retrying(client, () => createNew(client, object, saved));
+  } catch (error) {
+    if (!(error instanceof UserError) || error.reason === 'SetChanged') throw error;
+    const message = l10n.t(
+      "StatefulSet {0} was deleted, but couldn't be created again: {1}",
+      object.name,
+      error.message,
+    );
+    const remedy = l10n.t('Its pods keep running. Fix the cause, then choose Resume.');
+    throw new UserError({ code: error.code, reason: 'SetMissing', message, remedy }, { cause: error });
+  }
+  await savedSets.forget(saved);
+}
+
+/** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
+export async function tryCreation(
+  client: Api,
+  { namespace, name }: StepObject,
+  saved: SavedSet,
+  signal?: AbortSignal,
+): Promise<AnySet> {
+  const next = toCreate(saved);
+  // Use another name, because the old set still exists.
+  return create(
+    dryRun(client),
+    namespace,
+    { ...next, metadata: { ...next.metadata, name: `${name.slice(0, 40)}-check` } },
+    signal,
+  );
+}
+
+async function readLiving(client: Api, object: StepObject, signal?: AbortSignal): Promise<AnySet> {
+  const live: AnySet = await readSame(client, object, signal);
+  if (live.metadata?.deletionTimestamp) throw missingError(object, undefined);
+  return live;
+}
+
+/** Deletes the set without its pods. If that certainly hasn't happened, restores the retention policy and forgets the set. */
+async function deleteOld(
+  client: Client,
+  object: StepObject,
+  saved: SavedSet,
+  { signal, savedSets }: { readonly signal?: AbortSignal | undefined; readonly savedSets: SavedSets },
+): Promise<void> {
+  let mayBeDeleted = false;
+  let { generation } = object;
+  const send = async (): Promise<true> => {
+    const live = await getObject<AnySet>(client, pathOf(object));
+    if (mayBeDeleted && (live?.metadata?.uid !== object.uid || live?.metadata?.deletionTimestamp))
+      return true;
+    mayBeDeleted = false;
+    const { uid, resourceVersion } = (await readLiving(client, { ...object, generation })).metadata ?? {};
+    const body = { preconditions: { uid, resourceVersion }, propagationPolicy: 'Orphan' };
+    try {
+      await client.json({ method: 'DELETE', path: pathOf(object), body });
+    } catch (error) {
+      // Without a clear answer, the request may have arrived.
+      mayBeDeleted = !(error instanceof ApiError) || error.status >= 500;
+      throw error;
+    }
+    return true;
+  };
+  try {
+    generation = await retainClaims(client, { object, claims: [] }, signal);
+    await retrying(client, send);
+  } catch (error) {
+    // If restoring fails, too, the set stays saved, and the user is offered Resume and Discard.
+    const isRestored =
+      !mayBeDeleted &&
+      (await restorePolicy(client, object, saved).then(
+        () => true,
+        () => false,
+      ));
+    if (isRestored) await savedSets.forget(saved);
+    throw error;
+  }
+}
+
+/** Reverts the change of `retainClaims`, unless someone else has changed the set since. */
+async function restorePolicy(client: Client, object: StepObject, saved: SavedSet): Promise<void> {
+  const live = await getObject<AnySet>(client, pathOf(object));
+  const before = definitionOf(saved);
+  const generation = (object.generation ?? 0) + 1;
+  const { metadata = {} } = live ?? {};
+  if (
+    !live ||
+    metadata.uid !== object.uid ||
+    metadata.generation !== generation ||
+    metadata.deletionTimestamp
+  )
+    return;
+  if (!retainsAll(live) || retainsAll(before)) return;
+  const spec = { persistentVolumeClaimRetentionPolicy: before.spec?.persistentVolumeClaimRetentionPolicy };
+  await patchSame(client, { ...object, generation }, () => ({ spec }));
+  await releaseFields(client, { object: { ...object, generation: undefined } });
+}
+
+/** Takes the next step toward the new set. Returns true when it is complete. */
+async function createNew(client: Client, object: StepObject, saved: SavedSet): Promise<boolean> {
+  const live = await getObject<AnySet>(client, pathOf(object));
+  if (!live) await create(client, object.namespace, toCreate(saved));
+  if (!live || live.metadata?.uid === saved.set.uid) return false;
+  const { spec = {}, metadata = {} } = definitionOf(saved);
+  if (!isHalfDone(live, saved)) {
+    // The response to the last request may have been lost.
+    if (isSameStorage(live, definitionOf(saved))) return true;
+    const message = l10n.t('StatefulSet {0} was re-created by someone else in the meantime.', object.name);
+    throw new UserError({
+      code: 'conflict',
+      reason: 'SetChanged',
+      message,
+      remedy: l10n.t('Compare it with your manifest.'),
+    });
+  }
+  const created = { ...object, uid: live.metadata?.uid, generation: undefined };
+  if (saved.heldTemplate) {
+    if (!(await untilObserved(client, created))) return false;
+    const [template, updateStrategy] = [spec.template, spec.updateStrategy].map((one) => ({
+      ...one,
+      $patch: 'replace',
+    }));
+    await patchSame(client, created, () => ({ spec: { template, updateStrategy } }));
+  }
+  // Without its old fields, another tool's next apply could fail with conflicts, or reset the fields that its manifest omits.
+  const managedFields = metadata.managedFields?.filter((entry) => !isOwnPatch(entry));
+  await patchSame(client, created, () => ({ metadata: { annotations: { [MARKER]: null }, managedFields } }));
+  return true;
+}
+
+function isSameStorage(a: AnySet, b: AnySet): boolean {
+  const immutable = ({
+    spec: {
+      selector,
+      serviceName = '',
+      podManagementPolicy = 'OrderedReady',
+      volumeClaimTemplates = [],
+    } = {},
+  }: AnySet) =>
+    JSON.stringify([
+      [selector, serviceName, podManagementPolicy],
+      volumeClaimTemplates.map((one) => [
+        one.metadata?.name,
+        String(bytes(one.spec?.resources?.requests?.storage)),
+      ]),
+    ]);
+  return immutable(a) === immutable(b);
+}
+
+/**
+ * Returns the definition without the fields that the server sets. A new set takes its first template as the revision for the pods below the
+ * partition. So a held set starts with the old template, and with a partition that keeps all pods.
+ */
+function toCreate(saved: SavedSet): AnySet {
+  const { metadata = {}, status: _status, spec = {}, ...rest } = definitionOf(saved);
+  const {
+    uid: _uid,
+    resourceVersion: _version,
+    creationTimestamp: _created,
+    generation: _generation,
+    managedFields: _fields,
+    ...kept
+  } = metadata;
+  const held = saved.heldTemplate && {
+    template: saved.heldTemplate,
+    updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: spec.replicas } },
+  };
+  return {
+    ...{ ...rest, apiVersion: 'apps/v1', kind: 'StatefulSet', spec: { ...spec, ...held } },
+    metadata: { ...kept, annotations: { ...kept.annotations, [MARKER]: saved.set.uid } },
+  };
+}
+
+async function create(
+  client: Api,
+  namespace: string | undefined,
+  body: AnySet,
+  signal?: AbortSignal,
+): Promise<AnySet> {
+  const path = apiPath('apps/v1', 'statefulsets', { namespace });
+  return client.json({ method: 'POST', path, query: { fieldManager: FIELD_MANAGER }, body, signal });
+}
+
+/** Repeats `advance` until it returns true. The set must not stay deleted, so this can't be aborted, and survives a lost connection. */
+async function retrying({ clock }: Client, advance: () => Promise<boolean>): Promise<void> {
+  const attempt = (): Promise<boolean> =>
+    advance().catch((error: unknown) => {
+      const isTransient =
+        (error instanceof ApiError && error.status === 409) ||
+        hasCode(error, 'unreachable', 'timeout', 'server');
+      if (isTransient) return false;
+      throw error;
+    });
+  if (await poll(attempt, { clock, interval: new Backoff(50, 2_000), timeout: RETRY_TIMEOUT_MS })) return;
+  throw new UserError({ code: 'timeout', message: l10n.t('The API server took too long.') });
+}

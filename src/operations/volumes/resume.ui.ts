@@ -1,0 +1,101 @@
+import * as vscode from 'vscode';
+import { cancelled, UserError } from '../../base/errors.ts';
+import { showError } from '../../host/errors.ts';
+import { notify, showDialog } from '../../host/notify.ts';
+import { toYaml } from '../../manifests/yaml/scalars.ts';
+import { confirmPlan, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
+import { planRequests, type Plan } from '../plan/protocol.ts';
+import { definitionOf, type SavedSet } from './protocol.ts';
+import type { SavedSets } from './savedSets.ui.ts';
+
+export interface RecreateDeps extends ConfirmDeps {
+  readonly savedSets: SavedSets;
+  readonly log: vscode.LogOutputChannel;
+}
+
+/** Like `confirmPlan`, for plans that can re-create a set. Offers to resume a re-creation that it leaves unfinished. */
+export async function confirmRecreation(deps: RecreateDeps, question: Question): Promise<Plan> {
+  const known = deps.savedSets.unfinished.map(({ set }) => set.uid);
+  try {
+    return await confirmPlan(deps, question);
+  } catch (error) {
+    offerResume(
+      deps,
+      deps.savedSets.unfinished.filter(({ set }) => !known.includes(set.uid)),
+    );
+    throw error;
+  }
+}
+
+/** Offers to complete re-creations that were interrupted, for example because the window was closed. */
+export function offerResume(deps: RecreateDeps, all = deps.savedSets.unfinished): void {
+  for (const saved of all) void offer(deps, saved);
+}
+
+async function offer(deps: RecreateDeps, saved: SavedSet): Promise<void> {
+  const { name, namespace, context, uid } = saved.set;
+  const [again, giveUp] = [vscode.l10n.t('Resume…'), vscode.l10n.t('Discard…')];
+  const message = vscode.l10n.t(
+    'Interrupted while re-creating StatefulSet {0} in {1} ({2}). Until you resume, its pods may not be replaced if they are deleted.',
+    ...[name, namespace, context],
+  );
+  const answer = await notify('warning', message, again, giveUp);
+  // Another window may have finished it.
+  const current = deps.savedSets.unfinished.find(({ set }) => set.uid === uid);
+  if (answer === undefined || !current) return;
+  try {
+    await (answer === again ? resume : discard)(deps, current);
+    await deps.savedSets.update({ saved, isDone: true });
+  } catch (error) {
+    void showError(error, deps.log);
+    await offer(deps, current);
+  }
+}
+
+async function resume(deps: RecreateDeps, saved: SavedSet): Promise<void> {
+  const { name } = saved.set;
+  const { steps } = await confirmPlan(deps, {
+    target: saved.set,
+    operation: { type: 'resume', saved },
+    message: vscode.l10n.t('Finish re-creating StatefulSet {0}?', name),
+    action: vscode.l10n.t('Resume'),
+    name,
+  });
+  if (steps.length === 0)
+    void notify('information', vscode.l10n.t('StatefulSet {0} exists again. Nothing was changed.', name));
+}
+
+/** Undoes the interrupted change if the set still exists. Otherwise, or if that is unknown, hands the definition to the user. */
+async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
+  const { name } = saved.set;
+  const message = vscode.l10n.t('Discard the re-creation of StatefulSet {0}?', name);
+  const question = { target: saved.set, operation: { type: 'discard', saved } } as const;
+  const warning = await deps.worker.request(planRequests.plan, question).then(
+    ({ plan }) => plan.risks.find(({ code }) => code === 'only-copy')?.message,
+    (error: unknown) => {
+      if (!(error instanceof UserError)) throw error;
+      return vscode.l10n.t("Couldn't check whether StatefulSet {0} exists: {1}", name, error.message);
+    },
+  );
+  if (warning === undefined) {
+    await confirmPlan(deps, { ...question, message, action: vscode.l10n.t('Discard'), name });
+    return;
+  }
+  const detail = [warning, vscode.l10n.t('The definition opens in an editor. Save it if you still need it.')];
+  if (!(await showDialog({ message, detail, actions: [vscode.l10n.t('Open and Discard')] })))
+    throw cancelled();
+  const { metadata: { namespace, labels, annotations } = {}, spec } = definitionOf(saved);
+  const content = toYaml(
+    JSON.parse(
+      JSON.stringify({
+        apiVersion: 'apps/v1',
+        kind: 'StatefulSet',
+        metadata: { name, namespace, labels, annotations },
+        spec,
+      }),
+    ),
+  );
+  await vscode.window.showTextDocument(
+    await vscode.workspace.openTextDocument({ language: 'yaml', content }),
+  );
+}

@@ -1,0 +1,27 @@
+import type * as vscode from 'vscode';
+import type { SavedSet } from './protocol.ts';
+
+const KEY = 'replacements';
+
+/** Remembers sets until their re-creation is complete, so that an interrupted one can be resumed in any window. */
+export class SavedSets {
+  readonly #memento: vscode.Memento;
+
+  constructor(memento: vscode.Memento) {
+    this.#memento = memento;
+  }
+
+  get unfinished(): readonly SavedSet[] {
+    // Earlier versions saved `clusterId` as `targetId`. Without it, the set could be created in another cluster.
+    const all = this.#memento.get<(SavedSet & { set: { targetId?: string } })[]>(KEY) ?? [];
+    return all.map(({ set: { targetId, ...set }, ...saved }) => ({
+      ...saved,
+      set: targetId === undefined ? set : { ...set, clusterId: targetId },
+    }));
+  }
+
+  async update({ saved, isDone }: { readonly saved: SavedSet; readonly isDone: boolean }): Promise<void> {
+    const others = this.unfinished.filter((one) => one.set.uid !== saved.set.uid);
+    await this.#memento.update(KEY, isDone ? others : [...others, saved]);
+  }
+}

@@ -59,8 +59,9 @@ export class Api {
     await text(await this.#send('DELETE', path)).catch(ignoreNotFound);
   }
 
-  async watch<T>(path: string, onEvent: (type: string, object: T) => void): Promise<void> {
+  async watch<T>(path: string, onEvent: (type: string, object: T) => void, signal?: AbortSignal): Promise<void> {
     const response = await this.#send('GET', path);
+    signal?.addEventListener('abort', () => response.destroy());
     if (response.statusCode !== 200) await text(response);
     for await (const line of createInterface({ input: response })) {
       const event = JSON.parse(line) as { type: string; object: T };

@@ -1,0 +1,92 @@
+import type { Effect, Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Live, View } from './observer.ts';
+
+// Compares a plan with what has happened. Each function returns the differences.
+
+const label = ({ kind, metadata }: Live): string => `${kind} ${metadata.name}`;
+const revisionOf = ({ metadata }: Live): string => metadata.labels?.['controller-revision-hash'] ?? '';
+
+/** A DaemonSet's pod may not be scheduled yet. */
+function nodeOf({ spec }: Live): string | undefined {
+  const terms = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  return terms?.[0]?.matchFields?.[0]?.values?.[0];
+}
+
+export class Comparison {
+  /** The number of replicas before the change. */
+  readonly replicas: number | undefined;
+  readonly #plan: Plan;
+  readonly #view: View;
+  readonly #before: ReadonlyMap<string, Live>;
+
+  /** Remembers the objects as they are now. */
+  constructor(plan: Plan, view: View) {
+    this.#plan = plan;
+    this.#view = view;
+    this.#before = new Map(view.objects);
+    this.replicas = view.named('StatefulSet', 'db')?.spec?.replicas;
+  }
+
+  /** Finds the effects that haven't happened. */
+  missing({ includesDelayed }: { readonly includesDelayed: boolean }): readonly string[] {
+    return this.#plan.effects
+      .filter(({ isDelayed }) => includesDelayed || !isDelayed)
+      .flatMap((effect) => (this.#hasHappened(effect) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`));
+  }
+
+  /** Finds what has happened although the plan doesn't list it, or lists it differently. */
+  surprises(): readonly string[] {
+    const { effects, kept } = this.#plan;
+    const { objects } = this.#view;
+    const gone = [...this.#before.values()].filter(({ metadata: { uid, deletionTimestamp } }) => {
+      const now = objects.get(uid);
+      return !now || (now.metadata.deletionTimestamp !== undefined && deletionTimestamp === undefined);
+    });
+    const effectOn = ({ metadata }: Live): Effect | undefined =>
+      effects.find(({ uid, action }) => uid === metadata.uid && (action === 'delete' || action === 'recreate'));
+    const added = [...objects.values()].filter(
+      ({ kind, metadata }) => !this.#before.has(metadata.uid) && ['Pod', 'PersistentVolumeClaim', 'StatefulSet'].includes(kind),
+    );
+    const announced = new Set(effects.flatMap((effect) => (effect.action === 'create' || effect.action === 'recreate' ? this.#newObjects(effect) : [])));
+    return [
+      ...gone.flatMap((object) => (effectOn(object) ? [] : `deleted, but not listed: ${label(object)}`)),
+      ...gone.flatMap((object) => (kept.some(({ uid }) => uid === object.metadata.uid) ? `deleted, but listed as kept: ${label(object)}` : [])),
+      ...gone.flatMap((object) => this.#dataLoss(object, effectOn)),
+      ...added.flatMap((object) => (announced.has(object) ? [] : `created, but not listed: ${label(object)}`)),
+    ];
+  }
+
+  /** The data of a claim is lost if its volume is deleted. */
+  #dataLoss(object: Live, effectOn: (object: Live) => Effect | undefined): readonly string[] {
+    if (object.kind !== 'PersistentVolumeClaim' || this.#view.objects.has(object.metadata.uid)) return [];
+    const volume = this.#view.named('PersistentVolume', object.spec?.volumeName ?? '');
+    const isLost = volume?.spec?.persistentVolumeReclaimPolicy !== 'Retain';
+    const isSaid = effectOn(object)?.losesData === true && this.#plan.risks.some(({ code }) => code === 'data-loss');
+    return isLost === isSaid ? [] : [`data ${isLost ? 'lost' : 'kept'}, but the plan says otherwise: ${label(object)}`];
+  }
+
+  #hasHappened(effect: Effect): boolean {
+    const { action, uid = '', isDelayed } = effect;
+    if (action === 'update') return true;
+    const old = this.#view.objects.get(uid);
+    // A claim stays for as long as a pod of someone else uses it.
+    const isHeld = isDelayed && this.#plan.risks.some(({ code }) => code === 'claim-terminating') && effect.kind !== 'Pod';
+    if (old && !(isHeld && old.metadata.deletionTimestamp)) return false;
+    return action === 'delete' || this.#newObjects(effect).some((object) => this.#hasRevision(object, effect));
+  }
+
+  #newObjects({ kind, name, node }: Effect): readonly Live[] {
+    const added = this.#view.all(kind).filter(({ metadata }) => !this.#before.has(metadata.uid));
+    if (node !== undefined) return added.filter((pod) => nodeOf(pod) === node);
+    // The claims of a DaemonSet's new pods have random names, too.
+    const pattern = new RegExp(`^${name.replace('*', '\\w+')}$`);
+    return added.filter(({ metadata }) => pattern.test(metadata.name));
+  }
+
+  #hasRevision(object: Live, { revision }: Effect): boolean {
+    if (revision === undefined) return true;
+    const known = [...this.#before.values()].filter(({ kind }) => kind === 'ControllerRevision').map(({ metadata }) => metadata.name);
+    const actual = known.find((name) => name.endsWith(revisionOf(object))) ?? 'new';
+    return actual === revision;
+  }
+}

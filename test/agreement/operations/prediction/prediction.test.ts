@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { CancellationTokenSource } from 'vscode-jsonrpc';
+import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
+import { planRequests, type Operation, type Plan, type RunResult } from '../../../../src/operations/plan/protocol.ts';
+import { savedSetChanged } from '../../../../src/operations/volumes/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
+import { expandableClass } from '../../../support/fakeResizer.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { rounds, seed } from '../../../support/seed.ts';
+import { eventually, TestWorker } from '../../../support/worker.ts';
+import { Comparison } from './comparison.ts';
+import { isReady, Observer, type Live } from './observer.ts';
+import { scenarioArbitrary, type Scenario } from './scenarios.ts';
+import { addPool, PATIENCE, poolNodes, World } from './world.ts';
+
+// Builds random worlds, runs a random operation in each, and compares what the real controllers then do with the plan. If the plan says that
+// effects wait for something that is broken, the test repairs it and compares again.
+
+const WORLDS = Number(process.env['KUBESETS_WORLDS'] ?? rounds(24, 500));
+const POOL = 'prediction';
+
+const cluster = await exclusiveCluster();
+const observer = new Observer(cluster);
+const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
+worker.client.on(savedSetChanged, () => undefined);
+const target = await worker.client.request(stateRequests.where);
+await cluster.apply(expandableClass);
+await addPool(cluster, POOL);
+after(async () => {
+  worker.dispose();
+  observer[Symbol.dispose]();
+  await eventually('the pods are gone', async () => {
+    const { items } = await cluster.api.get<{ items: Live[] }>('/api/v1/pods');
+    return !items.some(({ spec }) => poolNodes(POOL).includes(spec?.nodeName ?? ''));
+  }, PATIENCE);
+  for (const name of poolNodes(POOL)) await cluster.delete('node', name);
+  await cluster.stop();
+});
+
+const isPossible = ({ steps, risks }: Plan): boolean => steps.length > 0 && risks[0]?.level !== 'refusal';
+
+async function firstPossible(world: World): Promise<{ operation: Operation; plan: Plan } | undefined> {
+  const { changes, retainsVolumes } = world.scenario;
+  for (const change of [...changes, { type: 'restart' } as const]) {
+    const wanted = world.operationFor(change);
+    if (!wanted) continue;
+    const operation = { ...wanted, retainVolumes: retainsVolumes };
+    const { plan } = await worker.client.request(planRequests.plan, { target, operation });
+    if (isPossible(plan)) return { operation, plan };
+  }
+  return undefined;
+}
+
+/** Plays the storage driver, which is a fake: it grows each volume at once. */
+function resize({ kind, metadata, spec, status }: Live): void {
+  const storage = spec?.resources?.requests?.['storage'];
+  if (kind !== 'PersistentVolumeClaim' || status?.phase !== 'Bound' || status.capacity?.['storage'] === storage) return;
+  void cluster.patch('pvc', `${metadata.name}/status`, metadata.namespace, { status: { capacity: { storage } } });
+}
+
+/** Confirms a plan, and checks its prediction. Returns the new plan instead if the worker asks again. */
+async function confirm(world: World, operation: Operation, plan: Plan): Promise<Plan | undefined> {
+  const { view } = world;
+  const comparison = new Comparison(plan, view);
+  const ready = world.pods.filter(isReady).length;
+  const required = view.named('PodDisruptionBudget', 'db')?.status?.desiredHealthy ?? 0;
+  let fewest = ready;
+  view.onChange = (object) => {
+    fewest = Math.min(fewest, world.pods.filter(isReady).length);
+    resize(object);
+  };
+  const source = new CancellationTokenSource();
+  let result: RunResult | Error | undefined;
+  const request = { target, operation, confirmed: plan.fingerprint, id: world.namespace };
+  worker.client.request(planRequests.run, request, source.token).then((one) => (result = one), (error: Error) => (result = error));
+  const isRejected = (): boolean => result !== undefined && (!('failures' in result) || result.failures.length > 0);
+  const compare = async (includesDelayed: boolean): Promise<void> => {
+    const missing = () => comparison.missing({ includesDelayed });
+    const isDone = () => isRejected() || (missing().length === 0 && (result !== undefined || mayWait(plan, includesDelayed)));
+    await eventually('the effects', isDone, PATIENCE).catch(() => undefined);
+    if (isRejected()) return;
+    if (isDone()) await world.settle();
+    assert.deepEqual([...missing(), ...comparison.surprises()], []);
+    assert.ok(isDone(), "the steps didn't end");
+  };
+  try {
+    await compare(false);
+    // The node controller marks pods as not ready for a moment after their node has recovered.
+    const whileBroken = fewest;
+    const isAffected = plan.availability.length > 0 || plan.effects.some(({ isDelayed }) => isDelayed);
+    if (!isRejected() && isAffected && (await world.repair())) await compare(true);
+    if (world.scenario.history.failedNode !== undefined) fewest = whileBroken;
+  } finally {
+    source.cancel();
+  }
+  if (result && 'changed' in result) return result.changed;
+  assert.ok(!isRejected(), result instanceof Error ? result : JSON.stringify(result));
+  for (const predicted of plan.availability) assert.ok(fewest >= predicted.fewest, `only ${fewest} pods were ready, not ${predicted.fewest}`);
+  // Scaling also changes what a budget requires.
+  const violates = fewest < Math.min(ready, required) && world.set?.spec?.replicas === comparison.replicas && plan.availability.length > 0;
+  if (violates) assert.ok(plan.risks.some(({ code }) => code === 'budget'), 'the budget was violated without a warning');
+  return undefined;
+}
+
+/** Returns whether the plan says that its steps can't end at this point. */
+function mayWait({ risks }: Plan, isRepaired: boolean): boolean {
+  const forever = ['claim-missing', 'claim-terminating'];
+  return risks.some(({ code }) => forever.includes(code) || (!isRepaired && /^(waits-for|finalizer)/.test(code)));
+}
+
+/** Returns what was tried, for the statistics. */
+async function check(scenario: Scenario): Promise<string> {
+  await using world = new World(cluster, observer, scenario, POOL);
+  await world.build();
+  const first = await firstPossible(world);
+  if (!first) return 'nothing possible';
+  const { operation } = first;
+  await world.interfere();
+  let plan: Plan | undefined = first.plan;
+  for (let asked = 1; plan && isPossible(plan); asked++) {
+    const shown: Plan = plan;
+    assert.ok(asked <= 3, 'the plan keeps changing');
+    try {
+      plan = await confirm(world, operation, shown);
+    } catch (error) {
+      // The colleague has replaced a pod that the operation names.
+      if (scenario.colleague && (error as { code?: string }).code === 'conflict') return 'canceled';
+      const state = [...world.view.objects.values()].filter(({ kind }) => /Pod$|Claim/.test(kind)).map(describe);
+      const details = { scenario, operation: operation.type, effects: shown.effects.map(({ action, name, revision, isDelayed }) => [action, name, revision, isDelayed && 'delayed'].join(' ')), risks: shown.risks.map(({ message }) => message), state };
+      throw new Error(`${(error as Error).message}\n${JSON.stringify(details)}`, { cause: error });
+    }
+  }
+  return plan ? 'refused after a change' : operation.type;
+}
+
+function describe(object: Live): string {
+  const { name, labels, deletionTimestamp, ownerReferences = [] } = object.metadata;
+  const owners = ownerReferences.map(({ kind }) => kind);
+  return [name, labels?.['controller-revision-hash'], isReady(object) && 'ready', deletionTimestamp && 'terminating', ...owners].filter(Boolean).join(' ');
+}
+
+test('plans predict what the controllers do', { concurrency: 12 }, async (t) => {
+  const scenarios = fc.sample(scenarioArbitrary, { seed, numRuns: WORLDS, unbiased: true });
+  const tried: string[] = [];
+  await Promise.all(scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))));
+  t.diagnostic([...Map.groupBy(tried.sort(), String)].map(([what, all]) => `${what}: ${all.length}`).join(', '));
+});

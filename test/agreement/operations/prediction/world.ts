@@ -1,0 +1,336 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster } from '../../../../dev/cluster/cluster.ts';
+import { delays, notReadyLabel, unreadyLabel } from '../../../../dev/cluster/kwok.ts';
+import { nodeObject } from '../../../../dev/cluster/nodes.ts';
+import type { Operation } from '../../../../src/operations/plan/protocol.ts';
+import { eventually } from '../../../support/worker.ts';
+import { isReady, View, type Live, type Observer } from './observer.ts';
+import type { Scenario } from './scenarios.ts';
+
+const POOL = 'kubesets.test/pool';
+const FINALIZER = 'example.com/hold';
+/** Controllers count as settled when nothing has changed for this time (ms). */
+const QUIET = 700;
+export const PATIENCE = 90_000;
+
+export const poolNodes = (pool: string): readonly string[] => ['a', 'b', 'c'].map((suffix) => `${pool}-${suffix}`);
+
+/** Adds three nodes that only the pods of worlds tolerate. */
+export async function addPool(cluster: Cluster, pool: string): Promise<void> {
+  const options = { labels: { [POOL]: pool }, taints: [{ key: POOL, effect: 'NoSchedule' }] } as const;
+  for (const name of poolNodes(pool)) await cluster.create('', nodeObject(name, options));
+  for (const name of poolNodes(pool)) await untilTaints(cluster, name, false);
+}
+
+async function untilTaints(cluster: Cluster, node: string, isFailed: boolean): Promise<void> {
+  const hasOutage = async (): Promise<boolean> => {
+    const live = await cluster.get<{ spec: { taints: { key: string; effect: string }[] } }>('node', node);
+    return live?.spec.taints.some(({ key, effect }) => key !== POOL && effect === 'NoSchedule') === true;
+  };
+  await eventually(`the taints of ${node}`, async () => (await hasOutage()) === isFailed, PATIENCE);
+}
+
+const claimSpec = { accessModes: ['ReadWriteOnce'], storageClassName: 'expandable', resources: { requests: { storage: '1Mi' } } };
+const at = <T>(all: readonly T[], index: number): T | undefined => all[index % all.length];
+
+/** A namespace with one set named `db`, and everything that happened to it. */
+export class World implements AsyncDisposable {
+  readonly namespace = `world-${crypto.randomUUID().slice(0, 8)}`;
+  readonly view = new View();
+  readonly scenario: Scenario;
+  readonly #cluster: Cluster;
+  readonly #observer: Observer;
+  readonly #pool: string;
+  #failedNode: string | undefined;
+  #images = 0;
+
+  /** A world that lets a node fail has its own nodes. The others use those of `sharedPool`. */
+  constructor(cluster: Cluster, observer: Observer, scenario: Scenario, sharedPool: string) {
+    this.#cluster = cluster;
+    this.#observer = observer;
+    this.scenario = scenario;
+    this.#pool = scenario.history.failedNode === undefined ? sharedPool : this.namespace;
+    observer.views.set(this.namespace, this.view);
+  }
+
+  get set(): Live | undefined {
+    return this.view.named(this.scenario.set.kind, 'db');
+  }
+
+  /** The pods of the set, even if it was deleted without them. */
+  get pods(): readonly Live[] {
+    return this.view.all('Pod').filter(({ metadata }) => metadata.labels?.['app'] === 'db');
+  }
+
+  get #isStateful(): boolean {
+    return this.scenario.set.kind === 'StatefulSet';
+  }
+
+  async build(): Promise<void> {
+    const { history, set } = this.scenario;
+    if (this.#pool === this.namespace) await addPool(this.#cluster, this.#pool);
+    await this.#create('v1', 'Namespace', this.namespace);
+    await this.#create('v1', 'ServiceAccount', 'pods');
+    await this.#create('v1', 'Service', 'db', { spec: { clusterIP: 'None', selector: { app: 'db' } } });
+    if (set.hasShared) await this.#create('v1', 'PersistentVolumeClaim', 'shared', { spec: claimSpec });
+    await this.#cluster.apply(this.#manifest());
+    const count = this.#isStateful ? set.replicas : 3;
+    await this.#until('the set is ready', () => this.pods.filter(isReady).length === count);
+    if (history.wasUpdated) await this.#update();
+    if (history.partition && this.#isStateful && set.strategy !== 'OnDelete')
+      await this.#patchSet({ updateStrategy: { rollingUpdate: { partition: history.partition } } });
+    await this.#addNeighbors();
+    await this.#breakPods();
+    if (history.wasScaledDown && this.#isStateful) await this.#patchSet({ replicas: set.replicas - 1 });
+    if (history.hasPendingRevision) await this.#update();
+    await this.settle();
+    if (history.terminatingClaim !== undefined) await this.#deleteClaim(history.terminatingClaim);
+  }
+
+  /** Waits until the controllers have nothing left to do. */
+  async settle(): Promise<void> {
+    await sleep(QUIET / 2);
+    await this.#until('the controllers have settled', () => Date.now() - this.view.changedAt > QUIET && !this.#isBusy());
+  }
+
+  /** Does what the second user does. */
+  async interfere(): Promise<void> {
+    const { does, index = 0 } = this.scenario.colleague ?? {};
+    if (does === 'scaleUp' && this.#isStateful) await this.#patchSet({ replicas: (this.set?.spec?.replicas ?? 0) + 1 });
+    if (does === 'setPolicy' && this.#isStateful)
+      await this.#patchSet({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' } });
+    if (does === 'deleteClaim') await this.#deleteClaim(index);
+    if (does === 'breakPod') await this.#makeUnready(at(this.pods, index));
+    if (does === 'useClaim') await this.#addForeignPod('restore', index);
+    if (does === 'update') await this.#update();
+    if (does) await this.settle();
+  }
+
+  /** Repairs everything that controllers can wait for. Returns whether anything was broken. */
+  async repair(): Promise<boolean> {
+    const node = this.#failedNode;
+    if (node !== undefined) {
+      await this.#cluster.patch('node', node, undefined, { metadata: { labels: { [notReadyLabel]: null } } });
+      await untilTaints(this.#cluster, node, false);
+    }
+    const broken = this.pods.filter((pod) => this.#isBroken(pod));
+    const metadata = { labels: { [unreadyLabel]: null }, annotations: { [delays.terminate]: '0s' }, finalizers: null };
+    await Promise.all(broken.map((pod) => this.#patchPod(pod, metadata)));
+    return node !== undefined || broken.length > 0;
+  }
+
+  /** Returns the operation for a change, or undefined if it doesn't apply to this world. */
+  operationFor(change: Scenario['changes'][number]): Operation | undefined {
+    const { namespace } = this;
+    const set = { kind: this.scenario.set.kind, namespace, name: 'db', uid: this.set?.metadata.uid };
+    const pod = (index: number) => at(this.pods, index)?.metadata ?? [];
+    switch (change.type) {
+      case 'restart':
+        return { type: 'restart', sets: [set] };
+      case 'rollBack':
+        return { ...change, set };
+      case 'drill':
+        return { type: 'drill', set, pod: change.pod === undefined ? undefined : at(this.pods, change.pod)?.metadata };
+      case 'deletePods':
+        return { ...change, pods: [...new Set(change.pods.flatMap(pod))] };
+      case 'apply':
+        return { type: 'apply', namespace, objects: [this.#written(this.#changedManifest(change))] };
+      case 'delete':
+        return { type: 'delete', namespace, keep: change.keep, objects: this.#toDelete(change) };
+      case 'grow':
+        return this.#isStateful && this.scenario.set.hasTemplate ? { type: 'grow', set, template: 'data', size: '2Mi' } : undefined;
+      default:
+        return this.#isStateful ? { ...change, set } : undefined;
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const cluster = this.#cluster;
+    await this.repair();
+    for (const { metadata, spec } of this.view.all('PersistentVolume')) {
+      if (spec?.persistentVolumeReclaimPolicy === 'Retain')
+        await cluster.patch('pv', metadata.name, undefined, { spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+    }
+    for (const kind of ['statefulsets', 'daemonsets', 'pods', 'pvc', 'pdb']) await cluster.delete(kind, '', this.namespace);
+    if (this.#pool === this.namespace) {
+      await this.#until('the pods are gone', () => this.view.all('Pod').length === 0);
+      for (const name of poolNodes(this.#pool)) await cluster.delete('node', name);
+    }
+    this.#observer.views.delete(this.namespace);
+  }
+
+  #manifest() {
+    const { kind, replicas, start, podManagementPolicy, whenDeleted, whenScaled, ...set } = this.scenario.set;
+    const rollingUpdate = set.surges && !this.#isStateful ? { maxSurge: 1, maxUnavailable: 0 } : { maxUnavailable: set.maxUnavailable };
+    const volumes = [
+      ...(set.hasShared ? [{ name: 'shared', persistentVolumeClaim: { claimName: 'shared' } }] : []),
+      ...(set.hasEphemeral ? [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }] : []),
+    ];
+    const stateful = {
+      ...{ replicas, podManagementPolicy, serviceName: 'db', ordinals: { start } },
+      persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled },
+      volumeClaimTemplates: set.hasTemplate ? [{ metadata: { name: 'data' }, spec: claimSpec }] : [],
+    };
+    return {
+      ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'db', namespace: this.namespace } },
+      spec: {
+        ...(this.#isStateful ? stateful : {}),
+        updateStrategy: { OnDelete: { type: 'OnDelete' }, bare: { type: 'RollingUpdate' }, rolling: { rollingUpdate } }[set.strategy],
+        selector: { matchLabels: { app: 'db' } },
+        template: { metadata: this.#podMetadata('db'), spec: { ...this.#podSpec(), terminationGracePeriodSeconds: set.gracePeriod, volumes } },
+      },
+    };
+  }
+
+  #podMetadata(app: string): object {
+    return { labels: { app }, annotations: { [delays.terminate]: '100ms' } };
+  }
+
+  #podSpec(): object {
+    return {
+      ...{ serviceAccountName: 'pods', nodeSelector: { [POOL]: this.#pool }, tolerations: [{ key: POOL, operator: 'Exists' }] },
+      containers: [{ name: 'main', image: `db:${this.#images}` }],
+    };
+  }
+
+  #changedManifest({ replicas, start, hasNewImage, policy, isImmutable }: Scenario['changes'][number] & { type: 'apply' }) {
+    if (hasNewImage) this.#images++;
+    const manifest = this.#manifest();
+    if (!this.#isStateful) return manifest;
+    const spec = {
+      ...manifest.spec,
+      replicas: replicas ?? manifest.spec.replicas,
+      ordinals: { start: this.scenario.set.start + (start ?? 0) },
+      ...(policy && { persistentVolumeClaimRetentionPolicy: { whenDeleted: policy, whenScaled: policy } }),
+      ...(isImmutable && { serviceName: 'other' }),
+    };
+    return { ...manifest, spec };
+  }
+
+  #toDelete({ keep, hasSet, others, container }: Scenario['changes'][number] & { type: 'delete' }) {
+    const set = this.#written(this.#manifest());
+    if (keep === 'pods') return [set];
+    const names = { Secret: 'password', ConfigMap: 'settings', Service: 'db', PersistentVolumeClaim: 'shared', Pod: 'backup' };
+    const apiVersion = container === 'ClusterRole' ? 'rbac.authorization.k8s.io/v1' : 'v1';
+    return [
+      ...(hasSet ? [set] : []),
+      ...others.map((kind) => this.#written({ apiVersion: 'v1', kind, metadata: { name: names[kind] } })),
+      ...(container ? [this.#written({ apiVersion, kind: container, metadata: { name: this.namespace } })] : []),
+    ];
+  }
+
+  #written(object: { apiVersion: string; kind: string; metadata: { name: string } }) {
+    const { apiVersion, kind, metadata } = object;
+    return { apiVersion, kind, name: metadata.name, namespace: undefined, text: JSON.stringify(object) };
+  }
+
+  /** Adds a budget, another user of a claim, and chains of owners: set → Secret → ConfigMap → claim, pod → Secret, ClusterRole → Namespace. */
+  async #addNeighbors(): Promise<void> {
+    const { budget, foreignPod, hasOwners, retainedVolume } = this.scenario.history;
+    if (budget) await this.#create('policy/v1', 'PodDisruptionBudget', 'db', { spec: { ...budget, selector: { matchLabels: { app: 'db' } } } });
+    if (foreignPod !== undefined) await this.#addForeignPod('backup', foreignPod);
+    const volume = retainedVolume === undefined ? undefined : at(this.view.all('PersistentVolume'), retainedVolume);
+    if (volume) await this.#cluster.patch('pv', volume.metadata.name, undefined, { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+    if (!hasOwners) return;
+    const ownedBy = (...owners: readonly (Live | undefined)[]) => ({
+      ownerReferences: owners.map((owner) => ({
+        apiVersion: { ClusterRole: 'rbac.authorization.k8s.io/v1', StatefulSet: 'apps/v1', DaemonSet: 'apps/v1' }[owner?.kind ?? ''] ?? 'v1',
+        ...{ kind: owner?.kind, name: owner?.metadata.name, uid: owner?.metadata.uid },
+      })),
+    });
+    const secret = await this.#create('v1', 'Secret', 'password', {}, ownedBy(this.set));
+    const settings = await this.#create('v1', 'ConfigMap', 'settings', {}, ownedBy(secret));
+    await this.#create('v1', 'PersistentVolumeClaim', 'archive', { spec: claimSpec }, ownedBy(settings));
+    await this.#create('v1', 'Secret', 'certificate', {}, ownedBy(this.pods.at(-1)));
+    await this.#create('v1', 'ConfigMap', 'both', {}, ownedBy(secret, this.view.named('Service', 'db')));
+    const role = await this.#create('rbac.authorization.k8s.io/v1', 'ClusterRole', this.namespace);
+    await this.#cluster.patch('namespace', this.namespace, undefined, { metadata: ownedBy(role) });
+  }
+
+  async #addForeignPod(name: string, index: number): Promise<void> {
+    const claim = at(this.#ordinaryClaims(), index)?.metadata.name;
+    if (claim === undefined) return;
+    const spec = { ...this.#podSpec(), volumes: [{ name: 'data', persistentVolumeClaim: { claimName: claim } }] };
+    await this.#create('v1', 'Pod', name, { spec }, this.#podMetadata(name));
+    await this.#until(`${name} is ready`, () => this.view.all('Pod').some((pod) => pod.metadata.name === name && isReady(pod)));
+  }
+
+  #ordinaryClaims(): readonly Live[] {
+    return this.view.all('PersistentVolumeClaim').filter(({ metadata }) => !metadata.deletionTimestamp && !metadata.name.endsWith('-scratch'));
+  }
+
+  /** A failed node has no working kubelet: its pods aren't ready, and can't terminate. */
+  async #breakPods(): Promise<void> {
+    const { unready = [], failedNode, finalizer } = this.scenario.history;
+    for (const index of unready) await this.#makeUnready(at(this.pods, index));
+    if (finalizer !== undefined) await this.#patchPod(at(this.pods, finalizer), { finalizers: [FINALIZER] });
+    const node = failedNode === undefined ? undefined : at(this.pods, failedNode)?.spec?.nodeName;
+    const hasForeignPod = this.view.all('Pod').some((pod) => pod.spec?.nodeName === node && !this.pods.includes(pod));
+    if (node === undefined || hasForeignPod) return;
+    for (const pod of this.pods.filter(({ spec }) => spec?.nodeName === node)) {
+      await this.#patchPod(pod, { annotations: { [delays.terminate]: '1h' } });
+      await this.#makeUnready(pod);
+    }
+    await this.#cluster.patch('node', node, undefined, { metadata: { labels: { [notReadyLabel]: 'true' } } });
+    await untilTaints(this.#cluster, node, true);
+    this.#failedNode = node;
+  }
+
+  async #makeUnready(pod: Live | undefined): Promise<void> {
+    await this.#patchPod(pod, { labels: { [unreadyLabel]: 'true' } });
+    await this.#until('a pod is not ready', () => !this.pods.some((one) => one.metadata.uid === pod?.metadata.uid && isReady(one)));
+  }
+
+  async #deleteClaim(index: number): Promise<void> {
+    const claim = at(this.#ordinaryClaims(), index);
+    if (claim) await this.#cluster.delete('pvc', claim.metadata.name, this.namespace);
+    await this.settle();
+  }
+
+  async #update(): Promise<void> {
+    this.#images++;
+    await this.#patchSet({ template: { spec: this.#podSpec() } });
+    await this.settle();
+  }
+
+  async #patchSet(spec: object): Promise<void> {
+    await this.#cluster.patch(this.scenario.set.kind.toLowerCase(), 'db', this.namespace, { spec });
+  }
+
+  /** Ignores a pod that is gone or was replaced. */
+  async #patchPod(pod: Live | undefined, metadata: object): Promise<void> {
+    if (!pod) return;
+    const { name, uid } = pod.metadata;
+    await this.#cluster.patch('pod', name, this.namespace, { metadata: { ...metadata, uid } }).catch((error: { status?: number }) => {
+      if (![404, 409, 422].includes(error.status ?? 0)) throw error as Error;
+    });
+  }
+
+  async #create(apiVersion: string, kind: string, name: string, rest: object = {}, metadata: object = {}): Promise<Live | undefined> {
+    await this.#cluster.create(this.namespace, { apiVersion, kind, metadata: { name, ...metadata }, ...rest });
+    return kind === 'ServiceAccount' ? undefined : eventually(`${kind} ${name} exists`, () => this.view.named(kind, name), PATIENCE);
+  }
+
+  #isBroken({ metadata }: Live): boolean {
+    return Boolean(metadata.labels?.[unreadyLabel] ?? metadata.finalizers?.includes(FINALIZER));
+  }
+
+  /** Returns whether something is about to happen although nothing has changed for a while. */
+  #isBusy(): boolean {
+    const { set, view } = this;
+    const isUsable = (name: string): boolean => view.named('PersistentVolumeClaim', name)?.metadata.deletionTimestamp === undefined && !!view.named('PersistentVolumeClaim', name);
+    const isWaiting = ({ metadata, spec }: Live): boolean =>
+      metadata.deletionTimestamp
+        ? metadata.finalizers?.includes(FINALIZER) === true || metadata.annotations?.[delays.terminate] === '1h'
+        : metadata.labels?.[unreadyLabel] !== undefined || (!!spec?.volumes?.some(({ name }) => name === 'shared') && !isUsable('shared'));
+    return (
+      (set !== undefined && !set.metadata.deletionTimestamp && set.status?.observedGeneration !== set.metadata.generation) ||
+      view.all('Pod').some((pod) => !isReady(pod) && !isWaiting(pod)) ||
+      view.all('PersistentVolumeClaim').some(({ status }) => status?.phase === 'Pending')
+    );
+  }
+
+  async #until(what: string, test: () => boolean): Promise<void> {
+    await eventually(what, test, PATIENCE);
+  }
+}

@@ -6,12 +6,14 @@ import type { ObjectRef } from './protocol.ts';
 const MAX_CHANGES = 4;
 const MAX_NAMES = 8;
 
-/** Fields that are listed before all others. */
-const IMPORTANT = /(?:\.replicas|\.image|Policy\.when\w+|ReclaimPolicy|\.partition|\.storage)$/;
+/** The order in which fields are listed. Policies that can delete data come first. */
+const FIELD_ORDER = [/(?:Policy\.when\w+|ReclaimPolicy)$/, /\.(?:replicas|image|partition|storage)$/, /^/];
+
+const rankOf = ({ path }: FieldChange): number => FIELD_ORDER.findIndex((pattern) => pattern.test(path));
 
 /** Describes up to `most` changes on one line, such as `replicas 5 → 2; main: image db:1 → db:2`. */
 export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES): string {
-  const sorted = changes.toSorted((a, b) => Number(IMPORTANT.test(b.path)) - Number(IMPORTANT.test(a.path)));
+  const sorted = changes.toSorted((a, b) => rankOf(a) - rankOf(b));
   const hidden = changes.length - most;
   return [
     ...sorted.slice(0, most).map(fieldText),

@@ -17,6 +17,8 @@ interface Item {
 export const fake = {
   /** All shown messages and dialogs, as VS Code received them. */
   shown: [] as { readonly what: string; readonly text: string }[],
+  /** The buttons of each dialog. The first is the default. */
+  buttons: [] as (readonly string[])[],
   /** The queued answers. Each is a button title, an item label, or text to type. */
   answers: [] as string[],
   clipboard: '',
@@ -34,6 +36,7 @@ export const fake = {
   settings: {} as Readonly<Record<string, object>>,
   reset(...answers: readonly string[]): void {
     this.shown = [];
+    this.buttons = [];
     this.answers = [...answers];
     this.clipboard = '';
   },
@@ -52,8 +55,10 @@ const message =
   (what: string) =>
   (text: string, ...rest: readonly (string | Options)[]): Promise<string | undefined> => {
     const options = rest.find((part) => typeof part === 'object');
-    if (options?.modal) show('dialog', text, options.detail);
-    else show(what, text);
+    if (options?.modal) {
+      show('dialog', text, options.detail);
+      fake.buttons.push(rest.filter((part) => typeof part === 'string'));
+    } else show(what, text);
     // A notification ignores an answer that is meant for a later dialog.
     if (!options?.modal && !rest.includes(fake.answers[0] ?? '')) return Promise.resolve(undefined);
     const answer = fake.answers.shift();

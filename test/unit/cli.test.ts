@@ -97,6 +97,25 @@ test('exits with 2 on invalid arguments and missing files', () => {
   }
 });
 
+test('exits with 2 on invalid arguments of plan', () => {
+  const cases: readonly (readonly [string, RegExp])[] = [
+    ['plan', /^Usage: plan /],
+    ['plan restart deployment/web', /^Usage: plan /],
+    ['plan restart sts/db sts/web', /^Usage: plan /],
+    ['plan restart sts/db --format sarif', /^Usage: plan /],
+    ['plan drain sts/db', /^Unknown operation "drain"/],
+    ['plan scale sts/db', /^Use --replicas with scale/],
+    ['plan restart sts/db --replicas 2', /^Use --replicas with scale/],
+    ['plan scale sts/db --replicas two', /^Invalid number of replicas "two"/],
+    ['plan scale ds/agent --replicas 2', /^Can't scale a DaemonSet/],
+  ];
+  for (const [args, message] of cases) {
+    const { code, output, error } = run([...args.split(' '), '--kubeconfig', 'missing']);
+    assert.deepEqual([code, output], [2, ''], args);
+    assert.match(error, message);
+  }
+});
+
 test('prints help and version', () => {
   assert.match(run(['--help']).output, /^Checks .+\n\nUsage: /);
   assert.match(run(['--version']).output, /^\d+\.\d+\.\d+\n$/);

@@ -33,7 +33,7 @@ test('serves every declared request, and rejects a second handler for it', (t) =
   const router = new RequestRouter(connectTo(port1));
   const served = serve(router, {}, systemClock);
   t.after(() => served.dispose());
-  assert.ok(requests.length > 50);
+  assert.ok(requests.length > 30);
   for (const { method } of requests)
     assert.throws(() => router.on(request(method), () => null), /Duplicate method/, method);
 });

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { fake } from '../../support/fakeVscode.ts';
+import { fakePlanner } from '../operations/support.ts';
 
 const { copyForwardConnection } = await import('../../../src/features/forward/copyForwardConnection.ui.ts');
-const { confirm } = await import('../../../src/operations/plan/confirm.ui.ts');
+const { confirmPlan } = await import('../../../src/operations/plan/confirm.ui.ts');
 const { notify, showDialog, showStatus, withProgress, withStatus } =
   await import('../../../src/host/notify.ts');
 
@@ -31,10 +32,9 @@ test("the name of a Secret can't add a link to a warning", async () => {
 
 test("the name of a context can't add a link to its confirmation", async () => {
   fake.reset('Delete', 'wrong');
-  const question = { message: 'Delete?', detail: [], actions: ['Delete'], name: hostile };
-  const worker = { request: () => Promise.resolve(true) };
-  const target = { context: hostile };
-  await assert.rejects(confirm({ worker } as never, { ...question, target }));
+  const operation = { type: 'deletePods', pods: [] } as const;
+  const question = { target: { context: hostile }, operation, message: 'Delete?', action: 'Delete' };
+  await assert.rejects(confirmPlan(fakePlanner({ isProtected: true }).deps, question));
   const [input = ''] = fake.texts('input');
   assert.match(input, /protected context[^]*exactly/, 'the prompt and the validation message');
   assert.doesNotMatch(input, link);

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import { UserError } from '../../../src/base/errors.ts';
 import type { Row } from '../../../src/state/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
+import { fakePlanner } from '../operations/support.ts';
 
 const { copyForwardAddress } = await import('../../../src/features/forward/copyForwardAddress.ui.ts');
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
@@ -48,8 +46,6 @@ const claim = { row: { kind: 'claim', key: 'data', name: 'data-web-0' } as never
 function deps(answer: (params: never) => unknown = () => undefined) {
   const sent: { readonly method: string; readonly params: unknown }[] = [];
   const request = async ({ method }: { method: string }, params: unknown): Promise<unknown> => {
-    if (method === planRequests.checkChange.method) return false;
-    if (method === planRequests.terminatingClaims.method) return { names: [] };
     sent.push({ method, params });
     return answer(params as never);
   };
@@ -70,60 +66,43 @@ function deps(answer: (params: never) => unknown = () => undefined) {
   };
 }
 
-test('Delete Pod deletes all selected pods after one confirmation that names them', async () => {
-  const { sent, deps: all } = deps();
+/** Runs *Delete Pod*, and returns the UIDs of the deleted pods. `members` are those of a selected set. */
+async function deleted(args: readonly unknown[], members: readonly Row[] = []): Promise<readonly unknown[]> {
+  const { deps: all, runs } = fakePlanner({ other: () => ({ set, ports: [], members }) });
+  await deletePod(all, ...args);
+  return runs.flatMap(({ operation }) =>
+    operation.type === 'deletePods' ? operation.pods.map(({ uid }) => uid) : [],
+  );
+}
+
+test('Delete Pod deletes all selected pods after one confirmation', async () => {
   fake.reset('Delete');
   const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
-  await deletePod(all, pods[1], pods);
-  assert.deepEqual(
-    sent.map(({ method, params }) => [method, (params as { pod: { uid: string } }).pod.uid]),
-    ['uid-0', 'uid-1', 'uid-2'].map((uid) => [podRequests.deletePod.method, uid]),
-  );
-  const [question = '', ...others] = fake.texts('dialog');
-  assert.deepEqual(others, []);
-  assert.match(question, /^Delete 3 pods\?\nshop\/web-0\nshop\/web-1\nshop\/web-2\n/);
+  assert.deepEqual(await deleted([pods[1], pods]), ['uid-0', 'uid-1', 'uid-2']);
+  assert.match(fake.texts('dialog').join(), /^Delete 3 pods\?\n/);
 });
 
 test("Delete Pod ignores selected rows that aren't pods, such as the set of a selected pod", async () => {
-  const { sent, deps: all } = deps();
   fake.reset('Delete');
-  await deletePod(all, ordinalRow(0), [setRow, ordinalRow(0), claim, ordinalRow(1, false)]);
-  assert.deepEqual(sent.length, 1);
+  assert.deepEqual(await deleted([ordinalRow(0), [setRow, ordinalRow(0), claim, ordinalRow(1, false)]]), [
+    'uid-0',
+  ]);
   assert.match(fake.texts('dialog')[0] ?? '', /^Delete pod web-0\?/);
 });
 
 test('Delete Pod asks for a pod if a set is selected without any of its pods', async () => {
-  const other = { ...ordinalRow(0).row, set: { ...set, uid: 'other', name: 'other' } };
-  const { sent, deps: all } = deps(() => ({
-    set,
-    ports: [],
-    members: [ordinalRow(4).row, ordinalRow(5).row],
-  }));
+  const other = { row: { ...ordinalRow(0).row, set: { ...set, uid: 'other', name: 'other' } } };
   fake.reset('web-5', 'Delete');
-  await deletePod(all, { row: other }, [{ row: other }, setRow]);
-  assert.match(fake.texts('dialog')[0] ?? '', /^Delete 2 pods\?\nshop\/web-0\nshop\/web-5\n/);
-  assert.equal(sent.filter(({ method }) => method === podRequests.deletePod.method).length, 2);
-});
-
-test("deletes the other pods if one can't be deleted, and reports that one", async () => {
-  const { sent, deps: all } = deps(({ pod }: { pod: { name: string } }) => {
-    if (pod.name === 'web-1') throw new UserError({ code: 'conflict', message: 'The pod was re-created.' });
-  });
-  fake.reset('Delete');
-  const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
-  await assert.rejects(deletePod(all, pods[0], pods), { message: 'web-1: The pod was re-created.' });
-  assert.equal(sent.length, 3);
+  assert.deepEqual(await deleted([other, [other, setRow]], [ordinalRow(4).row, ordinalRow(5).row]), [
+    'uid-0',
+    'uid-5',
+  ]);
 });
 
 test("uses only the clicked row if it isn't selected", async () => {
-  const { sent, deps: all } = deps();
   fake.reset('Delete');
   // VS Code passes no selection if the clicked row isn't selected.
-  await deletePod(all, ordinalRow(7), undefined);
-  assert.deepEqual(
-    sent.map(({ params }) => (params as { pod: { name: string } }).pod.name),
-    ['web-7'],
-  );
+  assert.deepEqual(await deleted([ordinalRow(7), undefined]), ['uid-7']);
 });
 
 test('Port Forward starts a forward for each selected pod, each on its own port', async () => {
@@ -150,24 +129,4 @@ test('Stop Port Forward and Copy Address apply to all selected forwards', async 
     sent.map(({ params }) => params),
     [{ id: 'a' }, { id: 'b' }],
   );
-});
-
-test("Delete Pod doesn't promise a new pod on a node that isn't ready", async () => {
-  const facts = { kind: 'nodeMember', node: 'n1', state: 'notReady', reasons: [{ code: 'nodeNotReady' }] };
-  fake.reset('Delete');
-  await deletePod(deps().deps, {
-    row: { ...ordinalRow(0).row, ...facts, set: { ...set, kind: 'DaemonSet' } },
-  });
-  assert.match(fake.texts('dialog').join(), /until node n1 is ready again/);
-  const rows = [ordinalRow(0), ordinalRow(1)].map(({ row }) => {
-    assert.ok(row.kind === 'ordinal');
-    return { row: { ...row, reasons: facts.reasons, pod: { ...row.pod, node: 'n1' } } };
-  });
-  fake.reset('Delete');
-  await deletePod(deps().deps, rows[0], rows);
-  const said = fake.texts('dialog').join();
-  assert.deepEqual(said.match(/Node n1 is not ready|Data outside/g), [
-    'Node n1 is not ready',
-    'Data outside',
-  ]);
 });

@@ -1,21 +1,22 @@
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { readSet } from '../../../src/operations/plan/sets.worker.ts';
-import { listRevisions, rollBack } from '../../../src/operations/rollout/rollout.worker.ts';
-import { planGrow } from '../../../src/operations/volumes/growVolumes.worker.ts';
-import {
-  planReplace,
-  replaceSet,
-  tryReplacement,
-} from '../../../src/operations/volumes/replaceSet.worker.ts';
-import { apply } from '../../../src/operations/apply/apply.worker.ts';
+import { typedClients } from '../../../src/kube/api/typedClients.ts';
+import { attempt } from '../../../src/operations/apply/apply.worker.ts';
+import { runPlan, type Runner } from '../../../src/operations/plan/run.worker.ts';
+import { Snapshot } from '../../../src/operations/prediction/snapshot.worker.ts';
+import { planRollBack } from '../../../src/operations/rollout/planRollout.worker.ts';
+import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
+import { planGrow } from '../../../src/operations/volumes/planVolumes.worker.ts';
+import { recreateSet } from '../../../src/operations/volumes/recreateSet.worker.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../kube/support.ts';
+import { planWith } from './support.ts';
 
 // A newer server has fields that @kubernetes/client-node doesn't know. A real server can't be made to have one.
 
 const set = { kind: 'StatefulSet', context: 'ctx', namespace: 'shop', name: 'db', uid: 's' } as const;
 const template = { spec: { containers: [{ name: 'main', futureField: 'kept' }] } };
+const oldTemplate = { spec: { containers: [{ name: 'old', futureField: 'kept' }] } };
 const claim = { metadata: { name: 'data' }, spec: { resources: { requests: { storage: '1Gi' } } } };
 const manifest = {
   ...set,
@@ -29,13 +30,18 @@ async function serve() {
   const client = clientFor(server.url);
   const templates: unknown[] = [];
   let live: object | undefined = {
-    metadata: { namespace: 'shop', name: 'db', uid: 's' },
+    metadata: { namespace: 'shop', name: 'db', uid: 's', generation: 1 },
     spec: { template, volumeClaimTemplates: [claim] },
   };
   const revisions = [1, 2].map((revision) => ({
-    metadata: { name: `db-${revision}`, ownerReferences: [{ uid: 's' }] },
+    metadata: {
+      namespace: 'shop',
+      name: `db-${revision}`,
+      uid: `db-${revision}`,
+      ownerReferences: [{ uid: 's', controller: true }],
+    },
     revision,
-    data: { spec: { template } },
+    data: { spec: { template: revision === 1 ? oldTemplate : template } },
   }));
   const resources = [{ name: 'statefulsets', kind: 'StatefulSet', namespaced: true }];
   server.handle = (request, response, { pathname, searchParams }) =>
@@ -61,36 +67,40 @@ async function serve() {
 
 test('the generated clients drop the field that these tests use', async () => {
   await using served = await serve();
+  const { apps } = await typedClients(served.client);
   assert.equal(
-    JSON.stringify((await readSet(served.client, set)).spec?.template),
+    JSON.stringify((await apps.readNamespacedStatefulSet(set)).spec?.template),
     '{"spec":{"containers":[{"name":"main"}]}}',
   );
 });
 
 test('re-creating a StatefulSet keeps unknown fields', async () => {
-  for (const plan of ['grow', 'replace']) {
-    await using served = await serve();
-    const { client } = served;
-    const planned = await (plan === 'grow'
-      ? planGrow(client, set, { template: 'data', size: '2Gi' })
-      : planReplace(client, manifest));
-    await tryReplacement(client, set, planned?.manifest ?? '');
-    await replaceSet(client, set, planned?.manifest ?? '');
-    // Both calls validate the new set in a dry run.
-    assert.deepEqual(served.templates, [template, template, template], plan);
-  }
+  await using served = await serve();
+  const { client } = served;
+  const {
+    steps: [step],
+  } = await planGrow(new Snapshot(client), { type: 'grow', set, template: 'data', size: '2Gi' });
+  assert.equal(step?.type, 'recreateSet');
+  const ignore = (): Promise<void> => Promise.resolve();
+  await recreateSet(client, step, { savedSets: { save: ignore, forget: ignore } });
+  // A dry run validates the new set first.
+  assert.deepEqual(served.templates, [template, template]);
 });
 
 test('revisions show unknown fields, and rolling back keeps them', async () => {
   await using served = await serve();
   const [newest] = await listRevisions(served.client, set);
   assert.match(newest?.template ?? '', /futureField: kept/);
-  await rollBack(served.client, set, { from: 'db-2', to: 'db-1' });
-  assert.deepEqual(served.templates, [template]);
+  const { client } = served;
+  const operation = { type: 'rollBack', set, revision: 'db-1' } as const;
+  const { steps } = await planRollBack(new Snapshot(client), operation);
+  const runner: Partial<Runner> = { client, signal: new AbortController().signal, report: () => undefined };
+  await runPlan(runner as Runner, operation, planWith({ steps }));
+  assert.deepEqual(served.templates, [{ ...oldTemplate, $patch: 'replace' }]);
 });
 
 test('applying a manifest keeps unknown fields', async () => {
   await using served = await serve();
-  await apply(served.client, manifest, { dryRun: false, force: false, defaultNamespace: 'shop' });
+  await attempt(served.client, manifest, { dryRun: false, force: false, defaultNamespace: 'shop' });
   assert.deepEqual(served.templates, [template]);
 });

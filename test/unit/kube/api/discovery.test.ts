@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { deletePlan } from '../../../../src/operations/delete/deletePlan.worker.ts';
+import { makePlan } from '../../../../src/operations/plan/plan.worker.ts';
 import { objectPath } from '../../../../src/kube/api/discovery.ts';
 import { clientFor, FakeApiServer } from '../support.ts';
 
@@ -29,7 +29,9 @@ test('rejects names and namespaces that would change the request path', async ()
     const object = { ...configMap, name, namespace };
     const isBadName = (error: unknown): boolean => error instanceof UserError && error.reason === 'BadName';
     await assert.rejects(objectPath(client, object, 'default'), isBadName, `${namespace}/${name}`);
-    await assert.rejects(deletePlan(client, [object], { defaultNamespace: 'default' }), isBadName);
+    const operation = { type: 'delete', objects: [object], namespace: 'default', keep: 'nothing' } as const;
+    await assert.rejects(makePlan(client, operation), isBadName);
+    await assert.rejects(makePlan(client, { type: 'deletePods', pods: [object] }), isBadName);
   }
   assert.deepEqual(server.requests, ['/api/v1'], 'only a discovery request');
   const good = { ...configMap, name: 'system:a..b', namespace: undefined };

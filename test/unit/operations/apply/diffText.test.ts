@@ -66,6 +66,16 @@ spec:
     assert.match(text, /stringData:\n {2}q: <6 utf8>\n {2}a.b: <0 utf8>\n/);
   });
 
+  it('masks Secret values that other tools copied into annotations', () => {
+    const annotations = {
+      'kapp.k14s.io/original': '{"data":{"p":"c2VjcmV0"}}',
+      'objectset.rio.cattle.io/applied': 'H4sIAAAA',
+    };
+    const text = diffText({ kind: 'Secret', metadata: { name: 's', annotations } }, mask);
+    assert.doesNotMatch(text, /c2VjcmV0|H4sI/);
+    assert.match(text, /kapp\.k14s\.io\/original: <25 utf8>\n/);
+  });
+
   it("doesn't mask a ConfigMap", () => {
     const text = diffText({ kind: 'ConfigMap', metadata: { name: 'c' }, data: { p: 'plain' } }, mask);
     assert.match(text, /p: plain/);

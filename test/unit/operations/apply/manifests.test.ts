@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { fake, Uri } from '../../../support/fakeVscode.ts';
-import { type ApplyRequest, applyRequests } from '../../../../src/operations/apply/protocol.ts';
+import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
-import { planRequests } from '../../../../src/operations/plan/protocol.ts';
-import { volumeRequests } from '../../../../src/operations/volumes/protocol.ts';
+import type { Operation, Plan, Step } from '../../../../src/operations/plan/protocol.ts';
+import { fakePlanner, planWith, risk } from '../support.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
 
@@ -12,64 +12,61 @@ beforeEach(() => fake.reset());
 
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 
-/** A fake worker that accepts everything, except objects for which `fails` returns true. `outcomeOf` can replace the outcome. */
-function deps(
-  fails: (name: string, time: number) => boolean = () => false,
-  outcomeOf: (request: ApplyRequest) => object | undefined = () => undefined,
-) {
-  const applied: ApplyRequest[] = [];
+const namesOf = (operation: Operation): string =>
+  'objects' in operation ? operation.objects.map(({ name }) => name).join() : '';
+
+/** A fake worker whose plans create all objects, unless `more` replaces their fields. */
+function deps(more: Partial<Plan> = {}) {
   const found: [string, number][] = [];
   const revealed: unknown[] = [];
-  const request = ({ method }: { method: string }, params: ApplyRequest): Promise<unknown> => {
-    if (method === stateRequests.where.method) {
-      return Promise.resolve({ context: 'test', server: 'https://test', namespace: 'shop' });
-    }
-    if (method === planRequests.checkChange.method) return Promise.resolve(false);
-    if (method === volumeRequests.planReplace.method) return Promise.resolve(null);
-    if (method === applyRequests.diff.method) return Promise.resolve([]);
-    if (method === applyRequests.kustomize.method) {
-      const { folder } = params as unknown as { folder: string };
-      return Promise.resolve(configMap(`built-${folder.slice(1)}`));
-    }
-    applied.push(params);
-    const failed = { is: 'failed', error: { code: 'forbidden', message: 'No quota' }, causes: [] };
-    return Promise.resolve(
-      params.objects.map(({ name }) =>
-        fails(name, applied.length) ? failed : (outcomeOf(params) ?? { is: 'created', warnings: [] }),
-      ),
-    );
-  };
+  const planner = fakePlanner({
+    plan(operation) {
+      const objects = 'objects' in operation ? operation.objects : [];
+      return planWith({
+        steps: objects.map(
+          (object) =>
+            ({
+              type: 'apply',
+              object: { ...object, namespace: object.namespace ?? 'shop', resource: '' },
+            }) as unknown as Step,
+        ),
+        outcomes: objects.map(() => ({ is: 'created', warnings: [] })),
+        ...more,
+      });
+    },
+    other(method, params: { folder: string }) {
+      if (method === stateRequests.where.method)
+        return { context: 'test', server: 'https://test', namespace: 'shop' };
+      return method === applyRequests.kustomize.method ? configMap(`built-${params.folder.slice(1)}`) : [];
+    },
+  });
   const all = {
-    worker: { request },
-    settings: { cluster: { protectedContexts: [], kubeconfig: [] } },
+    ...planner.services,
+    savedSets: { unfinished: [] },
+    runtimeErrors: () => Promise.resolve([]),
     views: { openSets: (sets: readonly unknown[]) => Promise.resolve(void revealed.push(...sets)) },
     showServerFindings: ({ document }: { document: { uri: Uri } }, outcomes: readonly unknown[]) =>
       found.push([document.uri.path, outcomes.length]),
   };
-  return { applied, found, revealed, deps: all as never };
+  return { ...planner, found, revealed, deps: all as never };
 }
 
-test('Apply Manifest applies all selected files after one confirmation that lists their objects', async () => {
+test('Apply Manifest applies all selected files after one confirmation', async () => {
   fake.files = {
     '/a.yaml': `${configMap('a')}---\n${configMap('b')}`,
     '/c.yml': configMap('c'),
     '/d.txt': '',
   };
   const files = Object.keys(fake.files).map((path) => new Uri(path));
-  const { applied, found, deps: all } = deps();
+  const { runs, found, deps: all } = deps();
   fake.reset('Apply');
   await applyManifest(all, files[0], files);
-  const names = applied.map(({ dryRun, objects }) => [dryRun, objects.map(({ name }) => name).join()]);
-  assert.deepEqual(names, [
-    [true, 'a,b,c'],
-    [true, 'a,b,c'],
-    [false, 'a,b,c'],
-  ]);
-  assert.match(
-    fake.texts('dialog').join(),
-    /^Apply 3 objects to test\?\nConfigMap a — new\nConfigMap b — new\nConfigMap c/,
+  assert.deepEqual(
+    runs.map(({ operation }) => namesOf(operation)),
+    ['a,b,c'],
   );
-  assert.deepEqual(found.slice(0, 2), [
+  assert.match(fake.texts('dialog').join(), /^Apply 3 objects to test\?\n.*\(https:\/\/test\)$/);
+  assert.deepEqual(found, [
     ['/a.yaml', 2],
     ['/c.yml', 1],
   ]);
@@ -78,29 +75,24 @@ test('Apply Manifest applies all selected files after one confirmation that list
 test('applies nothing if a selected file is invalid, and reports that file', async () => {
   fake.files = { '/a.yaml': configMap('a'), '/b.yaml': 'just: notes\n' };
   const files = Object.keys(fake.files).map((path) => new Uri(path));
-  const { applied, deps: all } = deps();
+  const { planned, deps: all } = deps();
   await assert.rejects(applyManifest(all, files[0], files), {
     message: /^b\.yaml: No Kubernetes objects/,
   });
-  assert.deepEqual(applied, []);
+  assert.deepEqual(planned, []);
 });
 
 test("takes over another tool's fields only after showing them and asking", async () => {
   fake.files = { '/a.yaml': configMap('a') };
-  const causes = [{ field: 'data.color', message: 'conflict with "helm"' }];
-  const conflict = { is: 'conflict', error: { code: 'conflict', message: 'Conflict' }, causes };
-  const { applied, deps: all } = deps(undefined, ({ force }) => (force[0] ? undefined : conflict));
-  const changes = () => applied.filter(({ dryRun }) => !dryRun).map(({ force }) => force);
+  const { runs, deps: all } = deps({ risks: [risk('data', 'conflict', 'Takes over data.color from helm.')] });
+  fake.reset('Apply');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
-  assert.match(JSON.stringify(fake.shown), /data\.color.*helm/);
-  assert.deepEqual(
-    applied.map(({ dryRun, force }) => [dryRun, force]),
-    [[true, []]],
-  );
-  fake.reset('Take Over These Fields', 'Apply');
-  fake.files = { '/a.yaml': configMap('a') };
+  assert.match(fake.texts('dialog').join(), /data\.color from helm/);
+  assert.deepEqual(fake.buttons, [['Show Plan', 'Show Diff', 'Take Over and Apply']]);
+  assert.equal(runs.length, 0);
+  fake.reset('Take Over and Apply');
   await applyManifest(all, new Uri('/a.yaml'));
-  assert.deepEqual(changes(), [[true]]);
+  assert.equal(runs.length, 1);
 });
 
 test('reveals applied sets in their context and namespace', async () => {
@@ -128,10 +120,10 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
     '/part/kustomization.yaml': 'apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n',
   };
   const names = async (path: string): Promise<readonly string[]> => {
-    const { applied, deps: all } = deps();
+    const { planned, deps: all } = deps();
     fake.reset('Apply');
     await applyManifest(all, new Uri(path));
-    return applied[0]?.objects.map(({ name }) => name) ?? [];
+    return planned.flatMap((operation) => namesOf(operation).split(','));
   };
   assert.deepEqual(await names('/plain'), ['a', 'b']);
   assert.deepEqual(await names('/base'), ['built-base']);
@@ -139,46 +131,39 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
   await assert.rejects(names('/part/kustomization.yaml'), { remedy: /"components" in a kustomization.yaml/ });
 });
 
-test('reports applied objects after a failure, and retries only the others', async () => {
-  fake.files = { '/a.yaml': `${configMap('a')}---\n${configMap('b')}` };
-  const { applied, deps: all } = deps((name, time) => name === 'b' && time === 3);
-  fake.reset('Apply', 'Try Again');
-  await applyManifest(all, new Uri('/a.yaml'));
-  assert.deepEqual(
-    applied.map(({ objects }) => objects.map(({ name }) => name)),
-    [['a', 'b'], ['a', 'b'], ['a', 'b'], ['b']],
-  );
-  assert.match(
-    fake.texts('dialog')[1] ?? '',
-    /^1 of 2 objects were applied to test\.\nConfigMap b: No quota\n+ConfigMap a: applied/,
-  );
+test('applies nothing if the manifest was edited while the dialog was open', async () => {
+  fake.files = { '/a.yaml': configMap('a') };
+  const { runs, services, deps: all } = deps();
+  services.differences.showText = () => Promise.resolve(void (fake.files = { '/a.yaml': configMap('b') }));
+  fake.reset('Show Plan', 'Continue', 'Apply');
+  await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'conflict' });
+  assert.deepEqual(runs, []);
 });
 
 test('shows the diff on request instead of applying', async () => {
   fake.files = { '/a.yaml': configMap('a') };
-  const { applied, deps: all } = deps();
+  const { runs, methods, deps: all } = deps();
   fake.reset('Show Diff');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
-  assert.deepEqual(
-    applied.map(({ dryRun }) => dryRun),
-    [true],
-  );
+  assert.deepEqual([runs, methods.at(-1)], [[], applyRequests.diff.method]);
   assert.deepEqual(fake.texts('information'), ['Apply 1 object to test?']);
 });
 
-test('copies a kubectl command for files instead of applying them', async () => {
-  fake.files = { '/a.yaml': configMap('a'), '/b b.yaml': configMap('b') };
-  const { applied, deps: all } = deps();
-  fake.reset('Copy as kubectl');
+test('passes on the arguments with which kubectl reads the same files', async () => {
+  fake.files = {
+    '/a.yaml': configMap('a'),
+    '/b b.yaml': configMap('b'),
+    '/base/kustomization.yaml': 'resources: []',
+  };
+  const { planned, deps: all } = deps();
   const uris = [new Uri('/a.yaml'), new Uri('/b b.yaml')];
   await assert.rejects(applyManifest(all, uris[0], uris), { code: 'cancelled' });
-  assert.equal(
-    fake.clipboard,
-    "kubectl --context test -n shop apply --server-side --field-manager=kube-sets -f /a.yaml -f '/b b.yaml'",
-  );
-  assert.equal(applied.length, 1, 'only a dry run');
-  fake.files = { '/base/kustomization.yaml': 'resources: []' };
-  fake.reset('Copy as kubectl');
   await assert.rejects(applyManifest(all, new Uri('/base')), { code: 'cancelled' });
-  assert.match(fake.clipboard, / -k \/base$/);
+  assert.deepEqual(
+    planned.map((operation) => 'files' in operation && operation.files),
+    [
+      ['-f', '/a.yaml', '-f', '/b b.yaml'],
+      ['-k', '/base'],
+    ],
+  );
 });

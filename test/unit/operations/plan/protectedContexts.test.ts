@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { env, fake } from '../../../support/fakeVscode.ts';
+import { fakePlanner } from '../support.ts';
 
 const { Settings } = await import('../../../../src/host/settings.ts');
 
@@ -11,25 +12,32 @@ beforeEach(() => {
 });
 
 test('requires a typed name in protected contexts, and rejects changes in read-only ones', async () => {
-  const { confirm } = await import('../../../../src/operations/plan/confirm.ui.ts');
-  const question = { message: 'Delete?', detail: [], actions: ['Delete'], name: 'web-0' };
-  const target = { context: 'admin@eu' };
-  const ask = (request: () => Promise<boolean>): Promise<number> =>
-    confirm({ worker: { request } } as never, { ...question, target });
-  fake.reset('Delete', 'web-0');
-  assert.equal(await ask(() => Promise.resolve(true)), 0);
-  assert.equal(fake.texts('input').length, 1);
-  fake.reset('Delete', 'web-1');
-  await assert.rejects(
-    ask(() => Promise.resolve(true)),
-    { code: 'cancelled' },
-  );
+  const { confirmPlan } = await import('../../../../src/operations/plan/confirm.ui.ts');
+  const operation = { type: 'deletePods', pods: [] } as const;
+  const question = { target: { context: 'admin@eu' }, operation, message: 'Delete?', action: 'Delete' };
+  const ran = async (isProtected: boolean, name: string | undefined, typed: string): Promise<boolean> => {
+    const { deps, runs } = fakePlanner({ isProtected });
+    fake.reset('Delete', typed);
+    await confirmPlan(deps, { ...question, name }).catch((error: { code?: string }) =>
+      assert.equal(error.code, 'cancelled'),
+    );
+    assert.equal(fake.texts('input').length, Number(isProtected));
+    return runs.length > 0;
+  };
+  assert.equal(await ran(true, 'web-0', 'web-0'), true);
+  assert.equal(await ran(true, 'web-0', 'web-1'), false);
+  assert.equal(await ran(true, undefined, 'admin@eu'), true);
+  assert.equal(await ran(true, undefined, ''), false);
+  assert.equal(await ran(false, 'web-0', ''), true);
+  // The worker makes no plan in a read-only context.
+  const { deps, runs } = fakePlanner({
+    plan: () => {
+      throw new Error('read-only');
+    },
+  });
   fake.reset('Delete');
-  assert.equal(await ask(() => Promise.resolve(false)), 0);
-  assert.equal(fake.texts('input').length, 0);
-  fake.reset('Delete');
-  await assert.rejects(ask(() => Promise.reject(new Error('read-only'))));
-  assert.deepEqual(fake.shown, []);
+  await assert.rejects(confirmPlan(deps, question), { message: 'read-only' });
+  assert.deepEqual([runs, fake.texts('dialog')], [[], []]);
 });
 
 test('reads protected contexts and readSecrets only from user settings', () => {

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fake } from '../../../support/fakeVscode.ts';
+import { fakePlanner } from '../support.ts';
+
+const { uncordonNode } = await import('../../../../src/operations/nodes/cordon.ui.ts');
+
+test('Uncordon changes all selected nodes, or asks for a cordoned node', async () => {
+  const nodes = ['n1', 'n2', 'n3'].map((name, i) => ({
+    kind: 'node',
+    context: 'ctx',
+    name,
+    unschedulable: i > 0,
+  }));
+  const { deps, runs } = fakePlanner({ other: () => nodes });
+  const rows = nodes.slice(1).map((row) => ({ row }));
+  fake.reset('Uncordon', 'n3', 'Uncordon');
+  await uncordonNode(deps, rows[0], rows);
+  await uncordonNode(deps);
+  assert.deepEqual(
+    runs.map(
+      ({ operation }) =>
+        operation.type === 'cordon' && !operation.unschedulable && operation.nodes.map(({ name }) => name),
+    ),
+    [['n2', 'n3'], ['n3']],
+  );
+  assert.doesNotMatch(fake.texts('pick').join(), /n1/);
+});

@@ -1,0 +1,231 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fake } from '../../../support/fakeVscode.ts';
+import type { Question } from '../../../../src/operations/plan/confirm.ui.ts';
+import type { Effect, Failure, Plan } from '../../../../src/operations/plan/protocol.ts';
+import { fakePlanner, planWith, podObject, risk } from '../support.ts';
+
+const { confirmPlan } = await import('../../../../src/operations/plan/confirm.ui.ts');
+
+const pod = podObject('db-0');
+const question: Question = {
+  target: { context: 'ctx' },
+  operation: { type: 'deletePods', pods: [pod] },
+  message: 'Delete pod db-0?',
+  action: 'Delete',
+  name: 'db-0',
+};
+const evacuate: Question = {
+  ...question,
+  operation: { type: 'cordon', nodes: [{ name: 'n1' }], unschedulable: true },
+  message: 'Cordon n1?',
+  action: 'Cordon',
+  name: 'n1',
+};
+const withAlternative: Question = { ...question, alternatives: () => [['Cordon Instead…', evacuate]] };
+const losing = planWith({ risks: [risk('data', 'data-loss', 'Data loss.')], fingerprint: 'second' });
+const canceled = { code: 'cancelled' };
+
+/** Starts a confirmation in which the user gives these answers. */
+function confirm(
+  answers: readonly string[],
+  responses: Parameters<typeof fakePlanner>[0] = {},
+  asked = question,
+) {
+  const worker = fakePlanner(responses);
+  fake.reset(...answers);
+  return { ...worker, result: confirmPlan(worker.deps, asked) };
+}
+
+async function buttonsFor(plan: Plan, asked = question): Promise<readonly string[]> {
+  await assert.rejects(confirm([], { plan: () => plan }, asked).result, canceled);
+  return fake.buttons[0] ?? [];
+}
+
+test('runs the confirmed plan, and nothing if the dialog is canceled', async () => {
+  const confirmed = confirm(['Delete']);
+  assert.deepEqual(await confirmed.result, planWith());
+  assert.partialDeepStrictEqual(confirmed.runs, [
+    { target: { context: 'ctx' }, operation: question.operation, confirmed: 'first', dryRun: false },
+  ]);
+  const { result, runs } = confirm([]);
+  await assert.rejects(result, canceled);
+  assert.deepEqual(runs, []);
+});
+
+test('shows data first, then availability, then the rest', async () => {
+  const risks = [
+    risk('detail', 'unchecked', 'Detail.'),
+    risk('other', 'managed', 'Managed.'),
+    risk('availability', 'budget', 'Budget.'),
+    ...losing.risks,
+  ];
+  const effects: Effect[] = [{ ...pod, action: 'recreate', losesData: false }];
+  await buttonsFor(planWith({ risks, effects }), { ...question, detail: 'Note.' });
+  assert.deepEqual(fake.texts('dialog')[0]?.split(/\n+/), [
+    ...['Delete pod db-0?', 'Data loss.', 'Budget.', 'Will be re-created: Pod db-0'],
+    ...['Managed.', 'Note.', 'Context ctx, namespace shop'],
+  ]);
+});
+
+test('makes the action the default button only if no data is at risk', async () => {
+  const safe = planWith({ risks: [risk('availability', 'budget')] });
+  assert.deepEqual(await buttonsFor(safe), ['Delete', 'Show Plan', 'Dry Run']);
+  const forced = planWith({ risks: [risk('data', 'forced')] });
+  assert.deepEqual(await buttonsFor(forced), ['Show Plan', 'Dry Run', 'Delete']);
+  assert.deepEqual(await buttonsFor(losing, withAlternative), [
+    ...['Show Plan', 'Dry Run'],
+    ...['Delete and Lose Data', 'Cordon Instead…'],
+  ]);
+});
+
+test('offers no action in a preview', async () => {
+  assert.deepEqual(await buttonsFor(planWith(), { ...question, action: undefined }), ['Show Plan']);
+});
+
+test('asks again if the plan has changed', async () => {
+  const { result, runs } = confirm(['Delete', 'Delete and Lose Data'], { results: [{ changed: losing }] });
+  assert.equal(await result, losing);
+  assert.deepEqual(
+    runs.map(({ confirmed }) => confirmed),
+    ['first', 'second'],
+  );
+  assert.match(fake.texts('dialog')[1] ?? '', /\nThe cluster has changed\..*\n\nData loss\./);
+});
+
+test('reports a refusal without a dialog, even if it comes with a changed plan', async () => {
+  const refused = (code: string): Plan => planWith({ risks: [risk('refusal', code, 'No.')] });
+  for (const [reason, code] of [
+    ['forbidden', 'forbidden'],
+    ['claim-in-use', 'invalid'],
+  ] as const) {
+    const { result, runs } = confirm(['Delete'], { plan: () => refused(reason) });
+    await assert.rejects(result, { code, reason, message: 'No.' });
+    assert.deepEqual([runs, fake.texts('dialog')], [[], []]);
+  }
+  const { result, runs } = confirm(['Delete', 'Delete'], { results: [{ changed: refused('claim-in-use') }] });
+  await assert.rejects(result, { reason: 'claim-in-use' });
+  assert.equal(runs.length, 1);
+});
+
+test('refuses to fight an operator with a warning instead of an error', async () => {
+  const risks = [{ ...risk('refusal', 'managed', 'Managed.'), objects: [{ ...pod, kind: 'StatefulSet' }] }];
+  const { result, runs } = confirm(['Show Managing Resource'], { plan: () => planWith({ risks }) });
+  await assert.rejects(result, canceled);
+  assert.deepEqual([runs, fake.texts('warning'), fake.answers], [[], ['Managed.'], []]);
+});
+
+test("doesn't ask if the plan has no steps", async () => {
+  const { result, runs } = confirm([], { plan: () => planWith({ steps: [] }) });
+  await result;
+  assert.deepEqual([runs, fake.texts('dialog')], [[], []]);
+});
+
+test('returns to the dialog after a dry run', async () => {
+  const { result, runs } = confirm(['Dry Run', 'Delete']);
+  await result;
+  assert.deepEqual(
+    runs.map(({ dryRun }) => dryRun),
+    [true, false],
+  );
+  assert.match(fake.texts('dialog')[1] ?? '', /\nDry run: the API server accepts this change\.\n/);
+});
+
+test('copies the kubectl commands instead of running the plan', async () => {
+  const kubectl = ['db-0', 'db-1'].map((name) => ['-n', 'shop', 'delete', `pod/${name}`]);
+  const { result, runs } = confirm(['Copy as kubectl'], { plan: () => planWith({ kubectl }) });
+  await assert.rejects(result, canceled);
+  assert.deepEqual(runs, []);
+  assert.deepEqual(fake.clipboard.split(' &&\n'), [
+    'kubectl --context ctx -n shop delete pod/db-0',
+    'kubectl --context ctx -n shop delete pod/db-1',
+  ]);
+});
+
+test('opens the complete plan, and returns to the dialog only on request', async () => {
+  const { result, opened, runs } = confirm(['Show Plan', 'Continue', 'Show Plan'], { plan: () => losing });
+  await assert.rejects(result, canceled);
+  assert.deepEqual([opened.length, fake.texts('dialog').length, runs], [2, 2, []]);
+  assert.match(opened[0] ?? '', /^Delete pod db-0\?\n[^]*\nRisks\n {2}Data loss\.\n/);
+});
+
+test('plans and confirms an alternative before running it', async () => {
+  const { result, planned, runs } = confirm(['Cordon Instead…', 'Cordon'], {}, withAlternative);
+  await result;
+  assert.deepEqual(planned, [question.operation, evacuate.operation]);
+  assert.deepEqual(
+    runs.map(({ operation }) => operation),
+    [evacuate.operation],
+  );
+});
+
+test('offers to retain volumes that would be deleted as a side effect', async () => {
+  const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv' };
+  const effects: Effect[] = [{ ...volume, action: 'delete', cause: 'reclaim', losesData: true }];
+  const { result, runs } = confirm(['Retain Volumes First…', 'Delete'], {
+    plan: ({ retainVolumes }) => (retainVolumes ? planWith() : { ...losing, effects }),
+  });
+  await result;
+  assert.deepEqual(
+    runs.map(({ operation }) => operation),
+    [{ ...question.operation, retainVolumes: true }],
+  );
+});
+
+test("requires the alternative's name in a protected context", async () => {
+  for (const [typed, count] of [
+    ['db-0', 0],
+    ['n1', 1],
+  ] as const) {
+    const { result, runs } = confirm(
+      ['Cordon Instead…', 'Cordon', typed],
+      { isProtected: true },
+      withAlternative,
+    );
+    await (count === 0 ? assert.rejects(result, canceled) : result);
+    assert.equal(runs.length, count);
+  }
+});
+
+test('requires the name again for a changed plan, but not for a dry run', async () => {
+  const changed = confirm(['Delete', 'db-0', 'Delete and Lose Data'], {
+    isProtected: true,
+    results: [{ changed: losing }],
+  });
+  await assert.rejects(changed.result, canceled);
+  assert.deepEqual([changed.runs.length, fake.texts('input').length], [1, 2]);
+  const tried = confirm(['Dry Run'], { isProtected: true });
+  await assert.rejects(tried.result, canceled);
+  assert.deepEqual([tried.runs.length, fake.texts('input').length], [1, 0]);
+});
+
+const twoPods = planWith({
+  steps: ['db-0', 'db-1'].map((name) => ({ type: 'deletePod', object: podObject(name) })),
+});
+const failure: Failure = { object: podObject('db-1'), error: { code: 'conflict', message: 'Replaced.' } };
+const results = [{ done: 1, failures: [failure] }];
+
+test('names the objects whose steps failed', async () => {
+  await assert.rejects(confirm(['Delete'], { plan: () => twoPods, results }).result, {
+    message: 'Pod shop/db-1: Replaced.',
+    remedy: 'Completed 1 of 2 steps.',
+  });
+});
+
+test('Try Again makes a new plan, and runs it only after another confirmation', async () => {
+  for (const more of [[], ['Delete and Lose Data']]) {
+    const plans = [twoPods];
+    const responses = { plan: () => plans.pop() ?? losing, results };
+    const { result, runs } = confirm(['Delete', 'Try Again', ...more], responses, {
+      ...question,
+      canRetry: true,
+    });
+    await (more.length === 0 ? assert.rejects(result, canceled) : result);
+    assert.deepEqual(
+      runs.map(({ confirmed }) => confirmed),
+      ['first', ...more.map(() => 'second')],
+    );
+    assert.match(fake.texts('dialog')[1] ?? '', /^Completed 1 of 2 steps\.\nPod shop\/db-1: Replaced\./);
+    assert.match(fake.texts('dialog')[2] ?? '', /^Delete pod db-0\?\nData loss\./);
+  }
+});

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  codesOf,
+  item,
+  patch,
+  predicted,
+  remove,
+  restart,
+  scale,
+  statefulSet,
+  templateWith,
+} from './support.ts';
+
+/** Returns what a change of a set with this metadata says about its manager. */
+function managed(metadata: object, change: typeof restart): string {
+  const { risks } = predicted(statefulSet({ metadata }), change);
+  return risks
+    .flatMap(({ code, level, message }) => (code === 'managed' ? `${level}: ${message}` : []))
+    .join('\n');
+}
+
+const ownedBy = (apiVersion: string, kind: string): object => ({
+  ownerReferences: [{ apiVersion, kind, name: 'main', uid: 'owner', controller: true }],
+});
+const hold = patch('hold', { updateStrategy: { rollingUpdate: { partition: 3 } } });
+const rollBack = patch('rollBack', { template: templateWith({ image: 'app:0' }) });
+
+test('names no manager for a set that has none', () => {
+  assert.equal(managed({}, scale(5)), '');
+});
+
+test('says that Argo CD and Flux revert a change', () => {
+  const argo = { annotations: { 'argocd.argoproj.io/tracking-id': 'store:apps/StatefulSet:shop/db' } };
+  assert.match(managed(argo, scale(5)), /^other: Managed by Argo CD application store\..*sync reverts.*Git/);
+  assert.equal(managed(argo, restart), 'other: Managed by Argo CD application store.');
+  const flux = (group: string): object => ({ labels: { [`${group}.toolkit.fluxcd.io/name`]: 'store' } });
+  assert.match(managed(flux('kustomize'), scale(5)), /^other: .*Flux Kustomization store.*reverts.*suspend/);
+  assert.match(managed(flux('helm'), scale(5)), /^other: .*reverts.*Change the HelmRelease/);
+});
+
+test('names the Helm command that makes a change last', () => {
+  const helm = { annotations: { 'meta.helm.sh/release-name': 'store' } };
+  assert.match(
+    managed(helm, scale(5)),
+    /^other: Managed by Helm release store\..*helm upgrade reverts.*values/,
+  );
+  assert.match(managed(helm, rollBack), /^other: .*helm rollback store/);
+  assert.match(managed(helm, remove), /^other: .*helm uninstall store/);
+  assert.match(managed(helm, hold), /^other: .*skips the held pods/);
+});
+
+test('refuses changes that an operator would revert, but allows a restart', () => {
+  const prometheus = ownedBy('monitoring.coreos.com/v1', 'Prometheus');
+  assert.match(managed(prometheus, scale(5)), /^refusal: .*Set spec\.replicas of the Prometheus instead/);
+  const unknown = ownedBy('example.com/v1', 'Database');
+  for (const change of [scale(5), hold, rollBack, remove])
+    assert.match(managed(unknown, change), /^refusal: Managed by Database main\..* the Database instead\.$/);
+  assert.match(managed(unknown, restart), /^other: /);
+});
+
+test('says that an autoscaler or KEDA may revert scaling', () => {
+  const messages = (metadata: object, name = 'db', change = scale(5)): string => {
+    const autoscaler = item('Autoscaler', 'load', metadata, {
+      spec: { scaleTargetRef: { kind: 'StatefulSet', name } },
+    });
+    return predicted([...statefulSet(), autoscaler], change)
+      .risks.map(({ message }) => message)
+      .join();
+  };
+  assert.match(messages({}), /^HorizontalPodAutoscaler load may revert/);
+  assert.match(messages(ownedBy('keda.sh/v1alpha1', 'ScaledObject')), /^KEDA may revert.*ScaledObject/);
+  assert.deepEqual([messages({}, 'other'), messages({}, 'db', restart)], ['', '']);
+});
+
+test('warns of a lost majority only for systems that need a quorum', () => {
+  const warns = (container: object, replicas = 2): boolean =>
+    codesOf(
+      predicted(statefulSet({ pods: 5, spec: { template: templateWith(container) } }), scale(replicas)),
+    ).includes('majority');
+  for (const image of ['zookeeper:3.9', 'bitnami/zookeeper:3.9', 'registry.example.com/bitnami/etcd:3.5']) {
+    assert.equal(warns({ image }), true, image);
+    assert.equal(warns({ image }, 3), false, image);
+  }
+  for (const image of ['redis:7', 'bitnami/redis:7', 'bitnami/mongodb:8', 'nginx'])
+    assert.equal(warns({ image }), false, image);
+  assert.equal(
+    warns({ image: 'bitnami/mongodb:8', env: [{ name: 'MONGODB_REPLICA_SET_NAME', value: 'rs0' }] }),
+    true,
+  );
+});

@@ -1,0 +1,65 @@
+import type { Settings } from '../../../src/host/settings.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import type {
+  Operation,
+  Plan,
+  PlanRequest,
+  Risk,
+  RunRequest,
+  RunResult,
+  StepObject,
+} from '../../../src/operations/plan/protocol.ts';
+
+export const podObject = (name: string): StepObject => ({
+  ...{ apiVersion: 'v1', kind: 'Pod', resource: 'pods' },
+  ...{ namespace: 'shop', name, uid: name },
+});
+
+export const risk = (level: Risk['level'], code: string, message = code): Risk => ({ level, code, message });
+
+/** Returns a plan that deletes pod db-0, unless `fields` has other steps. */
+export function planWith(fields: Partial<Plan> = {}): Plan {
+  return {
+    steps: [{ type: 'deletePod', object: podObject('db-0') }],
+    ...{ effects: [], risks: [], kept: [], availability: [], permissions: [], kubectl: [] },
+    fingerprint: 'first',
+    ...fields,
+  };
+}
+
+interface Responses {
+  readonly plan?: (operation: Operation) => Plan;
+  /** The results of the first runs. Later runs succeed. */
+  readonly results?: readonly RunResult[];
+  readonly isProtected?: boolean;
+  /** Responds to all other requests. */
+  readonly other?: (method: string, params: never) => unknown;
+}
+
+/** Returns a fake worker that responds with the given plans, and records the requests. */
+export function fakePlanner({
+  plan = () => planWith(),
+  results = [],
+  isProtected = false,
+  other,
+}: Responses = {}) {
+  const methods: string[] = [];
+  const planned: Operation[] = [];
+  const runs: RunRequest[] = [];
+  const request = async ({ method }: { method: string }, params: unknown): Promise<unknown> => {
+    methods.push(method);
+    if (method === planRequests.run.method)
+      return results[runs.push(params as RunRequest) - 1] ?? { done: 1, failures: [] };
+    if (method !== planRequests.plan.method) return other?.(method, params as never);
+    const { target, operation } = params as PlanRequest;
+    planned.push(operation);
+    return { plan: plan(operation), cluster: { ...target, server: 'https://test', isProtected } };
+  };
+  const opened: string[] = [];
+  const services = {
+    worker: { request, on: () => ({ dispose: () => undefined }) },
+    settings: { cluster: { kubeconfig: [] } } as unknown as Settings,
+    differences: { showText: (_title: string, text: string) => Promise.resolve(void opened.push(text)) },
+  };
+  return { methods, planned, runs, opened, services, deps: services as never };
+}

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { notify, showStatus } from '../../host/notify.ts';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { isSetKind, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { Question } from '../plan/confirm.ui.ts';
@@ -15,7 +15,7 @@ import { namespacesBeside, openManifests, type OpenManifest } from './manifestDo
 interface Deps extends DiffDeps, RecreateDeps {
   readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
   /** Returns the linter's errors for objects that the server accepts, but that can't work. */
-  runtimeErrors(file: ManifestFile): Promise<readonly string[]>;
+  runtimeErrors(file: { uri: string; manifest: Manifest }): Promise<readonly string[]>;
 }
 
 /** *Apply Manifest* plans with a dry run, and applies the manifest after confirmation. */

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../base/errors.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
@@ -77,13 +76,14 @@ async function evictionProblem(
     await core.createNamespacedPodEviction({ namespace, name, body });
     return undefined;
   } catch (error) {
-    // A 403 from admission control applies to every user.
-    const isPolicy = error instanceof ApiError && /denied (the )?request/.test(error.body?.message ?? '');
-    if (hasCode(error, 'forbidden') && !isPolicy) return UNCHECKED;
     // If a pod has several disruption budgets, the server rejects its eviction with status 500.
     if (!(error instanceof ApiError) || error.status === 401 || error.status > 500) throw error;
-    if (error.status === 404) return undefined;
-    const causes = error.body?.details?.causes?.flatMap(({ message }) => message ?? []) ?? [];
-    return causes.join('; ') || error.message;
+    return error.status === 404 ? undefined : problemOf(error);
   }
+}
+
+function problemOf({ status, body = {}, message }: ApiError): string {
+  // A 403 from admission control applies to every user.
+  if (status === 403 && !/denied (the )?request/.test(body.message ?? '')) return UNCHECKED;
+  return body.details?.causes?.flatMap((cause) => cause.message ?? []).join('; ') || message;
 }

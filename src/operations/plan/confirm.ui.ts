@@ -127,45 +127,58 @@ function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRe
   throw cancelled();
 }
 
+type Answer = 'run' | 'dryRun' | Question;
+
 /** Shows the dialog until the user has decided. @throws UserError (`cancelled`) */
-async function ask(deps: ConfirmDeps, asked: Asked): Promise<'run' | 'dryRun' | Question> {
-  const { question, plan, cluster, note } = asked;
-  const { message, operation } = question;
-  const [showPlan, showDiff] = [vscode.l10n.t('Show Plan'), vscode.l10n.t('Show Diff')];
-  const [dryRun, copy] = [vscode.l10n.t('Dry Run'), vscode.l10n.t('Copy as kubectl')];
-  const action = actionOf(asked);
-  const alternatives = new Map([...retainOffer(asked), ...(question.alternatives?.(plan) ?? [])]);
-  const changing = [...action, ...alternatives.keys()];
-  const harmless = [
-    showPlan,
-    ...(question.showDiff ? [showDiff] : []),
-    // The plan of a manifest is the result of a dry run.
-    ...(action.length > 0 && operation.type !== 'apply' ? [dryRun] : []),
-    ...(plan.kubectl.length > 0 ? [copy] : []),
-  ];
-  // Enter chooses the first button, which must never endanger data or take fields from another tool.
-  const isRisky = plan.risks.some(({ level, code }) => level === 'data' || code === 'conflict');
-  const actions = isRisky ? [...harmless, ...changing] : [...changing, ...harmless];
+async function ask(deps: ConfirmDeps, asked: Asked): Promise<Answer> {
+  const { question, plan, note } = asked;
+  const buttons = new Map(buttonsOf(deps, asked));
   const detail = [note, ...summaryOf(plan), question.detail, location(asked)].filter(
     (part) => part !== undefined,
   );
   for (;;) {
-    const answer = await showDialog({ message, detail, actions });
-    if (answer === undefined) throw cancelled();
-    if (answer === dryRun) return 'dryRun';
-    if (answer === copy) await copyCommands(deps, asked);
-    if (answer === showPlan || answer === showDiff) {
-      await (answer === showPlan ? openPlan(deps, asked) : question.showDiff?.());
-      // A dialog would cover the editor and prevent scrolling.
-      if (await notify('information', message, vscode.l10n.t('Continue'))) continue;
-      throw cancelled();
-    }
-    const alternative = alternatives.get(answer);
-    if (alternative) return alternative;
+    const label = await showDialog({ message: question.message, detail, actions: [...buttons.keys()] });
+    const click = buttons.get(label ?? '');
+    if (!click) throw cancelled();
+    const answer = await click();
+    if (answer) return answer;
+  }
+}
+
+/** Without an answer, the dialog is shown again. */
+type Button = readonly [label: string, click: () => Answer | Promise<Answer | undefined>];
+
+function buttonsOf(deps: ConfirmDeps, asked: Asked): readonly Button[] {
+  const { question, plan, cluster } = asked;
+  const { message, operation, action } = question;
+  const agree = async (): Promise<Answer> => {
     if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
     question.beforeRun?.();
     return 'run';
-  }
+  };
+  // A dialog would cover the editor and prevent scrolling.
+  const review = (open: () => Promise<unknown> | undefined) => async (): Promise<undefined> => {
+    await open();
+    if (!(await notify('information', message, vscode.l10n.t('Continue')))) throw cancelled();
+  };
+  const changing = [
+    ...actionOf(asked).map((label): Button => [label, agree]),
+    ...[...retainOffer(asked), ...(question.alternatives?.(plan) ?? [])].map(([label, next]): Button => [
+      label,
+      () => next,
+    ]),
+  ];
+  const harmless: Button[] = [[vscode.l10n.t('Show Plan'), review(() => openPlan(deps, asked))]];
+  if (question.showDiff) harmless.push([vscode.l10n.t('Show Diff'), review(() => question.showDiff?.())]);
+  // The plan of a manifest is the result of a dry run.
+  if (action !== undefined && operation.type !== 'apply')
+    harmless.push([vscode.l10n.t('Dry Run'), () => 'dryRun']);
+  if (plan.kubectl.length > 0)
+    harmless.push([vscode.l10n.t('Copy as kubectl'), () => copyCommands(deps, asked)]);
+  // Enter chooses the first button.
+  return plan.risks.some(({ level }) => level === 'data')
+    ? [...harmless, ...changing]
+    : [...changing, ...harmless];
 }
 
 function actionOf({ question: { action }, plan }: Asked): readonly string[] {
@@ -247,7 +260,7 @@ async function run(
   const request = {
     target: clusterRef(cluster),
     operation: question.operation,
-    confirmed: plan.fingerprint,
+    confirmed: { fingerprint: plan.fingerprint, availability: plan.availability },
     id,
     dryRun,
   };

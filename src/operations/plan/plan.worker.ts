@@ -22,7 +22,16 @@ import { planScale } from '../scale/planScale.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
 import { isAllowed, type Draft } from './draft.worker.ts';
 import { isDerived } from './planText.ts';
-import type { Effect, KubectlCommand, Operation, Plan, Risk, Step } from './protocol.ts';
+import type {
+  Availability,
+  Confirmed,
+  Effect,
+  KubectlCommand,
+  Operation,
+  Plan,
+  Risk,
+  Step,
+} from './protocol.ts';
 import { permissionText, stepCommands, stepPermissions } from './steps.ts';
 
 /**
@@ -148,14 +157,18 @@ function commandsOf(
   return all.includes(undefined) ? [] : all.flatMap((commands) => commands ?? []);
 }
 
+/** Returns whether the confirmation of an earlier plan also holds for this one. More ready pods don't need a new confirmation. */
+export function isConfirmed(plan: Plan, { fingerprint, availability }: Confirmed): boolean {
+  const isKept = ({ set, fewest }: Availability): boolean =>
+    availability.every((promised) => promised.set.uid !== set.uid || promised.fewest <= fewest);
+  return plan.fingerprint === fingerprint && plan.availability.every(isKept);
+}
+
 /**
  * Leaves out what changes all the time without changing the decision: derived objects, the names of pods that have no identity, and new
  * values, which a webhook may generate. Hold Rollout ignores all but data, because the rollout goes on until it is confirmed.
  */
-function fingerprintOf(
-  { operation, effects, availability, model }: Prediction,
-  risks: readonly Risk[],
-): string {
+function fingerprintOf({ operation, effects, model }: Prediction, risks: readonly Risk[]): string {
   const isHold = operation.type === 'hold';
   const identity = (effect: Effect): string | undefined => {
     const owner = model.state.items.get(effect.uid ?? '')?.owners.find(({ controller }) => controller);
@@ -166,15 +179,19 @@ function fingerprintOf(
     ...effects
       .filter((effect) => (isHold ? effect.losesData : !isDerived(effect)))
       .map((effect) => {
-        const { action, losesData, revision, changes = [] } = effect;
-        return [action, identity(effect), losesData, revision, changes.map(({ path, from }) => [path, from])];
+        const { action, losesData, isDelayed, revision, changes = [] } = effect;
+        return [
+          action,
+          identity(effect),
+          losesData,
+          isDelayed,
+          revision,
+          changes.map(({ path, from }) => [path, from]),
+        ];
       }),
     ...risks
       .filter(({ level }) => (isHold ? level === 'data' : level !== 'detail'))
       .map(({ message }) => message),
-    ...availability
-      .filter(({ set }) => !isHold && set.kind === 'StatefulSet')
-      .map(({ set, fewest }) => [set.uid, fewest]),
   ];
   return [...new Set(parts.map((part) => JSON.stringify(part)))].sort().join('\n');
 }

@@ -175,7 +175,7 @@ export interface Plan {
   readonly kubectl: readonly KubectlCommand[];
   /** For manifests, the server's verdict on each object. */
   readonly outcomes?: readonly ApplyOutcome[] | undefined;
-  /** Equal for two plans if a confirmation of one also covers the other. */
+  /** Equal for two plans with the same effects and risks. */
   readonly fingerprint: string;
 }
 
@@ -204,9 +204,11 @@ export interface PlanRequest {
   readonly operation: Operation;
 }
 
+/** The parts of a plan by which the worker recognizes what the user has confirmed. */
+export type Confirmed = Pick<Plan, 'fingerprint' | 'availability'>;
+
 export interface RunRequest extends PlanRequest {
-  /** The fingerprint of the plan that the user has confirmed. */
-  readonly confirmed: string;
+  readonly confirmed: Confirmed;
   /** Identifies the notifications of this run. */
   readonly id: string;
   /** Lets the server validate the steps without changing anything. */

@@ -11,7 +11,7 @@ import { findSet, type Session } from '../../state/session/session.ts';
 import { replacePod, type Forwards } from '../pods/replacePod.worker.ts';
 import { isClaim } from '../prediction/item.ts';
 import { savedSetChanged } from '../volumes/protocol.ts';
-import { makePlan } from './plan.worker.ts';
+import { isConfirmed, makePlan } from './plan.worker.ts';
 import { refusalOf } from './planText.ts';
 import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
 import { readSet } from './requests.worker.ts';
@@ -60,7 +60,7 @@ async function run(
 ): Promise<RunResult> {
   const { client, store } = session;
   const plan = await makePlan(client, operation, signal);
-  if (plan.fingerprint !== confirmed || refusalOf(plan)) return { changed: plan };
+  if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: plan };
   if (dryRun) return tryPlan(client, plan, signal);
   if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
   // Replacing pods needs the watches of their namespace, even if the window shows another context.

@@ -21,14 +21,16 @@ export function syncDaemonSet(rollout: Rollout): void {
   const desired = nodes.filter(({ shouldRun }) => shouldRun).length;
   const surges = type !== 'OnDelete' && scaled(rollingUpdate.maxSurge ?? 0, 1) > 0;
   const version = model.version;
-  for (const { name, shouldRun, keep, pods } of nodes) {
-    for (const pod of pods) if (!keep || pod.hasEnded) model.delete(pod, 'controller');
-    const isEmpty = surges ? pods.every((pod) => pod.isTerminating) : pods.length === 0;
-    if (shouldRun && isEmpty) rollout.createPod(name, rollout.update);
-  }
+  for (const node of nodes) manage(rollout, node, surges);
   if (type === 'OnDelete' || model.version !== version) return;
   if (surges) surge(rollout, nodes);
   else replace(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxUnavailable ?? 1, desired)));
+}
+
+function manage(rollout: Rollout, { name, shouldRun, keep, pods }: NodeState, surges: boolean): void {
+  for (const pod of pods) if (!keep || pod.hasEnded) rollout.model.delete(pod, 'controller');
+  const isEmpty = surges ? pods.every((pod) => pod.isTerminating) : pods.length === 0;
+  if (shouldRun && isEmpty) rollout.createPod(name, rollout.update);
 }
 
 /** If nodes can't be listed, the pods are assumed to be where they belong. */
@@ -68,8 +70,7 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
     const batch = candidates.slice(at, at + budget);
     const pods = batch.map(({ pod }) => pod);
     for (const pod of pods) model.delete(pod, 'controller');
-    model.finishDeletions(pods);
-    if (pods.some(({ uid }) => model.items.has(uid))) return;
+    if (!model.endNow(pods)) return;
     const created = batch.flatMap(({ node }) =>
       node.shouldRun ? rollout.createPod(node.name, rollout.update) : [],
     );

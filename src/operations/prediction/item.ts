@@ -123,7 +123,7 @@ export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = 
 
 export function itemOf(itemType: Type, raw: RawObject): Item {
   const item = metadataItem(itemType, raw);
-  if (hasType(itemType, types.Pod)) return podItem(item, raw as Json<V1Pod>);
+  if (hasType(itemType, types.Pod)) return podItem(item, raw);
   // The items of a list have no type.
   return { ...item, raw: { ...raw, apiVersion: item.apiVersion, kind: item.kind } };
 }

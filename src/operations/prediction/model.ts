@@ -170,12 +170,17 @@ export class Model {
     this.#terminating.add(item);
     if (isPod(item)) this.#stop(item);
     else this.#collect(item);
-    for (const [other, why] of this.#contentsOf(item)) this.delete(other, why);
+    this.#deleteContents(item);
   }
 
   /** Removes the terminating objects that nothing holds. */
-  finishDeletions(only?: readonly Item[]): void {
-    for (const item of only ?? [...this.#terminating]) if (!this.#isHeld(item)) this.#remove(item);
+  finishDeletions(): void {
+    this.endNow([...this.#terminating]);
+  }
+
+  /** Removes those of these terminating objects that nothing holds. Returns whether all are gone. */
+  endNow(items: readonly Item[]): boolean {
+    return items.filter((item) => !this.#tryToRemove(item)).length === 0;
   }
 
   isStarting(pod: PodItem): boolean {
@@ -254,15 +259,27 @@ export class Model {
     }
   }
 
-  /** Returns the objects that are deleted with a container, although it doesn't own them. */
-  #contentsOf(item: Item): readonly (readonly [Item, Cause])[] {
-    const all = (cause: Cause, test: (other: Item) => boolean) =>
-      [...this.items.values()].filter(test).map((other) => [other, cause] as const);
-    if (hasType(item, types.Namespace)) return all('namespace', ({ namespace }) => namespace === item.name);
-    if (hasType(item, types.Definition))
-      return all('definition', (other) => `${other.resource}.${groupOf(other)}` === item.name);
-    const endpoints = hasType(item, types.Service) && this.named(types.Endpoints, item.namespace, item.name);
-    return endpoints ? [[endpoints, 'owner']] : [];
+  /** Deletes what goes with an object although it isn't its dependent. Returns these objects. */
+  #deleteContents(item: Item): readonly Item[] {
+    let [cause, contents]: [Cause, readonly Item[]] = ['owner', []];
+    if (hasType(item, types.Namespace)) {
+      const all = [...this.items.values()].filter(({ namespace }) => namespace === item.name);
+      // The namespace controller deletes the other objects only when all pods are gone.
+      [cause, contents] = ['namespace', all.some(isPod) ? all.filter(isPod) : all];
+    } else if (hasType(item, types.Definition)) {
+      const isInstance = (other: Item): boolean => `${other.resource}.${groupOf(other)}` === item.name;
+      [cause, contents] = ['definition', [...this.items.values()].filter(isInstance)];
+    } else if (hasType(item, types.Service)) {
+      contents = [this.named(types.Endpoints, item.namespace, item.name) ?? []].flat();
+    }
+    for (const other of contents) this.delete(other, cause);
+    return contents;
+  }
+
+  #tryToRemove(item: Item): boolean {
+    if (this.#deleteContents(item).length > 0 || this.#isHeld(item)) return false;
+    this.#remove(item);
+    return true;
   }
 
   #isHeld(item: Item): boolean {
@@ -277,9 +294,7 @@ export class Model {
       const { namespace, name = '' } = (item.raw as Json<V1PersistentVolume>).spec?.claimRef ?? {};
       return volumeOf(this.named(types.Claim, namespace, name)) === item.name;
     }
-    if (isPod(item)) return false;
-    const waits = [...this.dependentsOf(item).filter(isPod), ...this.#contentsOf(item).map(([one]) => one)];
-    return waits.some(({ isTerminating }) => isTerminating);
+    return !isPod(item) && this.dependentsOf(item).some((one) => isPod(one) && one.isTerminating);
   }
 
   #block(blocker: Blocker): void {

@@ -31,7 +31,8 @@ export function revisionsOf(set: SetItem, items: Iterable<Item>): readonly Revis
   return [...items]
     .filter((item) => hasType(item, types.Revision) && 'data' in item.raw && belongsTo(set, item))
     .map((item) => {
-      const { metadata, revision = 0, data } = item.raw as Json<V1ControllerRevision>;
+      const { metadata, revision = 0 } = item.raw as Json<V1ControllerRevision>;
+      const data = item.raw['data'];
       const { $patch: _, ...template } =
         (data as { spec?: { template?: { $patch?: string } } }).spec?.template ?? {};
       const label = set.kind === 'StatefulSet' ? item.name : revisionOf(item);

@@ -1,6 +1,15 @@
 import { memo } from '../../base/memo.ts';
-import { claimName } from '../../state/objects/names.ts';
-import { isPod, nameKey, revisionOf, types, type Item, type PodItem, type SetItem } from './item.ts';
+import { claimName, parseOrdinal } from '../../state/objects/names.ts';
+import {
+  controllerOf,
+  isPod,
+  nameKey,
+  revisionOf,
+  types,
+  type Item,
+  type PodItem,
+  type SetItem,
+} from './item.ts';
 import type { Model } from './model.ts';
 import {
   belongsTo,
@@ -29,28 +38,12 @@ export class Rollout {
     this.model = model;
     this.set = set;
     this.revisions = revisionsOf(before, model.state.items.values());
-    // Adopt the pods without an owner.
-    for (const pod of [...model.items.values()].filter(isPod)) {
-      if (
-        set.isTerminating ||
-        pod.isTerminating ||
-        !belongsTo(set, pod) ||
-        pod.owners.some(({ uid }) => uid === set.uid)
-      )
-        continue;
-      if (set.kind === 'DaemonSet' || pod.name.replace(/-\d+$/, '') === set.name)
-        model.setOwners(pod, [...pod.owners, { uid: set.uid, kind: set.kind, controller: true }]);
-    }
+    if (!set.isTerminating) this.#adoptPods();
     this.initialPods = this.pods;
-    const { spec: { template = {} } = {}, status, metadata } = before.raw;
-    const observed = status?.observedGeneration === metadata?.generation ? status?.updateRevision : undefined;
-    const generation = metadata?.annotations?.['deprecated.daemonset.template.generation'];
-    const updated = this.pods.find(
-      ({ labels }) => generation && labels['pod-template-generation'] === generation,
-    );
-    this.initial = observed ?? (updated ? revisionOf(updated) : this.#find(template));
+    const { spec: { template = {} } = {}, status = {} } = before.raw;
+    this.initial = this.#reportedRevision(before) ?? this.#find(template);
     this.#labels.set(template, this.initial);
-    this.current = status?.currentRevision ?? this.update;
+    this.current = status.currentRevision ?? this.update;
     for (const pod of this.pods) model.follow(pod);
   }
 
@@ -102,6 +95,25 @@ export class Rollout {
     }) as PodItem;
     created.isScheduled = false;
     return created;
+  }
+
+  #adoptPods(): void {
+    const { set, model } = this;
+    for (const pod of [...model.items.values()].filter(isPod)) {
+      if (pod.isTerminating || controllerOf(pod) || !belongsTo(set, pod)) continue;
+      if (set.kind === 'DaemonSet' || parseOrdinal(set.name, pod.name) !== undefined)
+        model.setOwners(pod, [...pod.owners, { uid: set.uid, kind: set.kind, controller: true }]);
+    }
+  }
+
+  /** Returns the latest revision according to the controller. This works without permission to list revisions. */
+  #reportedRevision({ raw: { metadata = {}, status = {} } }: SetItem): string | undefined {
+    if (status.observedGeneration !== metadata.generation) return undefined;
+    const generation = metadata.annotations?.['deprecated.daemonset.template.generation'];
+    const updated = this.pods.find(
+      ({ labels }) => generation && labels['pod-template-generation'] === generation,
+    );
+    return status.updateRevision ?? (updated && revisionOf(updated));
   }
 
   #find(template: Template): string {

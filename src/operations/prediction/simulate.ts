@@ -109,7 +109,8 @@ class Simulation implements Outcome {
   #sync(): void {
     for (const rollout of this.rollouts) {
       const { set } = rollout;
-      if (set.isTerminating || isUnchecked(this.model.state, types.Pod, set.namespace)) continue;
+      const isClosed = this.model.named(types.Namespace, undefined, set.namespace ?? '')?.isTerminating;
+      if (set.isTerminating || isClosed || isUnchecked(this.model.state, types.Pod, set.namespace)) continue;
       (set.kind === 'StatefulSet' ? syncStatefulSet : syncDaemonSet)(rollout);
     }
   }
@@ -191,18 +192,14 @@ class Simulation implements Outcome {
     const { model } = this;
     const definition = definitionOf(saved);
     const item = model.named(object, object.namespace, object.name);
-    if (!item) model.create(object, definition as RawObject);
+    if (!item) model.create(object, definition);
     else {
       if (item.uid === saved.set.uid) {
         this.#retainClaims(item as SetItem & Item, []);
         item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
         model.note(item, { successor: item });
       }
-      model.update(
-        item,
-        definition as RawObject,
-        explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }),
-      );
+      model.update(item, definition, explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }));
     }
     return true;
   }

@@ -47,23 +47,33 @@ function ordinalOf({ set }: Rollout, { name }: PodItem): number {
 
 /** Creates the missing pods. Returns whether the controller continues. */
 function processReplicas(sync: Sync): boolean {
-  const { rollout, replicas, isOrdered } = sync;
+  if (sync.isOrdered) return [...sync.replicas.keys()].every((offset) => processReplica(sync, offset));
   let hasFailed = false;
-  for (const offset of replicas.keys()) {
-    // With Parallel, the controller works in batches of 1, 2, 4… pods, and stops after a batch with an error.
-    if (hasFailed && Number.isInteger(Math.log2(offset + 1))) return false;
-    const pod = (replicas[offset] ??= createPod(sync, offset));
-    if (pod?.hasEnded) rollout.model.delete(pod, 'controller');
-    // Nothing else happens until this pod is ready.
-    else if (pod && isOrdered && rollout.model.isStarting(pod)) rollout.model.startPods([pod]);
-    if (isOrdered && !isAvailable(pod)) return false;
-    if (pod && lacksClaims(rollout, pod)) createClaims(sync, ordinalOf(rollout, pod));
-    // The server rejects adding a volume to a pod.
-    if (pod && !lacksClaims(rollout, pod)) updateClaimOwners(sync, pod, false);
-    else hasFailed = true;
-    if (isOrdered && hasFailed) return false;
+  for (const offset of sync.replicas.keys()) {
+    // The controller works in batches of 1, 2, 4… pods, and stops after a batch with an error.
+    if (hasFailed && Number.isInteger(Math.log2(offset + 1))) break;
+    if (!processReplica(sync, offset)) hasFailed = true;
   }
   return !hasFailed;
+}
+
+/** Returns false after an error, or if the controller has to wait for the pod. */
+function processReplica(sync: Sync, offset: number): boolean {
+  const { rollout, replicas, isOrdered } = sync;
+  const { model } = rollout;
+  const pod = (replicas[offset] ??= createPod(sync, offset));
+  if (!pod) return false;
+  if (pod.hasEnded) model.delete(pod, 'controller');
+  // Nothing else happens until this pod is ready.
+  if (isOrdered && model.isStarting(pod)) model.startPods([pod]);
+  if (isOrdered && !isAvailable(pod)) return false;
+  if (lacksClaims(rollout, pod)) {
+    // The server rejects adding a volume to a pod.
+    createClaims(sync, ordinalOf(rollout, pod));
+    return false;
+  }
+  updateClaimOwners(sync, pod, false);
+  return true;
 }
 
 /** Returns whether a pod is older than one of the set's claim templates (`storageMatches`). */
@@ -120,37 +130,56 @@ function updateClaimOwners({ rollout, spec }: Sync, pod: PodItem, isCondemned: b
 function processCondemned(sync: Sync, condemned: readonly PodItem[]): boolean {
   const { model } = sync.rollout;
   for (const pod of condemned) updateClaimOwners(sync, pod, true);
-  const [first] = condemned;
-  if (!sync.isOrdered || !first) {
-    for (const pod of condemned) model.delete(pod, 'controller');
-    return true;
+  const firstUnavailable = condemned.findLast((pod) => !isAvailable(pod));
+  for (const pod of condemned) {
+    if (sync.isOrdered && !pod.isReady && pod !== firstUnavailable) return false;
+    model.delete(pod, 'controller');
+    if (sync.isOrdered && !model.endNow([pod])) return false;
   }
-  if (first.isReady || first === condemned.findLast((pod) => !isAvailable(pod)))
-    model.delete(first, 'controller');
-  return false;
+  return true;
 }
 
-/** Deletes outdated pods at or above the partition, the highest ordinal first. */
-function updatePods({ rollout, spec, replicas, isOrdered }: Sync): void {
+/** Replaces outdated pods at or above the partition, the highest ordinal first. */
+function updatePods(sync: Sync): void {
+  const { rollout, spec, replicas, isOrdered } = sync;
   const { model, update } = rollout;
   const candidates = replicas.slice(spec.partition).reverse();
   const isOutdated = (pod: PodItem | undefined): pod is PodItem =>
     pod !== undefined && !pod.isTerminating && revisionOf(pod) !== update;
-  // The field has a value only with the feature gate MaxUnavailableStatefulSet, which 1.37 turns on.
-  const isFixed = model.state.minorVersion >= 37;
-  const most =
-    spec.maxUnavailable ?? (isFixed && !rollout.set.raw.spec?.updateStrategy?.rollingUpdate ? 1 : undefined);
+  const most = maxUnavailableOf(sync);
   if (most === undefined) {
     // Without the gate, unavailable pods with lower ordinals don't count.
-    const next = candidates.find((pod) => isOutdated(pod) || !isAvailable(pod));
-    if (isOutdated(next)) model.delete(next, 'controller');
+    for (const pod of candidates) if (!(isOutdated(pod) ? replace(sync, [pod]) : isAvailable(pod))) return;
     return;
   }
   const unavailable = replicas.filter((pod) => !isAvailable(pod)).length;
   const budget = Math.max(1, scaled(most, spec.replicas, Math.floor)) - unavailable;
   // Before 1.37, outdated pods that aren't ready use up the budget and stay (kubernetes/kubernetes#137409).
-  const broken = isFixed && !isOrdered ? candidates.filter(isOutdated).filter((pod) => !pod.isReady) : [];
-  for (const pod of broken) model.delete(pod, 'controller');
-  for (const pod of candidates.filter(isOutdated).slice(0, Math.max(0, budget)))
-    model.delete(pod, 'controller');
+  if (model.state.minorVersion >= 37 && !isOrdered)
+    for (const pod of candidates.filter(isOutdated)) if (!pod.isReady) model.delete(pod, 'controller');
+  const outdated = candidates.filter(isOutdated);
+  for (let at = 0; budget > 0 && at < outdated.length; at += budget)
+    if (!replace(sync, outdated.slice(at, at + budget))) return;
+}
+
+/** Returns undefined without the feature gate MaxUnavailableStatefulSet, which 1.37 turns on. */
+function maxUnavailableOf({ rollout: { model, set }, spec }: Sync): StatefulSet['maxUnavailable'] {
+  // The server sets the default only inside `rollingUpdate`.
+  const hasDefault = model.state.minorVersion >= 37 && !set.raw.spec?.updateStrategy?.rollingUpdate;
+  return spec.maxUnavailable ?? (hasDefault ? 1 : undefined);
+}
+
+/** Deletes pods, and returns whether their successors become ready without anything else. Going on at once keeps large sets fast. */
+function replace(sync: Sync, pods: readonly PodItem[]): boolean {
+  const { rollout, spec, replicas } = sync;
+  const { model } = rollout;
+  for (const pod of pods) model.delete(pod, 'controller');
+  // With OrderedReady, a successor also depends on its predecessors.
+  if ((sync.isOrdered && pods.length > 1) || !model.endNow(pods)) return false;
+  return pods.every((old) => {
+    const offset = ordinalOf(rollout, old) - spec.start;
+    const pod = (replicas[offset] = createPod(sync, offset));
+    if (pod) model.startPods([pod]);
+    return isAvailable(pod);
+  });
 }

@@ -3,7 +3,7 @@ import { parseOrdinal } from '../../state/objects/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { namesText } from '../plan/changeText.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Step } from '../plan/protocol.ts';
+import type { OperationOf, Step, StepOf } from '../plan/protocol.ts';
 import { kubectlPath } from '../plan/steps.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
 import { revisionOf, stepObject, types, type Item, type PodItem, type SetItem } from '../prediction/item.ts';
@@ -27,7 +27,8 @@ async function restart(snapshot: Snapshot, set: Set): Promise<Draft> {
   if (set.raw.spec?.updateStrategy?.type === 'OnDelete') {
     const members = await membersOf(snapshot, set);
     if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
-    const unready = deletions(set, members.filter(isStuck));
+    // Unlike an update by the controller, nothing would replace a pod that is skipped because it has just become ready.
+    const unready = deletions(set, members.filter(isStuck)).map((step) => ({ ...step, after: undefined }));
     return { steps: [...unready, ...replacements(set, members.filter(isAvailable))] };
   }
   const annotations = {
@@ -168,7 +169,7 @@ function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean {
   return !isReady && !isTerminating && !hasEnded;
 }
 
-function deletions(set: Set, pods: readonly PodItem[]): readonly Step[] {
+function deletions(set: Set, pods: readonly PodItem[]): readonly StepOf<'deletePod'>[] {
   return pods.map((pod) => ({
     type: 'deletePod',
     object: stepObject(pod),

@@ -26,7 +26,7 @@ export async function growClaim(
 ): Promise<void> {
   await resize(client, object, size, signal);
   const isGrown = async (): Promise<boolean> => {
-    const live = (await readSame(client, object, signal)) as Claim;
+    const live = await readSame<Claim>(client, object, signal);
     assertFeasible(live, bytes(size));
     if (hasGrown(live, bytes(size))) return true;
     const event = await latestResizeEvent(client, object, signal).catch(ifForbidden(undefined));

@@ -46,7 +46,7 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
   const mounted = new Set(all.filter(isPod).flatMap(({ claims }) => claims));
   const claims = all
     .filter((item) => isClaim(item) && !item.isTerminating && isTemplateClaim(item.name, set, [template]))
-    .filter(({ raw }) => requested(raw as Claim) < bytes(size) || !hasGrown(raw as Claim, bytes(size)))
+    .filter(({ raw }) => requested(raw) < bytes(size) || !hasGrown(raw, bytes(size)))
     .sort((a, b) => compareNames(a.name, b.name));
   const steps: Step[] = [];
   for (const claim of claims) {

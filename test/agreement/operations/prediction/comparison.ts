@@ -8,7 +8,8 @@ const revisionOf = ({ metadata }: Live): string => metadata.labels?.['controller
 
 /** A DaemonSet's pod may not be scheduled yet. */
 function nodeOf({ spec }: Live): string | undefined {
-  const terms = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const terms =
+    spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   return terms?.[0]?.matchFields?.[0]?.values?.[0];
 }
 
@@ -31,7 +32,9 @@ export class Comparison {
   missing({ includesDelayed }: { readonly includesDelayed: boolean }): readonly string[] {
     return this.#plan.effects
       .filter(({ isDelayed }) => includesDelayed || !isDelayed)
-      .flatMap((effect) => (this.#hasHappened(effect) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`));
+      .flatMap((effect) =>
+        this.#hasHappened(effect) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`,
+      );
   }
 
   /** Finds what has happened although the plan doesn't list it, or lists it differently. */
@@ -43,16 +46,34 @@ export class Comparison {
       return !now || (now.metadata.deletionTimestamp !== undefined && deletionTimestamp === undefined);
     });
     const effectOn = ({ metadata }: Live): Effect | undefined =>
-      effects.find(({ uid, action }) => uid === metadata.uid && (action === 'delete' || action === 'recreate'));
+      effects.find(
+        ({ uid, action }) => uid === metadata.uid && (action === 'delete' || action === 'recreate'),
+      );
     const added = [...objects.values()].filter(
-      ({ kind, metadata }) => !this.#before.has(metadata.uid) && ['Pod', 'PersistentVolumeClaim', 'StatefulSet'].includes(kind),
+      ({ kind, metadata }) =>
+        !this.#before.has(metadata.uid) && ['Pod', 'PersistentVolumeClaim', 'StatefulSet'].includes(kind),
     );
-    const announced = new Set(effects.flatMap((effect) => (effect.action === 'create' || effect.action === 'recreate' ? this.#newObjects(effect) : [])));
+    const announced = new Set(
+      effects.flatMap((effect) =>
+        effect.action === 'create' || effect.action === 'recreate' ? this.#newObjects(effect) : [],
+      ),
+    );
     return [
-      ...gone.flatMap((object) => (effectOn(object) ? [] : `deleted, but not listed: ${label(object)}`)),
-      ...gone.flatMap((object) => (kept.some(({ uid }) => uid === object.metadata.uid) ? `deleted, but listed as kept: ${label(object)}` : [])),
+      // A revision that a colleague has added doesn't need a new confirmation.
+      ...gone.flatMap((object) =>
+        effectOn(object) || object.kind === 'ControllerRevision'
+          ? []
+          : `deleted, but not listed: ${label(object)}`,
+      ),
+      ...gone.flatMap((object) =>
+        kept.some(({ uid }) => uid === object.metadata.uid)
+          ? `deleted, but listed as kept: ${label(object)}`
+          : [],
+      ),
       ...gone.flatMap((object) => this.#dataLoss(object, effectOn)),
-      ...added.flatMap((object) => (announced.has(object) ? [] : `created, but not listed: ${label(object)}`)),
+      ...added.flatMap((object) =>
+        announced.has(object) ? [] : `created, but not listed: ${label(object)}`,
+      ),
     ];
   }
 
@@ -61,8 +82,11 @@ export class Comparison {
     if (object.kind !== 'PersistentVolumeClaim' || this.#view.objects.has(object.metadata.uid)) return [];
     const volume = this.#view.named('PersistentVolume', object.spec?.volumeName ?? '');
     const isLost = volume?.spec?.persistentVolumeReclaimPolicy !== 'Retain';
-    const isSaid = effectOn(object)?.losesData === true && this.#plan.risks.some(({ code }) => code === 'data-loss');
-    return isLost === isSaid ? [] : [`data ${isLost ? 'lost' : 'kept'}, but the plan says otherwise: ${label(object)}`];
+    const isSaid =
+      effectOn(object)?.losesData === true && this.#plan.risks.some(({ code }) => code === 'data-loss');
+    return isLost === isSaid
+      ? []
+      : [`data ${isLost ? 'lost' : 'kept'}, but the plan says otherwise: ${label(object)}`];
   }
 
   #hasHappened(effect: Effect): boolean {
@@ -70,9 +94,12 @@ export class Comparison {
     if (action === 'update') return true;
     const old = this.#view.objects.get(uid);
     // A claim stays for as long as a pod of someone else uses it.
-    const isHeld = isDelayed && this.#plan.risks.some(({ code }) => code === 'claim-terminating') && effect.kind !== 'Pod';
+    const isHeld =
+      isDelayed && this.#plan.risks.some(({ code }) => code === 'claim-terminating') && effect.kind !== 'Pod';
     if (old && !(isHeld && old.metadata.deletionTimestamp)) return false;
-    return action === 'delete' || this.#newObjects(effect).some((object) => this.#hasRevision(object, effect));
+    return (
+      action === 'delete' || this.#newObjects(effect).some((object) => this.#hasRevision(object, effect))
+    );
   }
 
   #newObjects({ kind, name, node }: Effect): readonly Live[] {
@@ -85,7 +112,9 @@ export class Comparison {
 
   #hasRevision(object: Live, { revision }: Effect): boolean {
     if (revision === undefined) return true;
-    const known = [...this.#before.values()].filter(({ kind }) => kind === 'ControllerRevision').map(({ metadata }) => metadata.name);
+    const known = [...this.#before.values()]
+      .filter(({ kind }) => kind === 'ControllerRevision')
+      .map(({ metadata }) => metadata.name);
     const actual = known.find((name) => name.endsWith(revisionOf(object))) ?? 'new';
     return actual === revision;
   }

@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
-import { planRequests, type Operation, type Plan, type RunResult } from '../../../../src/operations/plan/protocol.ts';
+import {
+  planProgress,
+  planRequests,
+  type Operation,
+  type Plan,
+  type RunResult,
+} from '../../../../src/operations/plan/protocol.ts';
 import { savedSetChanged } from '../../../../src/operations/volumes/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { expandableClass } from '../../../support/fakeResizer.ts';
@@ -24,16 +30,23 @@ const cluster = await exclusiveCluster();
 const observer = new Observer(cluster);
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
 worker.client.on(savedSetChanged, () => undefined);
+/** By the ID of a run that has begun. */
+const finishedSteps = new Map<string, number>();
+worker.client.on(planProgress, ({ id, done }) => finishedSteps.set(id, done));
 const target = await worker.client.request(stateRequests.where);
 await cluster.apply(expandableClass);
 await addPool(cluster, POOL);
 after(async () => {
   worker.dispose();
   observer[Symbol.dispose]();
-  await eventually('the pods are gone', async () => {
-    const { items } = await cluster.api.get<{ items: Live[] }>('/api/v1/pods');
-    return !items.some(({ spec }) => poolNodes(POOL).includes(spec?.nodeName ?? ''));
-  }, PATIENCE);
+  await eventually(
+    'the pods are gone',
+    async () => {
+      const { items } = await cluster.api.get<{ items: Live[] }>('/api/v1/pods');
+      return !items.some(({ spec }) => poolNodes(POOL).includes(spec?.nodeName ?? ''));
+    },
+    PATIENCE,
+  );
   for (const name of poolNodes(POOL)) await cluster.delete('node', name);
   await cluster.stop();
 });
@@ -55,8 +68,15 @@ async function firstPossible(world: World): Promise<{ operation: Operation; plan
 /** Plays the storage driver, which is a fake: it grows each volume at once. */
 function resize({ kind, metadata, spec, status }: Live): void {
   const storage = spec?.resources?.requests?.['storage'];
-  if (kind !== 'PersistentVolumeClaim' || status?.phase !== 'Bound' || status.capacity?.['storage'] === storage) return;
-  void cluster.patch('pvc', `${metadata.name}/status`, metadata.namespace, { status: { capacity: { storage } } });
+  if (
+    kind !== 'PersistentVolumeClaim' ||
+    status?.phase !== 'Bound' ||
+    status.capacity?.['storage'] === storage
+  )
+    return;
+  void cluster.patch('pvc', `${metadata.name}/status`, metadata.namespace, {
+    status: { capacity: { storage } },
+  });
 }
 
 /** Confirms a plan, and checks its prediction. Returns the new plan instead if the worker asks again. */
@@ -72,12 +92,26 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   };
   const source = new CancellationTokenSource();
   let result: RunResult | Error | undefined;
-  const request = { target, operation, confirmed: plan.fingerprint, id: world.namespace };
-  worker.client.request(planRequests.run, request, source.token).then((one) => (result = one), (error: Error) => (result = error));
-  const isRejected = (): boolean => result !== undefined && (!('failures' in result) || result.failures.length > 0);
+  const request = { target, operation, confirmed: plan, id: world.namespace };
+  worker.client.request(planRequests.run, request, source.token).then(
+    (one) => (result = one),
+    (error: Error) => (result = error),
+  );
+  const isWaiting = (): boolean => {
+    const step = plan.steps[finishedSteps.get(request.id) ?? -1];
+    // The request of the step has been sent if its object is terminating.
+    return (
+      step?.type === 'replacePod' ||
+      (step?.type === 'delete' && !!view.objects.get(step.object.uid ?? '')?.metadata.deletionTimestamp)
+    );
+  };
+  const isRejected = (): boolean =>
+    result !== undefined && (!('failures' in result) || result.failures.length > 0);
   const compare = async (includesDelayed: boolean): Promise<void> => {
     const missing = () => comparison.missing({ includesDelayed });
-    const isDone = () => isRejected() || (missing().length === 0 && (result !== undefined || mayWait(plan, includesDelayed)));
+    const isDone = () =>
+      isRejected() ||
+      (missing().length === 0 && (result !== undefined || (isWaiting() && mayWait(plan, includesDelayed))));
     await eventually('the effects', isDone, PATIENCE).catch(() => undefined);
     if (isRejected()) return;
     if (isDone()) await world.settle();
@@ -96,17 +130,27 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   }
   if (result && 'changed' in result) return result.changed;
   assert.ok(!isRejected(), result instanceof Error ? result : JSON.stringify(result));
-  for (const predicted of plan.availability) assert.ok(fewest >= predicted.fewest, `only ${fewest} pods were ready, not ${predicted.fewest}`);
+  for (const predicted of plan.availability)
+    assert.ok(fewest >= predicted.fewest, `only ${fewest} pods were ready, not ${predicted.fewest}`);
   // Scaling also changes what a budget requires.
-  const violates = fewest < Math.min(ready, required) && world.set?.spec?.replicas === comparison.replicas && plan.availability.length > 0;
-  if (violates) assert.ok(plan.risks.some(({ code }) => code === 'budget'), 'the budget was violated without a warning');
+  const violates =
+    fewest < Math.min(ready, required) &&
+    world.set?.spec?.replicas === comparison.replicas &&
+    plan.availability.length > 0;
+  if (violates)
+    assert.ok(
+      plan.risks.some(({ code }) => code === 'budget'),
+      'the budget was violated without a warning',
+    );
   return undefined;
 }
 
 /** Returns whether the plan says that its steps can't end at this point. */
 function mayWait({ risks }: Plan, isRepaired: boolean): boolean {
   const forever = ['claim-missing', 'claim-terminating'];
-  return risks.some(({ code }) => forever.includes(code) || (!isRepaired && /^(waits-for|finalizer)/.test(code)));
+  return risks.some(
+    ({ code }) => forever.includes(code) || (!isRepaired && /^(waits-for|finalizer)/.test(code)),
+  );
 }
 
 /** Returns what was tried, for the statistics. */
@@ -116,7 +160,7 @@ async function check(scenario: Scenario): Promise<string> {
   const first = await firstPossible(world);
   if (!first) return 'nothing possible';
   const { operation } = first;
-  await world.interfere();
+  await world.interfere(operation);
   let plan: Plan | undefined = first.plan;
   for (let asked = 1; plan && isPossible(plan); asked++) {
     const shown: Plan = plan;
@@ -126,8 +170,18 @@ async function check(scenario: Scenario): Promise<string> {
     } catch (error) {
       // The colleague has replaced a pod that the operation names.
       if (scenario.colleague && (error as { code?: string }).code === 'conflict') return 'canceled';
-      const state = [...world.view.objects.values()].filter(({ kind }) => /Pod$|Claim/.test(kind)).map(describe);
-      const details = { scenario, operation: operation.type, effects: shown.effects.map(({ action, name, revision, isDelayed }) => [action, name, revision, isDelayed && 'delayed'].join(' ')), risks: shown.risks.map(({ message }) => message), state };
+      const state = [...world.view.objects.values()]
+        .filter(({ kind }) => /Pod$|Claim/.test(kind))
+        .map(describe);
+      const details = {
+        scenario,
+        operation: operation.type,
+        effects: shown.effects.map(({ action, name, revision, isDelayed }) =>
+          [action, name, revision, isDelayed && 'delayed'].join(' '),
+        ),
+        risks: shown.risks.map(({ message }) => message),
+        state,
+      };
       throw new Error(`${(error as Error).message}\n${JSON.stringify(details)}`, { cause: error });
     }
   }
@@ -137,12 +191,24 @@ async function check(scenario: Scenario): Promise<string> {
 function describe(object: Live): string {
   const { name, labels, deletionTimestamp, ownerReferences = [] } = object.metadata;
   const owners = ownerReferences.map(({ kind }) => kind);
-  return [name, labels?.['controller-revision-hash'], isReady(object) && 'ready', deletionTimestamp && 'terminating', ...owners].filter(Boolean).join(' ');
+  return [
+    name,
+    labels?.['controller-revision-hash'],
+    isReady(object) && 'ready',
+    deletionTimestamp && 'terminating',
+    ...owners,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 test('plans predict what the controllers do', { concurrency: 12 }, async (t) => {
   const scenarios = fc.sample(scenarioArbitrary, { seed, numRuns: WORLDS, unbiased: true });
   const tried: string[] = [];
-  await Promise.all(scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))));
-  t.diagnostic([...Map.groupBy(tried.sort(), String)].map(([what, all]) => `${what}: ${all.length}`).join(', '));
+  await Promise.all(
+    scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))),
+  );
+  t.diagnostic(
+    [...Map.groupBy(tried.sort(), String)].map(([what, all]) => `${what}: ${all.length}`).join(', '),
+  );
 });

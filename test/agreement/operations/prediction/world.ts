@@ -11,9 +11,12 @@ const POOL = 'kubesets.test/pool';
 const FINALIZER = 'example.com/hold';
 /** Controllers count as settled when nothing has changed for this time (ms). */
 const QUIET = 700;
+/** The delay for pods that the server removes at once. KWOK deletes by name, so with a short delay it can hit the successor. */
+const BY_SERVER = '10m';
 export const PATIENCE = 90_000;
 
-export const poolNodes = (pool: string): readonly string[] => ['a', 'b', 'c'].map((suffix) => `${pool}-${suffix}`);
+export const poolNodes = (pool: string): readonly string[] =>
+  ['a', 'b', 'c'].map((suffix) => `${pool}-${suffix}`);
 
 /** Adds three nodes that only the pods of worlds tolerate. */
 export async function addPool(cluster: Cluster, pool: string): Promise<void> {
@@ -30,7 +33,11 @@ async function untilTaints(cluster: Cluster, node: string, isFailed: boolean): P
   await eventually(`the taints of ${node}`, async () => (await hasOutage()) === isFailed, PATIENCE);
 }
 
-const claimSpec = { accessModes: ['ReadWriteOnce'], storageClassName: 'expandable', resources: { requests: { storage: '1Mi' } } };
+const claimSpec = {
+  accessModes: ['ReadWriteOnce'],
+  storageClassName: 'expandable',
+  resources: { requests: { storage: '1Mi' } },
+};
 const at = <T>(all: readonly T[], index: number): T | undefined => all[index % all.length];
 
 /** A namespace with one set named `db`, and everything that happened to it. */
@@ -90,20 +97,33 @@ export class World implements AsyncDisposable {
   /** Waits until the controllers have nothing left to do. */
   async settle(): Promise<void> {
     await sleep(QUIET / 2);
-    await this.#until('the controllers have settled', () => Date.now() - this.view.changedAt > QUIET && !this.#isBusy());
+    await this.#until(
+      'the controllers have settled',
+      () => Date.now() - this.view.changedAt > QUIET && !this.#isBusy(),
+    );
   }
 
-  /** Does what the second user does. */
-  async interfere(): Promise<void> {
+  /** Does what the second user does before the operation is confirmed. */
+  async interfere(operation: Operation): Promise<void> {
     const { does, index = 0 } = this.scenario.colleague ?? {};
-    if (does === 'scaleUp' && this.#isStateful) await this.#patchSet({ replicas: (this.set?.spec?.replicas ?? 0) + 1 });
+    if (does === 'scaleUp' && this.#isStateful)
+      await this.#patchSet({ replicas: (this.set?.spec?.replicas ?? 0) + 1 });
     if (does === 'setPolicy' && this.#isStateful)
-      await this.#patchSet({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' } });
+      await this.#patchSet({
+        persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' },
+      });
     if (does === 'deleteClaim') await this.#deleteClaim(index);
     if (does === 'breakPod') await this.#makeUnready(at(this.pods, index));
     if (does === 'useClaim') await this.#addForeignPod('restore', index);
     if (does === 'update') await this.#update();
     if (does) await this.settle();
+    await this.#prepare(operation);
+  }
+
+  async #prepare(operation: Operation): Promise<void> {
+    if (operation.type !== 'deletePods' || !operation.force) return;
+    const pods = this.pods.filter(({ metadata }) => operation.pods.some(({ uid }) => uid === metadata.uid));
+    for (const pod of pods) await this.#patchPod(pod, { annotations: { [delays.terminate]: BY_SERVER } });
   }
 
   /** Repairs everything that controllers can wait for. Returns whether anything was broken. */
@@ -114,7 +134,11 @@ export class World implements AsyncDisposable {
       await untilTaints(this.#cluster, node, false);
     }
     const broken = this.pods.filter((pod) => this.#isBroken(pod));
-    const metadata = { labels: { [unreadyLabel]: null }, annotations: { [delays.terminate]: '0s' }, finalizers: null };
+    const metadata = {
+      labels: { [unreadyLabel]: null },
+      annotations: { [delays.terminate]: '0s' },
+      finalizers: null,
+    };
     await Promise.all(broken.map((pod) => this.#patchPod(pod, metadata)));
     return node !== undefined || broken.length > 0;
   }
@@ -130,7 +154,11 @@ export class World implements AsyncDisposable {
       case 'rollBack':
         return { ...change, set };
       case 'drill':
-        return { type: 'drill', set, pod: change.pod === undefined ? undefined : at(this.pods, change.pod)?.metadata };
+        return {
+          type: 'drill',
+          set,
+          pod: change.pod === undefined ? undefined : at(this.pods, change.pod)?.metadata,
+        };
       case 'deletePods':
         return { ...change, pods: [...new Set(change.pods.flatMap(pod))] };
       case 'apply':
@@ -138,7 +166,9 @@ export class World implements AsyncDisposable {
       case 'delete':
         return { type: 'delete', namespace, keep: change.keep, objects: this.#toDelete(change) };
       case 'grow':
-        return this.#isStateful && this.scenario.set.hasTemplate ? { type: 'grow', set, template: 'data', size: '2Mi' } : undefined;
+        return this.#isStateful && this.scenario.set.hasTemplate
+          ? { type: 'grow', set, template: 'data', size: '2Mi' }
+          : undefined;
       default:
         return this.#isStateful ? { ...change, set } : undefined;
     }
@@ -149,9 +179,12 @@ export class World implements AsyncDisposable {
     await this.repair();
     for (const { metadata, spec } of this.view.all('PersistentVolume')) {
       if (spec?.persistentVolumeReclaimPolicy === 'Retain')
-        await cluster.patch('pv', metadata.name, undefined, { spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+        await cluster.patch('pv', metadata.name, undefined, {
+          spec: { persistentVolumeReclaimPolicy: 'Delete' },
+        });
     }
-    for (const kind of ['statefulsets', 'daemonsets', 'pods', 'pvc', 'pdb']) await cluster.delete(kind, '', this.namespace);
+    for (const kind of ['statefulsets', 'daemonsets', 'pods', 'pvc', 'pdb'])
+      await cluster.delete(kind, '', this.namespace);
     if (this.#pool === this.namespace) {
       await this.#until('the pods are gone', () => this.view.all('Pod').length === 0);
       for (const name of poolNodes(this.#pool)) await cluster.delete('node', name);
@@ -161,10 +194,15 @@ export class World implements AsyncDisposable {
 
   #manifest() {
     const { kind, replicas, start, podManagementPolicy, whenDeleted, whenScaled, ...set } = this.scenario.set;
-    const rollingUpdate = set.surges && !this.#isStateful ? { maxSurge: 1, maxUnavailable: 0 } : { maxUnavailable: set.maxUnavailable };
+    const rollingUpdate =
+      set.surges && !this.#isStateful
+        ? { maxSurge: 1, maxUnavailable: 0 }
+        : { maxUnavailable: set.maxUnavailable };
     const volumes = [
       ...(set.hasShared ? [{ name: 'shared', persistentVolumeClaim: { claimName: 'shared' } }] : []),
-      ...(set.hasEphemeral ? [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }] : []),
+      ...(set.hasEphemeral
+        ? [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }]
+        : []),
     ];
     const stateful = {
       ...{ replicas, podManagementPolicy, serviceName: 'db', ordinals: { start } },
@@ -175,25 +213,42 @@ export class World implements AsyncDisposable {
       ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'db', namespace: this.namespace } },
       spec: {
         ...(this.#isStateful ? stateful : {}),
-        updateStrategy: { OnDelete: { type: 'OnDelete' }, bare: { type: 'RollingUpdate' }, rolling: { rollingUpdate } }[set.strategy],
+        updateStrategy: {
+          OnDelete: { type: 'OnDelete' },
+          bare: { type: 'RollingUpdate' },
+          rolling: { rollingUpdate },
+        }[set.strategy],
         selector: { matchLabels: { app: 'db' } },
-        template: { metadata: this.#podMetadata('db'), spec: { ...this.#podSpec(), terminationGracePeriodSeconds: set.gracePeriod, volumes } },
+        template: {
+          metadata: this.#podMetadata('db', set.gracePeriod),
+          spec: { ...this.#podSpec(), terminationGracePeriodSeconds: set.gracePeriod, volumes },
+        },
       },
     };
   }
 
-  #podMetadata(app: string): object {
-    return { labels: { app }, annotations: { [delays.terminate]: '100ms' } };
+  #podMetadata(app: string, gracePeriod = 30): object {
+    return { labels: { app }, annotations: { [delays.terminate]: gracePeriod === 0 ? BY_SERVER : '100ms' } };
   }
 
   #podSpec(): object {
     return {
-      ...{ serviceAccountName: 'pods', nodeSelector: { [POOL]: this.#pool }, tolerations: [{ key: POOL, operator: 'Exists' }] },
+      ...{
+        serviceAccountName: 'pods',
+        nodeSelector: { [POOL]: this.#pool },
+        tolerations: [{ key: POOL, operator: 'Exists' }],
+      },
       containers: [{ name: 'main', image: `db:${this.#images}` }],
     };
   }
 
-  #changedManifest({ replicas, start, hasNewImage, policy, isImmutable }: Scenario['changes'][number] & { type: 'apply' }) {
+  #changedManifest({
+    replicas,
+    start,
+    hasNewImage,
+    policy,
+    isImmutable,
+  }: Scenario['changes'][number] & { type: 'apply' }) {
     if (hasNewImage) this.#images++;
     const manifest = this.#manifest();
     if (!this.#isStateful) return manifest;
@@ -210,12 +265,22 @@ export class World implements AsyncDisposable {
   #toDelete({ keep, hasSet, others, container }: Scenario['changes'][number] & { type: 'delete' }) {
     const set = this.#written(this.#manifest());
     if (keep === 'pods') return [set];
-    const names = { Secret: 'password', ConfigMap: 'settings', Service: 'db', PersistentVolumeClaim: 'shared', Pod: 'backup' };
+    const names: Record<string, string> = {
+      Secret: 'password',
+      ConfigMap: 'settings',
+      Service: 'db',
+      PersistentVolumeClaim: 'shared',
+      Pod: 'backup',
+    };
     const apiVersion = container === 'ClusterRole' ? 'rbac.authorization.k8s.io/v1' : 'v1';
     return [
       ...(hasSet ? [set] : []),
-      ...others.map((kind) => this.#written({ apiVersion: 'v1', kind, metadata: { name: names[kind] } })),
-      ...(container ? [this.#written({ apiVersion, kind: container, metadata: { name: this.namespace } })] : []),
+      ...others.map((kind) =>
+        this.#written({ apiVersion: 'v1', kind, metadata: { name: names[kind] ?? '' } }),
+      ),
+      ...(container
+        ? [this.#written({ apiVersion, kind: container, metadata: { name: this.namespace } })]
+        : []),
     ];
   }
 
@@ -227,14 +292,24 @@ export class World implements AsyncDisposable {
   /** Adds a budget, another user of a claim, and chains of owners: set → Secret → ConfigMap → claim, pod → Secret, ClusterRole → Namespace. */
   async #addNeighbors(): Promise<void> {
     const { budget, foreignPod, hasOwners, retainedVolume } = this.scenario.history;
-    if (budget) await this.#create('policy/v1', 'PodDisruptionBudget', 'db', { spec: { ...budget, selector: { matchLabels: { app: 'db' } } } });
+    if (budget)
+      await this.#create('policy/v1', 'PodDisruptionBudget', 'db', {
+        spec: { ...budget, selector: { matchLabels: { app: 'db' } } },
+      });
     if (foreignPod !== undefined) await this.#addForeignPod('backup', foreignPod);
-    const volume = retainedVolume === undefined ? undefined : at(this.view.all('PersistentVolume'), retainedVolume);
-    if (volume) await this.#cluster.patch('pv', volume.metadata.name, undefined, { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+    const volume =
+      retainedVolume === undefined ? undefined : at(this.view.all('PersistentVolume'), retainedVolume);
+    if (volume)
+      await this.#cluster.patch('pv', volume.metadata.name, undefined, {
+        spec: { persistentVolumeReclaimPolicy: 'Retain' },
+      });
     if (!hasOwners) return;
     const ownedBy = (...owners: readonly (Live | undefined)[]) => ({
       ownerReferences: owners.map((owner) => ({
-        apiVersion: { ClusterRole: 'rbac.authorization.k8s.io/v1', StatefulSet: 'apps/v1', DaemonSet: 'apps/v1' }[owner?.kind ?? ''] ?? 'v1',
+        apiVersion:
+          { ClusterRole: 'rbac.authorization.k8s.io/v1', StatefulSet: 'apps/v1', DaemonSet: 'apps/v1' }[
+            owner?.kind ?? ''
+          ] ?? 'v1',
         ...{ kind: owner?.kind, name: owner?.metadata.name, uid: owner?.metadata.uid },
       })),
     });
@@ -250,13 +325,20 @@ export class World implements AsyncDisposable {
   async #addForeignPod(name: string, index: number): Promise<void> {
     const claim = at(this.#ordinaryClaims(), index)?.metadata.name;
     if (claim === undefined) return;
-    const spec = { ...this.#podSpec(), volumes: [{ name: 'data', persistentVolumeClaim: { claimName: claim } }] };
+    const spec = {
+      ...this.#podSpec(),
+      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: claim } }],
+    };
     await this.#create('v1', 'Pod', name, { spec }, this.#podMetadata(name));
-    await this.#until(`${name} is ready`, () => this.view.all('Pod').some((pod) => pod.metadata.name === name && isReady(pod)));
+    await this.#until(`${name} is ready`, () =>
+      this.view.all('Pod').some((pod) => pod.metadata.name === name && isReady(pod)),
+    );
   }
 
   #ordinaryClaims(): readonly Live[] {
-    return this.view.all('PersistentVolumeClaim').filter(({ metadata }) => !metadata.deletionTimestamp && !metadata.name.endsWith('-scratch'));
+    return this.view
+      .all('PersistentVolumeClaim')
+      .filter(({ metadata }) => !metadata.deletionTimestamp && !metadata.name.endsWith('-scratch'));
   }
 
   /** A failed node has no working kubelet: its pods aren't ready, and can't terminate. */
@@ -265,7 +347,9 @@ export class World implements AsyncDisposable {
     for (const index of unready) await this.#makeUnready(at(this.pods, index));
     if (finalizer !== undefined) await this.#patchPod(at(this.pods, finalizer), { finalizers: [FINALIZER] });
     const node = failedNode === undefined ? undefined : at(this.pods, failedNode)?.spec?.nodeName;
-    const hasForeignPod = this.view.all('Pod').some((pod) => pod.spec?.nodeName === node && !this.pods.includes(pod));
+    const hasForeignPod = this.view
+      .all('Pod')
+      .some((pod) => pod.spec?.nodeName === node && !this.pods.includes(pod));
     if (node === undefined || hasForeignPod) return;
     for (const pod of this.pods.filter(({ spec }) => spec?.nodeName === node)) {
       await this.#patchPod(pod, { annotations: { [delays.terminate]: '1h' } });
@@ -278,7 +362,10 @@ export class World implements AsyncDisposable {
 
   async #makeUnready(pod: Live | undefined): Promise<void> {
     await this.#patchPod(pod, { labels: { [unreadyLabel]: 'true' } });
-    await this.#until('a pod is not ready', () => !this.pods.some((one) => one.metadata.uid === pod?.metadata.uid && isReady(one)));
+    await this.#until(
+      'a pod is not ready',
+      () => !this.pods.some((one) => one.metadata.uid === pod?.metadata.uid && isReady(one)),
+    );
   }
 
   async #deleteClaim(index: number): Promise<void> {
@@ -301,14 +388,29 @@ export class World implements AsyncDisposable {
   async #patchPod(pod: Live | undefined, metadata: object): Promise<void> {
     if (!pod) return;
     const { name, uid } = pod.metadata;
-    await this.#cluster.patch('pod', name, this.namespace, { metadata: { ...metadata, uid } }).catch((error: { status?: number }) => {
-      if (![404, 409, 422].includes(error.status ?? 0)) throw error as Error;
-    });
+    await this.#cluster
+      .patch('pod', name, this.namespace, { metadata: { ...metadata, uid } })
+      .catch((error: { status?: number }) => {
+        if (![404, 409, 422].includes(error.status ?? 0)) throw error as Error;
+      });
   }
 
-  async #create(apiVersion: string, kind: string, name: string, rest: object = {}, metadata: object = {}): Promise<Live | undefined> {
-    await this.#cluster.create(this.namespace, { apiVersion, kind, metadata: { name, ...metadata }, ...rest });
-    return kind === 'ServiceAccount' ? undefined : eventually(`${kind} ${name} exists`, () => this.view.named(kind, name), PATIENCE);
+  async #create(
+    apiVersion: string,
+    kind: string,
+    name: string,
+    rest: object = {},
+    metadata: object = {},
+  ): Promise<Live | undefined> {
+    await this.#cluster.create(this.namespace, {
+      apiVersion,
+      kind,
+      metadata: { name, ...metadata },
+      ...rest,
+    });
+    return kind === 'ServiceAccount'
+      ? undefined
+      : eventually(`${kind} ${name} exists`, () => this.view.named(kind, name), PATIENCE);
   }
 
   #isBroken({ metadata }: Live): boolean {
@@ -318,16 +420,43 @@ export class World implements AsyncDisposable {
   /** Returns whether something is about to happen although nothing has changed for a while. */
   #isBusy(): boolean {
     const { set, view } = this;
-    const isUsable = (name: string): boolean => view.named('PersistentVolumeClaim', name)?.metadata.deletionTimestamp === undefined && !!view.named('PersistentVolumeClaim', name);
+    const isUsable = (name: string): boolean =>
+      view.named('PersistentVolumeClaim', name)?.metadata.deletionTimestamp === undefined &&
+      !!view.named('PersistentVolumeClaim', name);
     const isWaiting = ({ metadata, spec }: Live): boolean =>
       metadata.deletionTimestamp
-        ? metadata.finalizers?.includes(FINALIZER) === true || metadata.annotations?.[delays.terminate] === '1h'
-        : metadata.labels?.[unreadyLabel] !== undefined || (!!spec?.volumes?.some(({ name }) => name === 'shared') && !isUsable('shared'));
+        ? metadata.finalizers?.includes(FINALIZER) === true ||
+          metadata.annotations?.[delays.terminate] === '1h'
+        : metadata.labels?.[unreadyLabel] !== undefined ||
+          (!!spec?.volumes?.some(({ name }) => name === 'shared') && !isUsable('shared'));
     return (
-      (set !== undefined && !set.metadata.deletionTimestamp && set.status?.observedGeneration !== set.metadata.generation) ||
+      (set !== undefined &&
+        !set.metadata.deletionTimestamp &&
+        set.status?.observedGeneration !== set.metadata.generation) ||
       view.all('Pod').some((pod) => !isReady(pod) && !isWaiting(pod)) ||
-      view.all('PersistentVolumeClaim').some(({ status }) => status?.phase === 'Pending')
+      [...view.objects.values()].some((object) => this.#isDue(object))
     );
+  }
+
+  /** Returns whether an object is waiting to be bound or removed. */
+  #isDue({ kind, metadata, spec, status }: Live): boolean {
+    const { view } = this;
+    if (kind === 'PersistentVolume')
+      return spec?.persistentVolumeReclaimPolicy === 'Delete' && !view.objects.has(spec.claimRef?.uid ?? '');
+    const isUsed = (): boolean =>
+      view
+        .all('Pod')
+        .some(
+          ({ spec: pod }) =>
+            pod?.nodeName && JSON.stringify(pod.volumes ?? []).includes(`"${metadata.name}"`),
+        );
+    if (
+      kind === 'PersistentVolumeClaim' &&
+      (status?.phase === 'Pending' || (metadata.deletionTimestamp && !metadata.ownerReferences && !isUsed()))
+    )
+      return true;
+    const isOrphan = metadata.ownerReferences?.every(({ uid }) => !view.objects.has(uid)) === true;
+    return isOrphan && (!metadata.deletionTimestamp || (kind === 'PersistentVolumeClaim' && !isUsed()));
   }
 
   async #until(what: string, test: () => boolean): Promise<void> {

@@ -1,22 +1,48 @@
 import type { TestWorker } from '../../support/worker.ts';
+import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
-import type { DryRun } from '../../../src/operations/plan/protocol.ts';
-import type { podRequests } from '../../../src/operations/pods/protocol.ts';
+import { refusalOf } from '../../../src/operations/plan/planText.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import type { Operation, Plan, RunResult } from '../../../src/operations/plan/protocol.ts';
+import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
+import { SavedSets } from '../../../src/operations/volumes/savedSets.ui.ts';
+import { clusterRef, type ClusterRef } from '../../../src/state/objects/refs.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 /** Apply Manifest uses the dependencies of all other operations. */
 type Deps = Parameters<typeof applyManifest>[0];
 
+type Token = Parameters<TestWorker['client']['request']>[2];
+
 export type OperationCommand = (deps: Deps, ...args: unknown[]) => Promise<void>;
+
+const stores = new WeakMap<TestWorker, SavedSets>();
+
+/** Returns the store of the sets that a worker saves before it re-creates them. */
+export function savedSetsOf(worker: TestWorker): SavedSets {
+  const known = stores.get(worker);
+  if (known) return known;
+  const values = new Map<string, unknown>();
+  const savedSets = new SavedSets({
+    keys: () => [...values.keys()],
+    get: (key: string) => values.get(key),
+    update: (key, value) => Promise.resolve(void values.set(key, value)),
+  });
+  worker.client.on(savedSetChanged, (change) => savedSets.update(change));
+  stores.set(worker, savedSets);
+  return savedSets;
+}
 
 /** Returns dependencies for commands, including the real worker. `before` is awaited before each request, except dry runs. */
 export function commandDeps(
-  { client, settings }: TestWorker,
+  worker: TestWorker,
   before: (method: string) => Promise<void> | void = () => undefined,
 ): Deps {
+  const { client, settings } = worker;
   const request = async (
-    type: typeof podRequests.deletePod,
-    params: DryRun | undefined,
-    token: never,
+    type: typeof planRequests.run,
+    params: { readonly dryRun?: boolean } | undefined,
+    token: Token,
   ): Promise<unknown> => {
     if (!params?.dryRun) await before(type.method);
     return client.request(type, params as never, token);
@@ -24,10 +50,48 @@ export function commandDeps(
   const deps = {
     worker: { request, on: client.on.bind(client) },
     settings: { cluster: { kubeconfig: settings.kubeconfig } },
-    differences: { show: () => Promise.resolve() },
-    replacements: { add: () => Promise.resolve(), remove: () => Promise.resolve(), unfinished: [] },
+    differences: { show: () => Promise.resolve(), showText: () => Promise.resolve() },
+    savedSets: savedSetsOf(worker),
     views: { openSets: () => Promise.resolve() },
     showServerFindings: () => undefined,
+    runtimeErrors: () => Promise.resolve([]),
+    log: { error: (message: unknown) => worker.log.push(`error ${String(message)}`) },
   };
   return deps as never;
+}
+
+async function currentCluster({ client }: TestWorker): Promise<ClusterRef> {
+  return clusterRef(await client.request(stateRequests.where));
+}
+
+/** Plans an operation in the worker's current context. */
+export async function planOf(worker: TestWorker, operation: Operation): Promise<Plan> {
+  const target = await currentCluster(worker);
+  return (await worker.client.request(planRequests.plan, { target, operation })).plan;
+}
+
+/** Runs an operation as if the user had confirmed `plan`. */
+export async function runPlan(
+  worker: TestWorker,
+  operation: Operation,
+  plan: Plan,
+  token?: Token,
+): Promise<RunResult> {
+  savedSetsOf(worker);
+  const target = await currentCluster(worker);
+  const request = { target, operation, confirmed: plan.fingerprint, id: 'test' };
+  return worker.client.request(planRequests.run, request, token);
+}
+
+/** Plans and runs an operation, and returns its plan. Throws if the plan is refused or has changed, or if a step fails. */
+export async function perform(worker: TestWorker, operation: Operation): Promise<Plan> {
+  const plan = await planOf(worker, operation);
+  const refusal = refusalOf(plan);
+  if (refusal) throw new UserError({ code: 'invalid', reason: refusal.code, message: refusal.message });
+  const result = await runPlan(worker, operation, plan);
+  if ('changed' in result)
+    throw new Error(`The plan has changed from\n${plan.fingerprint}\nto\n${result.changed.fingerprint}`);
+  const [failure] = result.failures;
+  if (failure) throw new UserError(failure.error);
+  return plan;
 }

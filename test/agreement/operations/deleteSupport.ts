@@ -1,9 +1,7 @@
-import { deleteDialog, type DeleteDialog } from '../../../src/operations/delete/deleteDialog.ts';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
-import { type DeletePlan, deleteRequests } from '../../../src/operations/delete/protocol.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 
 export interface Manifest {
@@ -17,10 +15,6 @@ export function written(object: Manifest): ManifestObject {
   const { apiVersion, kind, metadata } = object;
   const { name, namespace } = metadata;
   return { text: JSON.stringify(object), apiVersion, kind, name, namespace };
-}
-
-export function textOf({ detail }: DeleteDialog): string {
-  return detail.map((part) => (typeof part === 'string' ? part : part.join('\n'))).join('\n\n');
 }
 
 /** Converts an API path to a label such as `StatefulSet shop/db`. Derives the kind from the plural in the path. */
@@ -69,17 +63,6 @@ export class RecordedWorker implements AsyncDisposable {
       .splice(0)
       .filter(({ method }) => method !== 'POST')
       .map(({ method, path }) => `${method} ${labelOf(path)}`);
-  }
-
-  async plan(
-    objects: readonly ManifestObject[],
-  ): Promise<{ plan: DeletePlan; dialog: DeleteDialog | undefined }> {
-    const plan = await this.worker.client.request(deleteRequests.planDelete, { objects });
-    return { plan, dialog: deleteDialog(plan) };
-  }
-
-  run(plan: DeletePlan, claims: 'keep' | 'delete'): Promise<void> {
-    return this.worker.client.request(deleteRequests.delete, { plan, claims, id: 'test' });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -153,7 +153,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         open[1]?.socket.write('!');
         await until('the others to answer', 30_000, () => open[1]?.text.endsWith('!') === true);
 
-        await deletePod(client, { context: '', namespace: space.name, name: old.name, uid: old.uid });
+        await deletePod(client, { object: { namespace: space.name, name: old.name, uid: old.uid } });
         await until(
           'the old pod to end',
           30_000,

@@ -99,13 +99,13 @@ test('the watch has the same pods as the server after creation, re-creation and 
   await agree(cluster, ns.name, watch.store, 3);
   const old = [...watch.store.objects.values()].find((p) => p.name === 'db-1');
   assert.ok(old);
-  const ref = { context: '', namespace: ns.name, name: 'db-1', uid: old.uid };
-  await deletePod(watch.client, ref);
+  const step = { object: { namespace: ns.name, name: 'db-1', uid: old.uid } };
+  await deletePod(watch.client, step);
   await eventually('the pod is re-created', () =>
     [...watch.store.objects.values()].some((p) => p.name === 'db-1' && p.uid !== old.uid),
   );
   assert.ok(!watch.store.objects.has(old.uid));
-  await assert.rejects(deletePod(watch.client, ref), { code: 'conflict' });
+  await assert.rejects(deletePod(watch.client, step), { code: 'conflict' });
   await agree(cluster, ns.name, watch.store, 3);
   await cluster.must(['scale', 'statefulset/db', '--replicas=1', '-n', ns.name]);
   await agree(cluster, ns.name, watch.store, 1);

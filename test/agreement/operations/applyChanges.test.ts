@@ -3,13 +3,14 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { kustomize } from '../../../src/operations/apply/kustomize.worker.ts';
-import { planReplace, replaceSet } from '../../../src/operations/volumes/replaceSet.worker.ts';
 import { changeText } from '../../../src/operations/plan/changeText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf, eventually } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { applying, performWith, runSteps, verdicts } from './clientSupport.ts';
+import { effectsOn, keptNames, stepLabels } from './commandSupport.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -49,31 +50,36 @@ spec:
   return { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', namespace, text };
 }
 
-const apply = async (object: ManifestObject & { namespace: string }, dryRun = false) =>
-  (await applyAll(client, [object], { dryRun, force: false, defaultNamespace: object.namespace }))[0];
+type Namespaced = ManifestObject & { namespace: string };
 
-test('describes changes in words and numbers', async () => {
+const plan = (object: Namespaced) => makePlan(client, applying(object.namespace, object));
+const apply = (object: Namespaced) => performWith(client, applying(object.namespace, object));
+
+const ready = (namespace: string, replicas: number): Promise<unknown> =>
+  eventually(`${replicas} pods are ready`, async () => {
+    const set = await cluster.get<{ status: { readyReplicas?: number } }>('statefulset', 'db', namespace);
+    return set?.status.readyReplicas === replicas;
+  });
+
+test('describes changed fields, and predicts what happens to the pods', async () => {
   await using ns = await testNamespace(cluster, 'changes');
-  await apply(database(ns.name));
-  const textOf = async (object: ManifestObject & { namespace: string }): Promise<string> => {
-    const outcome = await apply(object, true);
-    return outcome && 'changes' in outcome ? changeText(outcome.changes ?? []) : JSON.stringify(outcome);
-  };
-  assert.equal(
-    await textOf(database(ns.name, { replicas: 2 })),
-    'replicas 5 → 2: db-4, db-3, db-2 will be deleted, but volume claims are kept',
-  );
-  const shifted = database(ns.name);
-  assert.equal(
-    await textOf({ ...shifted, text: shifted.text.replace('spec:', 'spec:\n  ordinals: {start: 2}') }),
-    'db-1, db-0 will be deleted, but volume claims are kept; ordinals',
-  );
-  assert.equal(
-    await textOf(database(ns.name, { image: 'postgres:18' })),
-    'db: image postgres:17 → postgres:18; rolling update of 5 pods',
-  );
+  await apply(database(ns.name, { replicas: 3 }));
+  await ready(ns.name, 3);
+  const textOf = async (object: Namespaced): Promise<string> =>
+    changeText((await plan(object)).effects.find(({ kind }) => kind === object.kind)?.changes ?? []);
 
-  const secret = (value: string): ManifestObject & { namespace: string } => ({
+  const fewer = database(ns.name, { replicas: 1 });
+  assert.equal(await textOf(fewer), 'replicas 3 → 1');
+  assert.deepEqual(effectsOn('Pod', await plan(fewer)), ['delete db-1', 'delete db-2']);
+  assert.deepEqual(keptNames(await plan(fewer)), ['data-db-1', 'data-db-2']);
+  const same = database(ns.name, { replicas: 3 });
+  const shifted = { ...same, text: same.text.replace('spec:', 'spec:\n  ordinals: {start: 1}') };
+  assert.deepEqual(effectsOn('Pod', await plan(shifted)), ['create db-3', 'delete db-0']);
+  const newer = database(ns.name, { replicas: 3, image: 'postgres:18' });
+  assert.equal(await textOf(newer), 'db: image postgres:17 → postgres:18');
+  assert.deepEqual(effectsOn('Pod', await plan(newer)), ['recreate db-0', 'recreate db-1', 'recreate db-2']);
+
+  const secret = (value: string): Namespaced => ({
     apiVersion: 'v1',
     kind: 'Secret',
     name: 'db',
@@ -89,33 +95,33 @@ test('re-creates a StatefulSet to change immutable fields, without restarting it
   const uids = async (): Promise<string> =>
     (await cluster.list('pods', ns.name)).map(({ metadata }) => metadata.uid).join(' ');
   await apply(database(ns.name, { replicas: 2 }));
-  await eventually('both pods exist', async () => (await uids()).split(' ').length === 2);
+  await ready(ns.name, 2);
   const before = await uids();
 
   const next = database(ns.name, { replicas: 2, serviceName: 'other', storage: '2Mi' });
-  assert.equal((await apply(next, true))?.is, 'failed');
-  assert.equal(await planReplace(client, database(ns.name, { replicas: 3 })), undefined, 'nothing immutable');
-  await assert.rejects(planReplace(client, database(ns.name, { app: 'x' })), /selector/);
-  const plan = (await planReplace(client, next)) ?? assert.fail();
-  assert.deepEqual(plan.fields, ['serviceName', 'volumeClaimTemplates']);
-  await replaceSet(client, plan.set, plan.manifest);
-  assert.equal((await apply(next, true))?.is, 'unchanged');
+  assert.deepEqual(stepLabels(await plan(database(ns.name, { replicas: 3 }))), ['apply StatefulSet db']);
+  await assert.rejects(plan(database(ns.name, { app: 'x' })), /selector/);
+  const done = await apply(next);
+  assert.deepEqual(stepLabels(done), ['recreateSet StatefulSet db', 'apply StatefulSet db']);
+  assert.deepEqual([effectsOn('StatefulSet', done), effectsOn('Pod', done)], [['recreate db'], []]);
+  assert.deepEqual((await plan(next)).steps, []);
   assert.equal(await uids(), before);
 });
 
 test("doesn't re-create a StatefulSet that was changed in the meantime", async () => {
   await using ns = await testNamespace(cluster, 'stale');
   await apply(database(ns.name, { replicas: 2 }));
-  const plan = (await planReplace(client, database(ns.name, { serviceName: 'other' }))) ?? assert.fail();
+  const operation = applying(ns.name, database(ns.name, { serviceName: 'other' }));
+  const stale = await makePlan(client, operation);
   await cluster.must(['-n', ns.name, 'scale', 'statefulset/db', '--replicas=3']);
-  await assert.rejects(replaceSet(client, plan.set, plan.manifest), { code: 'conflict' });
+  await assert.rejects(runSteps(client, operation, stale), { code: 'conflict' });
   const now = ['-n', ns.name, 'get', 'statefulset/db', '-o', 'jsonpath={.metadata.uid} {.spec.replicas}'];
-  assert.equal(await cluster.must(now), `${plan.set.uid} 3`);
+  assert.equal(await cluster.must(now), `${stale.steps[0]?.object.uid} 3`);
 });
 
 test("re-creating a StatefulSet keeps fields that the manifest doesn't set", async () => {
   await using ns = await testNamespace(cluster, 'owners');
-  const withoutReplicas = (options: Options): ManifestObject & { namespace: string } => {
+  const withoutReplicas = (options: Options): Namespaced => {
     const object = database(ns.name, options);
     return { ...object, text: object.text.replace(/ {2}replicas:.*\n/, '') };
   };
@@ -123,9 +129,8 @@ test("re-creating a StatefulSet keeps fields that the manifest doesn't set", asy
   await apply(withoutReplicas({}));
   await cluster.must(['-n', ns.name, 'scale', 'statefulset/db', '--replicas=3']);
   await cluster.must(['-n', ns.name, 'rollout', 'restart', 'statefulset/db']);
-  const plan = (await planReplace(client, next)) ?? assert.fail();
-  await replaceSet(client, plan.set, plan.manifest);
-  assert.equal((await apply(next))?.is, 'unchanged');
+  await apply(next);
+  assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
   const replicas = ['-n', ns.name, 'get', 'statefulset/db', '-o', 'jsonpath={.spec.replicas}'];
   assert.equal(await cluster.must(replicas), '3');
 });

@@ -5,16 +5,12 @@ import { permissionsOf } from '../../../src/host/command.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { RecordedWorker, statefulSet } from './deleteSupport.ts';
-import type { Permission } from '../../../src/kube/api/types.ts';
+import { deleting, RecordedWorker, simple, statefulSet, written } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
-import { scaleRequests } from '../../../src/operations/scale/protocol.ts';
-import { rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
+import { planRequests, type Operation } from '../../../src/operations/plan/protocol.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
-import { applyRequests } from '../../../src/operations/apply/protocol.ts';
-import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
+import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
+import { perform, planOf, riskCodes } from './commandSupport.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -38,32 +34,29 @@ test('a read-only context rejects every change, and allows reading', async () =>
     return found?.status.phase === 'Running' && found.metadata;
   });
   const pod = { ...target, namespace: namespace.name, name: 'db-0', uid };
-  assert.equal(await client.request(planRequests.checkChange, { target, needs: [] }), false);
+  const operation = { type: 'deletePods', pods: [pod] } as const;
+  const confirmed = (await planOf(product.worker, operation)).fingerprint;
 
   for (const pattern of ['recorded', 'http://127.0.0.1:*']) {
     product.worker.settings = { ...product.worker.settings, readOnlyContexts: [pattern] };
     await client.configure();
     product.proxy.changes.splice(0);
-    const where = await client.request(stateRequests.where);
-    const object = { apiVersion: 'v1', kind: 'ConfigMap', name: 'a', namespace: undefined };
-    const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
     const shell = { id: 's', pod, container: undefined, columns: 80, rows: 24 };
     const rejected: Readonly<Record<string, Promise<unknown>>> = {
-      check: client.request(planRequests.checkChange, { target, needs: [] }),
-      delete: client.request(podRequests.deletePod, { pod }),
-      scale: client.request(scaleRequests.scaleSet, { set, from: 1, to: 0 }),
-      restart: client.request(rolloutRequests.restartSet, { set, unready: [] }),
+      plan: planOf(product.worker, {
+        type: 'apply',
+        objects: [written(simple('ConfigMap', 'a'))],
+        namespace: namespace.name,
+      }),
+      run: client.request(planRequests.run, { target, operation, confirmed, id: 'r' }),
       shell: client.request(shellRequests.openShell, shell),
     };
     await Promise.allSettled(Object.values(rejected));
     for (const [name, change] of Object.entries(rejected))
       await assert.rejects(change, { code: 'forbidden', reason: 'ReadOnlyContext' }, name);
-    const apply = { objects: [{ ...object, text }], where, dryRun: false, force: [] };
-    const [outcome] = await client.request(applyRequests.apply, apply);
-    assert.equal(outcome?.is === 'failed' && outcome.error.reason, 'ReadOnlyContext');
     assert.deepEqual(product.proxy.changes, []);
     await eventually('the window shows it', () => product.worker.state?.readOnly);
-    assert.equal((await client.request(planRequests.setSpec, { set })).pods, 1);
+    assert.equal((await client.request(planRequests.readSet, { set })).spec?.replicas, 1);
   }
 });
 
@@ -91,16 +84,14 @@ test('reports a missing permission, and lists the commands that menus must hide'
       return all.some(({ kind }) => kind === 'statefulset') && all;
     });
     const { set } = rows.find(({ kind }) => kind === 'statefulset') as StatefulSetRow | DaemonSetRow;
-    const check = (...needs: readonly Permission[]): Promise<boolean> =>
-      worker.client.request(planRequests.checkChange, { target: set, needs });
-    assert.equal(await check(), true, 'protected');
-    const list = { verb: 'list', resource: 'pods', namespace: namespace.name };
-    const scale = { verb: 'patch', group: 'apps', resource: 'statefulsets', subresource: 'scale' };
-    assert.equal(await check(list), true);
-    await assert.rejects(check(list, { ...scale, namespace: namespace.name }), {
-      code: 'forbidden',
-      message: `You don't have permission to patch statefulsets/scale in namespace ${namespace.name}.`,
+    const scale = { type: 'scale', set, replicas: 2 } as const;
+    const { plan, cluster: planned } = await worker.client.request(planRequests.plan, {
+      target: set,
+      operation: scale,
     });
+    assert.ok(planned.isProtected);
+    assert.equal(plan.risks[0]?.code, 'forbidden');
+    assert.ok(plan.risks[0].message.includes(`patch statefulsets/scale in namespace ${namespace.name}.`));
     const denied = await eventually('menus are updated', () => worker.state?.denied?.[namespace.name]);
     assert.deepEqual(denied.toSorted(), [
       'create pods/exec',
@@ -125,11 +116,8 @@ test('reports a missing permission, and lists the commands that menus must hide'
       try {
         await fresh.client.request(stateRequests.show, { view: 'sets', visible: true });
         await eventually('rows', async () => (await fresh.all('sets')).length > 1);
-        await fresh.client.request(planRequests.checkChange, {
-          target: { context: set.context },
-          needs: [{ ...scale, namespace: namespace.name }],
-        });
-        return fresh.state?.denied?.[namespace.name] === undefined;
+        const isAllowed = !riskCodes(await planOf(fresh, scale)).includes('forbidden');
+        return isAllowed && fresh.state?.denied?.[namespace.name] === undefined;
       } catch {
         return false;
       } finally {
@@ -141,48 +129,72 @@ test('reports a missing permission, and lists the commands that menus must hide'
   }
 });
 
-test('a dry run is validated by the server and changes nothing', async () => {
-  await using namespace = await testNamespace(cluster, 'dry-run');
-  await cluster.apply(statefulSet('db', { namespace: namespace.name }));
-  await using product = await RecordedWorker.start(cluster, namespace.name);
-  const { client } = product.worker;
-  const set = await eventually('the set has a row', async () =>
-    (await client.request(stateRequests.sets)).find(({ namespace: name }) => name === namespace.name),
-  );
-  const live = async (): Promise<unknown> => {
-    const { metadata, spec } = await client
-      .request(rolloutRequests.revisions, { set })
-      .then(() =>
-        cluster.get<{ metadata: { generation: number }; spec: unknown }>('statefulset', 'db', namespace.name),
-      )
-      .then((found) => found ?? assert.fail());
-    return [metadata.generation, spec];
+test('a dry run sends no write request, and each write request of a run has the UID of its object', async () => {
+  await using space = await testNamespace(cluster, 'dry-run');
+  const namespace = space.name;
+  const db = statefulSet('db', { namespace, whenDeleted: 'Delete' });
+  const web = statefulSet('web', { namespace, whenDeleted: 'Delete' });
+  const expandable = JSON.stringify(db).replace('"accessModes"', '"storageClassName":"expandable",$&');
+  await cluster.apply(expandableClass, JSON.parse(expandable) as object, web);
+  await using _resizer = fakeResizer(cluster, namespace);
+  await using product = await RecordedWorker.start(cluster, namespace);
+  const { worker, proxy } = product;
+  const set = { kind: 'StatefulSet', namespace, name: 'db' } as const;
+  const pods = [{ namespace, name: 'db-0' }];
+  const dryRun = async (operation: Operation) => {
+    const confirmed = (await planOf(worker, operation)).fingerprint;
+    return worker.client.request(planRequests.run, { target, operation, confirmed, id: 'r', dryRun: true });
   };
-  const before = await live();
-  await client.request(scaleRequests.scaleSet, { set, from: 1, to: 3, dryRun: true });
-  await client.request(rolloutRequests.restartSet, { set, unready: [], dryRun: true });
-  const uids = (): Promise<string> =>
-    cluster.must([
-      '-n',
-      namespace.name,
-      'get',
-      'pods,statefulsets',
-      '-o',
-      'jsonpath={.items[*].metadata.uid}',
-    ]);
-  const uid = await cluster.must(['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}']);
-  const all = await uids();
-  const pod = { ...target, namespace: namespace.name, name: 'db-0', uid };
-  await client.request(podRequests.deletePod, { pod, dryRun: true });
-  await client.request(podRequests.deletePod, { pod, force: true, dryRun: true });
-  await client.request(deleteRequests.orphanPods, { set, dryRun: true });
-  const { plan } = await product.plan([{ ...set, apiVersion: 'apps/v1', text: '' }]);
-  await client.request(deleteRequests.delete, { plan, claims: 'delete', id: 'test', dryRun: true });
-  assert.equal(await uids(), all);
-  assert.deepEqual(await live(), before);
-  await assert.rejects(client.request(scaleRequests.scaleSet, { set, from: 1, to: -1, dryRun: true }), {
-    code: 'invalid',
-  });
-  await client.request(scaleRequests.scaleSet, { set, from: 1, to: 2 });
-  assert.notDeepEqual(await live(), before);
+  interface Live {
+    readonly metadata: { readonly generation: number };
+    readonly spec: { readonly replicas: number };
+    readonly status: Readonly<Record<string, unknown>>;
+  }
+  const settled = (): Promise<unknown> =>
+    eventually('the sets have settled', async () => {
+      const sets = await cluster.list<Live>('statefulset', namespace);
+      const all = await cluster.list<{ metadata: { deletionTimestamp?: string }; status: { phase: string } }>(
+        'pods',
+        namespace,
+      );
+      return (
+        all.length >= sets.reduce((sum, { spec }) => sum + spec.replicas, 0) &&
+        all.every(({ metadata, status }) => !metadata.deletionTimestamp && status.phase === 'Running') &&
+        sets.every(
+          ({ metadata, spec, status }) =>
+            status['observedGeneration'] === metadata.generation &&
+            status['currentRevision'] === status['updateRevision'] &&
+            status['readyReplicas'] === spec.replicas,
+        )
+      );
+    });
+
+  await settled();
+  await assert.rejects(dryRun({ type: 'scale', set, replicas: 2 ** 31 }), { code: 'invalid' });
+  const operations: readonly Operation[] = [
+    { type: 'scale', set, replicas: 2 },
+    { type: 'restart', sets: [set] },
+    { type: 'rollBack', set },
+    { type: 'hold', set },
+    { type: 'continue', set, pods: 'all' },
+    { type: 'deletePods', pods },
+    { type: 'deletePods', pods, force: true },
+    { type: 'drill', set },
+    { type: 'grow', set, template: 'data', size: '2Mi' },
+    // The node is already cordoned.
+    { type: 'cordon', nodes: [{ name: 'cordoned-1' }], unschedulable: true },
+    deleting(namespace, [web], 'pods'),
+    { ...deleting(namespace, [db]), retainVolumes: true },
+  ];
+  for (const operation of operations) {
+    await settled();
+    const result = await dryRun(operation);
+    assert.deepEqual('failures' in result && result.failures, [], operation.type);
+    assert.deepEqual(proxy.changes.splice(0), [], operation.type);
+    await perform(worker, operation);
+    const writes = proxy.changes.splice(0).filter(({ method }) => method !== 'POST');
+    assert.notDeepEqual(writes, [], operation.type);
+    for (const { method, path, body } of writes)
+      assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${operation.type}: ${method} ${path}`);
+  }
 });

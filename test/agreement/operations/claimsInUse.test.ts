@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { deleteInOrder } from '../../../src/operations/delete/deleteInOrder.worker.ts';
-import { deletePlan } from '../../../src/operations/delete/deletePlan.worker.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
-import { claim, RecordedWorker, statefulSet, written, type Manifest } from './deleteSupport.ts';
-import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
+import { claim, RecordedWorker, deleting, statefulSet, type Manifest } from './deleteSupport.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { refusalOf } from '../../../src/operations/plan/planText.ts';
+import type { Plan } from '../../../src/operations/plan/protocol.ts';
+import { performWith } from './clientSupport.ts';
+import { changedPlan, perform, planOf } from './commandSupport.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -41,6 +44,11 @@ const exists = (namespace: string, kind: string, count: number): Promise<unknown
     const names = await cluster.must(['-n', namespace, 'get', kind, '-o', 'name']);
     return names.split('\n').filter(Boolean).length === count;
   });
+
+function assertInUse(plan: Plan, message: RegExp): void {
+  assert.equal(refusalOf(plan)?.code, 'claim-in-use');
+  assert.match(refusalOf(plan)?.message ?? '', message);
+}
 
 test('lists only claims that no pod uses as retained, and follows pods that come and go', async () => {
   await using ns = await testNamespace(cluster, 'claims-rows');
@@ -99,12 +107,13 @@ test("doesn't delete a claim that a pod started to use while the confirmation wa
   await using product = await RecordedWorker.start(cluster, ns.name);
   const data = claim('data-old-0', ns.name);
   await cluster.apply(data);
-  const { plan } = await product.plan([written(data)]);
+  const operation = deleting(ns.name, [data]);
+  const plan = await planOf(product.worker, operation);
   await cluster.apply(pod('rescue', ns.name, mount('data-old-0'), { nodeSelector: { no: 'node' } }));
-  const refusal = { code: 'conflict', message: /^Pod rescue uses .*data-old-0/ };
-  const dryRun = { plan, claims: 'delete', id: '', dryRun: true } as const;
-  await assert.rejects(product.worker.client.request(deleteRequests.delete, dryRun), refusal);
-  await assert.rejects(product.run(plan, 'delete'), refusal);
+  const refused = await changedPlan(product.worker, operation, plan);
+  assertInUse(refused, /^Pod rescue uses .*data-old-0/);
+  // Not even a confirmation runs a refused plan.
+  await changedPlan(product.worker, operation, refused);
   assert.deepEqual(product.changes(), []);
 });
 
@@ -114,12 +123,7 @@ test("doesn't delete the claim of a generic ephemeral volume", async () => {
   const data = claim('job-data', ns.name);
   await cluster.apply(pod('job', ns.name, { ephemeral: { volumeClaimTemplate: { spec: data['spec'] } } }));
   await exists(ns.name, 'pvc', 1);
-  const { plan } = await product.plan([written(data)]);
-  await assert.rejects(product.run(plan, 'delete'), {
-    code: 'conflict',
-    message: /^Pod job uses .*job-data/,
-  });
-  assert.deepEqual(product.changes(), []);
+  assertInUse(await planOf(product.worker, deleting(ns.name, [data])), /^Pod job uses .*job-data/);
 });
 
 /** Returns workloads that have no pods now, and whose pods will mount `data-<name>-0`. */
@@ -172,13 +176,11 @@ test('neither lists nor deletes the claim of a workload that has no pods now, un
 
   for (const { workload, data } of pairs) {
     const message = new RegExp(`^${workload.kind} ${workload.metadata.name} uses .*${data.metadata.name}`);
-    const { plan } = await product.plan([written(data)]);
-    await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message });
+    assertInUse(await planOf(product.worker, deleting(ns.name, [data])), message);
   }
-  assert.deepEqual(product.changes(), []);
 
   const all = pairs.flatMap(({ workload, data }) => [workload, data]);
-  await product.run((await product.plan(all.map(written))).plan, 'delete');
+  await perform(product.worker, deleting(ns.name, all));
   await exists(ns.name, 'pvc', 1);
 });
 
@@ -187,7 +189,8 @@ test("doesn't delete a claim that a StatefulSet was scaled up to, even if the po
   await using product = await RecordedWorker.start(cluster, ns.name);
   const [needed, spare] = [claim('data-db-2', ns.name), claim('data-db-3', ns.name)];
   await cluster.apply(needed, spare);
-  const { plan } = await product.plan([written(needed)]);
+  const operation = deleting(ns.name, [needed]);
+  const plan = await planOf(product.worker, operation);
   // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of the same name.
   const db = statefulSet('db', { namespace: ns.name, replicas: 3 });
   const template = {
@@ -198,11 +201,8 @@ test("doesn't delete a claim that a StatefulSet was scaled up to, even if the po
     ...db,
     spec: { ...(db['spec'] as object), podManagementPolicy: 'OrderedReady', template },
   });
-  await assert.rejects(product.run(plan, 'delete'), {
-    code: 'conflict',
-    message: /^StatefulSet db uses .*data-db-2/,
-  });
-  await product.run((await product.plan([written(spare)])).plan, 'delete');
+  assertInUse(await changedPlan(product.worker, operation, plan), /^StatefulSet db uses .*data-db-2/);
+  await perform(product.worker, deleting(ns.name, [spare]));
   assert.deepEqual(product.changes(), [`DELETE PersistentVolumeClaim ${ns.name}/data-db-3`]);
 });
 
@@ -224,7 +224,7 @@ test('deletes the claim of a failed Job, and of a workload that is being deleted
   );
   await cluster.must(['-n', ns.name, 'delete', 'deployment/old', '--wait=false']);
   await cluster.must(['-n', ns.name, 'wait', 'job/old', '--for=condition=Failed', '--timeout=60s']);
-  await product.run((await product.plan([written(data)])).plan, 'delete');
+  await perform(product.worker, deleting(ns.name, [data]));
   await exists(ns.name, 'pvc', 0);
   await cluster.must(['-n', ns.name, 'patch', 'deployment/old', '-p', '{"metadata":{"finalizers":null}}']);
 });
@@ -237,14 +237,10 @@ test('deletes workloads with their claims only if no other pod uses the claims',
   const backup = deployment('backup', ns.name, 'data-db-0');
   await cluster.apply(db, backup);
   await exists(ns.name, 'pods', 2);
-  const { plan } = await product.plan([written(db)]);
-  await assert.rejects(product.run(plan, 'delete'), {
-    code: 'conflict',
-    message: /^Pod backup-\S+ uses .*data-db-0/,
-  });
-  assert.deepEqual(product.changes(), []);
+  await cluster.must(['-n', ns.name, 'wait', 'pods', '--all', '--for=condition=Ready']);
+  assertInUse(await planOf(product.worker, deleting(ns.name, [db])), /^Pod backup-\S+ uses .*data-db-0/);
 
-  await product.run((await product.plan([db, backup].map(written))).plan, 'delete');
+  await perform(product.worker, deleting(ns.name, [db, backup]));
   await exists(ns.name, 'pvc', 0);
 });
 
@@ -254,8 +250,7 @@ test('checks a claim again after waiting for earlier objects to be deleted', asy
   const metadata = { name: 'slow', namespace: ns.name, finalizers: ['test.example/hold'] };
   const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
   await cluster.apply(...objects);
-  const { plan } = await product.plan(objects.map(written));
-  const refused = assert.rejects(product.run(plan, 'delete'), {
+  const refused = assert.rejects(perform(product.worker, deleting(ns.name, objects)), {
     code: 'conflict',
     message: /^Pod rescue uses/,
   });
@@ -263,6 +258,8 @@ test('checks a claim again after waiting for earlier objects to be deleted', asy
     product.proxy.changes.some((c) => c.method === 'DELETE'),
   );
   await cluster.apply(pod('rescue', ns.name, mount('data-old-0')));
+  // A prediction counts as current for a second.
+  await sleep(1_000);
   await cluster.must(['-n', ns.name, 'patch', 'configmap', 'slow', '-p', '{"metadata":{"finalizers":null}}']);
   await refused;
   assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/slow`]);
@@ -288,12 +285,8 @@ test("doesn't delete a claim if pods can't be listed", async () => {
       const { code } = await cluster.kubectl(['-n', ns.name, 'get', 'pvc', `--as=${ns.name}`]);
       return code === 0;
     });
-    const plan = await deletePlan(client, [written(data)], { defaultNamespace: ns.name });
-    await assert.rejects(deleteInOrder(client, plan, { claims: 'delete', onProgress: () => undefined }), {
-      code: 'forbidden',
-      message: /pods/,
-    });
-    await exists(ns.name, 'pvc', 1);
+    const operation = deleting(ns.name, [data]);
+    assertInUse(await makePlan(client, operation), /list pods/);
 
     // Workloads that can't be listed don't prevent the deletion.
     await cluster.must(['-n', ns.name, 'create', 'role', 'pods', '--verb=list', '--resource=pods']);
@@ -302,7 +295,7 @@ test("doesn't delete a claim if pods can't be listed", async () => {
       const { code } = await cluster.kubectl(['-n', ns.name, 'get', 'pods', `--as=${ns.name}`]);
       return code === 0;
     });
-    await deleteInOrder(client, plan, { claims: 'delete', onProgress: () => undefined });
+    await performWith(client, operation);
     await exists(ns.name, 'pvc', 0);
   } finally {
     client.dispose();

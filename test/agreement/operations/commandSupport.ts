@@ -95,3 +95,35 @@ export async function perform(worker: TestWorker, operation: Operation): Promise
   if (failure) throw new UserError(failure.error);
   return plan;
 }
+
+export function riskCodes({ risks }: Plan): readonly string[] {
+  return risks.map(({ code }) => code);
+}
+
+/** Returns labels such as `delete StatefulSet db`, in order. */
+export function stepLabels({ steps }: Plan): readonly string[] {
+  return steps.map(({ type, object }) => `${type} ${object.kind} ${object.name}`);
+}
+
+/** Returns sorted labels such as `recreate db-0` for the effects on one kind. */
+export function effectsOn(kind: string, { effects }: Plan): readonly string[] {
+  return effects.flatMap((one) => (one.kind === kind ? `${one.action} ${one.name}` : [])).sort();
+}
+
+/** Returns the sorted names of the objects that lose data, without the volumes of claims. */
+export function lostNames({ effects }: Plan): readonly string[] {
+  return effects
+    .flatMap(({ losesData, cause, name }) => (losesData && cause !== 'reclaim' ? name : []))
+    .sort();
+}
+
+export function keptNames({ kept }: Plan): readonly string[] {
+  return kept.map(({ name }) => name).sort();
+}
+
+/** Runs an operation whose plan must have changed since `plan`, and returns the new plan. */
+export async function changedPlan(worker: TestWorker, operation: Operation, plan: Plan): Promise<Plan> {
+  const result = await runPlan(worker, operation, plan);
+  if ('changed' in result) return result.changed;
+  throw new Error(`The outdated plan has run: ${JSON.stringify(result)}`);
+}

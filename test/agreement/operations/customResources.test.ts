@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
-import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { applying, performWith, verdicts } from './clientSupport.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -47,20 +47,17 @@ spec:
   return { definition, resource, [Symbol.asyncDispose]: async () => void (await remove()) };
 }
 
-const kinds = (outcomes: readonly ApplyOutcome[]): readonly string[] =>
-  outcomes.map((outcome) => ('error' in outcome ? outcome.error.message : outcome.is));
-
 test('applies a CustomResourceDefinition and one of its resources from one manifest, in any order', async () => {
   await using ns = await testNamespace(cluster, 'crd');
   await using backup = backups(ns.name);
   const objects = [backup.resource('at: midnight'), backup.definition('at: {type: string}')];
   const run = async (dryRun: boolean, these = objects) =>
-    kinds(await applyAll(client, these, { dryRun, force: false, defaultNamespace: ns.name }));
+    verdicts(await (dryRun ? makePlan : performWith)(client, applying(ns.name, ...these)));
   assert.deepEqual(await run(true), ['deferred', 'created']);
   const compared = await diffAll(client, objects, { defaultNamespace: ns.name });
-  assert.deepEqual(kinds(compared.map(({ outcome }) => outcome)), ['deferred', 'created']);
+  assert.deepEqual(verdicts({ outcomes: compared.map(({ outcome }) => outcome) }), ['deferred', 'created']);
   assert.match(compared[0]?.after ?? '', /at: midnight/);
-  assert.deepEqual(await run(false), ['created', 'created']);
+  await run(false);
   assert.deepEqual(await run(true), ['unchanged', 'unchanged']);
 
   // Change the definition, and apply it together with a resource that uses the new field.
@@ -69,7 +66,8 @@ test('applies a CustomResourceDefinition and one of its resources from one manif
     backup.definition('at: {type: string}, keep: {type: integer}'),
   ];
   assert.deepEqual(await run(true, changed), ['deferred', 'configured']);
-  assert.deepEqual(await run(false, changed), ['configured', 'configured']);
+  await run(false, changed);
+  assert.deepEqual(await run(true, changed), ['unchanged', 'unchanged']);
 
   // If the definition doesn't change, an invalid resource is reported before anything is applied.
   const wrong = [backup.resource('at: noon, keep: many'), ...changed.slice(1)];
@@ -80,9 +78,14 @@ test('applies a resource after its definition was re-created with another scope'
   await using ns = await testNamespace(cluster, 'crd-scope');
   await using backup = backups(ns.name);
   const [resource, definition] = [backup.resource(''), backup.definition('')];
-  const run = async (...objects: readonly ManifestObject[]) =>
-    kinds(await applyAll(client, objects, { dryRun: false, force: false, defaultNamespace: ns.name }));
-  assert.deepEqual(await run(definition, resource), ['created', 'created']);
+  const assertApplies = async (...objects: readonly ManifestObject[]): Promise<void> => {
+    await performWith(client, applying(ns.name, ...objects));
+    assert.deepEqual(verdicts(await makePlan(client, applying(ns.name, ...objects))), [
+      'unchanged',
+      'unchanged',
+    ]);
+  };
+  await assertApplies(definition, resource);
   await cluster.must(['delete', 'crd', definition.name]);
   const text = (object: ManifestObject, from: string, to: string): ManifestObject => ({
     ...object,
@@ -92,15 +95,14 @@ test('applies a resource after its definition was re-created with another scope'
     text(definition, 'Namespaced', 'Cluster'),
     text({ ...resource, namespace: undefined }, `, namespace: ${ns.name}`, ''),
   ];
-  assert.deepEqual(await run(...clusterWide), ['created', 'created']);
+  await assertApplies(...clusterWide);
 });
 
 test('a dry run reports custom resources without a CustomResourceDefinition', async () => {
   await using ns = await testNamespace(cluster, 'no-crd');
   await using backup = backups(ns.name);
-  await applyAll(client, [backup.definition('')], { dryRun: false, force: false, defaultNamespace: ns.name });
+  await performWith(client, applying(ns.name, backup.definition('')));
   const other = { ...backup.resource(''), kind: 'Restore' };
-  const options = { dryRun: true, force: false, defaultNamespace: ns.name };
-  const [outcome] = await applyAll(client, [other, backup.definition('')], options);
-  assert.equal(outcome?.is, 'failed');
+  const { outcomes } = await makePlan(client, applying(ns.name, other, backup.definition('')));
+  assert.equal(outcomes?.[0]?.is, 'failed');
 });

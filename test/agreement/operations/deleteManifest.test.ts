@@ -12,11 +12,20 @@ import {
   service,
   simple,
   statefulSet,
-  textOf,
   volume,
-  written,
+  deleting,
   type Manifest,
 } from './deleteSupport.ts';
+import {
+  changedPlan,
+  effectsOn,
+  keptNames,
+  lostNames,
+  perform,
+  planOf,
+  riskCodes,
+  stepLabels,
+} from './commandSupport.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -49,22 +58,9 @@ describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
       await ready(ns.name, 'db', 1);
       const before = await claims(ns.name);
       assert.deepEqual(Object.keys(before).sort(), ['backup', 'data-db-0']);
-      const { plan, dialog } = await product.plan(objects.map(written));
-      assert.deepEqual(
-        dialog?.buttons.map(({ label }) => label),
-        ['Delete, Keep Claims', 'Delete with Claims and Data'],
-      );
-      assert.equal(
-        textOf(dialog),
-        `1. StatefulSet ${ns.name}/db
-2. Service ${ns.name}/db
-
-"Delete with Claims and Data" also deletes:
-PersistentVolumeClaim ${ns.name}/backup
-PersistentVolume ${disk.metadata.name}
-PersistentVolumeClaims in ${ns.name}: data-db-0`,
-      );
-      await product.run(plan, 'keep');
+      const plan = await perform(product.worker, deleting(ns.name, objects, 'data'));
+      assert.deepEqual(keptNames(plan), ['backup', 'data-db-0', disk.metadata.name]);
+      assert.deepEqual(lostNames(plan), []);
       assert.deepEqual(product.changes(), [
         `DELETE StatefulSet ${ns.name}/db`,
         `DELETE Service ${ns.name}/db`,
@@ -88,13 +84,15 @@ PersistentVolumeClaims in ${ns.name}: data-db-0`,
         ['Retained volumes', 'backup', 'data-db-0'],
       );
 
-      // Only claims are left, so the dialog has a single button.
-      const again = await product.plan(objects.map(written));
-      assert.deepEqual(again.dialog?.buttons, [{ label: 'Delete with Claims and Data', claims: 'delete' }]);
-      assert.match(textOf(again.dialog), /PersistentVolumeClaims in .*: data-db-0/);
-      await product.run(again.plan, 'delete');
+      assert.deepEqual((await planOf(product.worker, deleting(ns.name, objects, 'data'))).steps, []);
+      const rest = await perform(product.worker, deleting(ns.name, objects));
+      assert.deepEqual(lostNames(rest), ['backup', 'data-db-0']);
       assert.deepEqual(await claims(ns.name), {});
-      assert.equal((await product.plan(objects.map(written))).dialog, undefined, 'nothing is left');
+      assert.deepEqual(
+        (await planOf(product.worker, deleting(ns.name, objects))).steps,
+        [],
+        'nothing is left',
+      );
     } finally {
       await cluster.delete('pv', disk.metadata.name);
     }
@@ -111,10 +109,9 @@ PersistentVolumeClaims in ${ns.name}: data-db-0`,
     await ready(ns.name, 'db', 1);
     const before = await claims(ns.name);
     assert.equal(Object.keys(before).length, 2);
-    const { plan, dialog } = await product.plan(objects.map(written));
-    assert.equal(dialog?.buttons[0]?.label, 'Delete, Keep Claims and Namespace');
-    assert.match(textOf(dialog), /first sets whenDeleted: Retain on StatefulSet .*\/db/);
-    await product.run(plan, 'keep');
+    const plan = await perform(product.worker, deleting(ns.name, objects, 'data'));
+    assert.deepEqual(stepLabels(plan), ['retainClaims StatefulSet db', 'delete StatefulSet db']);
+    assert.deepEqual(keptNames(plan), ['data-db-0', 'data-db-1', ns.name]);
     const changes = product.changes();
     assert.equal(changes[0], `PATCH StatefulSet ${ns.name}/db`);
     assert.deepEqual(
@@ -140,22 +137,22 @@ PersistentVolumeClaims in ${ns.name}: data-db-0`,
       const reference = { apiVersion: `${group}/v1`, kind: 'Gadget', name: 'one', uid: owner?.metadata.uid };
       await create(ns.name, claim('owned', undefined, { ownerReferences: [reference] }));
 
-      const { plan, dialog } = await product.plan(
-        [...objects, simple('ConfigMap', 'kube-root-ca.crt')].map(written),
-      );
-      assert.equal(
-        dialog && textOf(dialog),
-        `1. ConfigMap ${ns.name}/kube-root-ca.crt
+      await eventually('the claim is bound', async () => {
+        const owned = await cluster.get<{ status: { phase: string } }>('pvc', 'owned', ns.name);
+        return owned?.status.phase === 'Bound';
+      });
+      await create(ns.name, simple('ConfigMap', 'settings'));
 
-"Delete with Claims and Data" also deletes:
-Gadget ${ns.name}/one
-CustomResourceDefinition gadgets.${group} and 1 custom resource that isn't in this manifest
-PersistentVolumeClaims in ${ns.name}: owned
-
-Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
+      const all = await planOf(product.worker, deleting(ns.name, objects));
+      assert.deepEqual(effectsOn('Gadget', all), ['delete one', 'delete other']);
+      assert.deepEqual(lostNames(all), ['other', 'owned']);
+      assert.ok(riskCodes(all).includes('unknown-kind'));
+      const plan = await perform(
+        product.worker,
+        deleting(ns.name, [...objects, simple('ConfigMap', 'settings')], 'data'),
       );
-      await product.run(plan, 'keep');
-      assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/kube-root-ca.crt`]);
+      assert.deepEqual(keptNames(plan), [`gadgets.${group}`, 'one', 'owned']);
+      assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/settings`]);
       assert.deepEqual(Object.keys(await claims(ns.name)), ['owned']);
     } finally {
       await cluster.delete('crd', `gadgets.${group}`);
@@ -165,10 +162,11 @@ Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
   test("keeps a namespace with a claim that the confirmation didn't list", async () => {
     await using ns = await testNamespace(cluster, 'new-claim');
     await using product = await RecordedWorker.start(cluster, ns.name);
-    const { plan, dialog } = await product.plan([written(simple('Namespace', ns.name))]);
-    assert.equal(dialog?.message, `Delete Namespace ${ns.name} and everything in it from recorded?`);
+    const operation = deleting(ns.name, [simple('Namespace', ns.name)]);
+    const plan = await planOf(product.worker, operation);
     await create(ns.name, claim('late'));
-    await assert.rejects(product.run(plan, 'delete'), { code: 'conflict', message: /late/ });
+    const changed = await changedPlan(product.worker, operation, plan);
+    assert.deepEqual(effectsOn('PersistentVolumeClaim', changed), ['delete late']);
     assert.deepEqual(product.changes(), []);
   });
 
@@ -178,22 +176,16 @@ Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
     const objects = [simple('Namespace', ns.name), claim('backup', ns.name)];
     await create(ns.name, claim('backup'), statefulSet('other', { templates: [], mounts: 'backup' }));
     await ready(ns.name, 'other', 1);
-    const { plan, dialog } = await product.plan(objects.map(written));
-    assert.equal(
-      dialog && textOf(dialog),
-      `1. Namespace ${ns.name} and everything in it\n\nPersistentVolumeClaims in ${ns.name}: backup`,
-    );
-    await product.run(plan, 'delete');
+    assert.deepEqual(lostNames(await perform(product.worker, deleting(ns.name, objects))), ['backup']);
     assert.deepEqual(product.changes(), [`DELETE Namespace ${ns.name}`]);
   });
 
-  test('reads only the pods of the workload that it deletes, and only their metadata', async () => {
+  test('reads only the pods of the workload while it waits for them', async () => {
     await using ns = await testNamespace(cluster, 'few-reads');
     await using product = await RecordedWorker.start(cluster, ns.name);
     const set = statefulSet('web', { replicas: 2, templates: [] });
     await create(ns.name, set);
     await ready(ns.name, 'web', 2);
-    const { plan } = await product.plan([written(set)]);
     // The finalizer keeps the deleted pod, as if its node didn't respond.
     await cluster.must([
       '-n',
@@ -204,8 +196,9 @@ Skipped objects whose kind doesn't exist in the cluster: Gadget two`,
       '-p',
       '{"metadata":{"finalizers":["test.example/hold"]}}',
     ]);
+    const run = perform(product.worker, deleting(ns.name, [set]));
+    await eventually('the deletion has started', () => product.proxy.changes.length > 0);
     product.proxy.reads.length = 0;
-    const run = product.run(plan, 'delete');
     const began = performance.now();
     const read = (): readonly string[] => product.proxy.reads.filter((path) => path.includes('/pods'));
     await eventually('the pods were listed repeatedly', () => read().length >= 5);

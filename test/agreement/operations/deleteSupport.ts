@@ -3,6 +3,7 @@ import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
+import type { Operation, OperationOf } from '../../../src/operations/plan/protocol.ts';
 
 export interface Manifest {
   readonly apiVersion: string;
@@ -15,6 +16,14 @@ export function written(object: Manifest): ManifestObject {
   const { apiVersion, kind, metadata } = object;
   const { name, namespace } = metadata;
   return { text: JSON.stringify(object), apiVersion, kind, name, namespace };
+}
+
+export function deleting(
+  namespace: string,
+  objects: readonly Manifest[],
+  keep: OperationOf<'delete'>['keep'] = 'nothing',
+): Operation {
+  return { type: 'delete', objects: objects.map(written), namespace, keep };
 }
 
 /** Converts an API path to a label such as `StatefulSet shop/db`. Derives the kind from the plural in the path. */

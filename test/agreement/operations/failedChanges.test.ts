@@ -9,22 +9,14 @@ import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { RecordedWorker } from './deleteSupport.ts';
-import { applyRequests } from '../../../src/operations/apply/protocol.ts';
-import { nodeRequests } from '../../../src/operations/nodes/protocol.ts';
-import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
-import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
-import { rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
-import { scaleRequests } from '../../../src/operations/scale/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { cordonNode, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
-const { deleteManifest } = await import('../../../src/operations/delete/deleteManifest.ui.ts');
-const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
-const { deleteRows } = await import('../../../src/operations/delete/deleteRows.ui.ts');
+const { deleteManifest, deleteRows } = await import('../../../src/operations/delete/delete.ui.ts');
+const { deletePod, forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
-const { forceDeletePod } = await import('../../../src/operations/pods/forceDeletePod.ui.ts');
 const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
 const { continueRollout, holdRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');
 const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
@@ -75,7 +67,7 @@ interface Command {
 }
 
 const commands: Readonly<Record<string, Command>> = {
-  'Apply Manifest': { command: applyManifest, arg: file, answers: ['Take Over These Fields', 'Apply'] },
+  'Apply Manifest': { command: applyManifest, arg: file, answers: ['Take Over and Apply'] },
   'Delete Manifest Objects in Order': {
     command: deleteManifest,
     arg: file,
@@ -91,27 +83,10 @@ const commands: Readonly<Record<string, Command>> = {
   'Run Failover Drill': { command: failoverDrill, arg: set('db'), answers: ['db-0', 'Run Drill'] },
   Delete: { command: deleteRows, arg: set('db'), answers: ['Delete, Keep Claims'] },
   'Delete Pod': { command: deletePod, arg: pod, answers: ['Delete'] },
-  'Force Delete Pod': { command: forceDeletePod, arg: pod, answers: ['Force Delete…', 'Force Delete'] },
+  'Force Delete Pod': { command: forceDeletePod, arg: pod, answers: ['Force Delete'] },
   Cordon: { command: cordonNode, arg: node, answers: ['Cordon'] },
   Uncordon: { command: uncordonNode, arg: node, answers: ['Uncordon'] },
 };
-
-const changing: ReadonlySet<string> = new Set(
-  [
-    applyRequests.apply,
-    nodeRequests.cordon,
-    deleteRequests.delete,
-    podRequests.deletePod,
-    volumeRequests.growClaim,
-    deleteRequests.orphanPods,
-    podRequests.replacePod,
-    volumeRequests.replaceSet,
-    rolloutRequests.restartSet,
-    rolloutRequests.rollBack,
-    scaleRequests.scaleSet,
-    rolloutRequests.setPartition,
-  ].map(({ method }) => method),
-);
 
 const uids = new Map<string, string>();
 
@@ -178,13 +153,15 @@ async function create(): Promise<void> {
       uids.set(`${kind} ${metadata.name}`, metadata.uid);
 }
 
-/** Runs a command with the real worker and a fake editor. Awaits `meanwhile` before each change that the command makes. */
+/** Runs a command with the real worker and a fake editor. Awaits `meanwhile` after the confirmation. */
 async function run(
   worker: TestWorker,
   { command, arg, answers }: Command,
   meanwhile: () => Promise<void>,
 ): Promise<unknown> {
-  const deps = commandDeps(worker, (method) => (changing.has(method) ? meanwhile() : undefined));
+  const deps = commandDeps(worker, (method) =>
+    method === planRequests.run.method ? meanwhile() : undefined,
+  );
   const { context } = await worker.client.request(stateRequests.where);
   fake.reset(...answers);
   try {
@@ -199,6 +176,11 @@ const COMPLETES = 'The command completes.';
 
 async function shown(error: unknown): Promise<string> {
   if (error === undefined) return COMPLETES;
+  const again = fake
+    .texts('dialog')
+    .join('\n')
+    .match(/^The cluster has changed.*/m);
+  if (again) return `Asks again: ${again[0]}`;
   fake.reset();
   await showError(error, { error: () => undefined } as never);
   return fake.texts('error').join() || 'Nothing';
@@ -213,13 +195,14 @@ const columns = [
 ] as const;
 const table = new Map<string, Map<string, string>>(Object.keys(commands).map((title) => [title, new Map()]));
 
-/** Records a result. Replaces names that differ between runs, and removes the advice to ask an administrator. */
+/** Records a result. Replaces names that differ between runs or commands, and removes the advice to ask an administrator. */
 function note(title: string, column: (typeof columns)[number], text: string): void {
   const plain = text
     .replaceAll(namespace.name, 'shop')
     .replaceAll(/\(user \S+\)/g, '(user ada)')
     .replaceAll(/\b(recorded|kube-sets-user-shop)\b/g, 'prod')
     .replaceAll(/https?:\/\/127\.0\.0\.1:\d+/g, 'prod.example.com')
+    .replace(/^\w+ \S+: (?=Lost connection)/, '')
     .replace(/ Ask (an|your) .*$/, '');
   table.get(title)?.set(column, plain);
 }
@@ -284,22 +267,24 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
     column: (typeof columns)[number],
     meanwhile: () => Promise<void>,
   ): Promise<void> => {
-    const changed = Promise.withResolvers<void>();
-    const running: [string, Promise<unknown>][] = [];
+    const paused: [title: string, resume: () => Promise<unknown>][] = [];
     for (const [title, command] of Object.entries(commands)) {
-      const asked = Promise.withResolvers<void>();
+      const [asked, changed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const outcome = run(worker, command, () => {
         asked.resolve();
         return changed.promise;
       });
       await Promise.race([asked.promise, outcome]);
-      running.push([title, outcome]);
+      const resume = (): Promise<unknown> => {
+        changed.resolve();
+        return outcome;
+      };
+      paused.push([title, resume]);
     }
     await meanwhile();
-    changed.resolve();
-    for (const [title, outcome] of running) {
-      const error = await outcome;
-      note(title, column, await shown(error));
+    for (const [title, resume] of paused) {
+      fake.reset();
+      note(title, column, await shown(await resume()));
     }
   };
   proxy.changes.splice(0);
@@ -308,6 +293,9 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
     return Promise.resolve();
   });
   proxy.isCut = false;
+  // The first request is that of Apply Manifest, which names its objects without UIDs.
+  for (const { method, path, body } of proxy.changes.slice(1))
+    assert.ok(body.preconditions?.uid ?? body.metadata?.uid, `${method} ${path}`);
   const ofNodes = product.changes().filter((label) => label.includes(' Node '));
   assert.deepEqual(ofNodes, [`PATCH Node ${NODE}`, `PATCH Node ${NODE}`], 'Cordon and Uncordon');
   // Change the UID, as if the node had been replaced after its row was shown.
@@ -347,7 +335,7 @@ test('docs/failed-changes.md is current', () => {
   const completed = [...table].flatMap(([title, cells]) =>
     [...cells].filter(([, text]) => text === COMPLETES).map(([column]) => `${title}: ${column}`),
   );
-  assert.deepEqual(completed, ['Apply Manifest: Object replaced']);
+  assert.deepEqual(completed, []);
   const path = join(import.meta.dirname, '../../../docs/failed-changes.md');
   const [head = '', shownThere = ''] = readFileSync(path, 'utf8').split(/(?<=^## Messages\n)/m);
   if (process.env['KUBESETS_UPDATE']) {

@@ -9,7 +9,8 @@ import { eventually, TestWorker } from '../../support/worker.ts';
 import { statefulSet } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
+import { planProgress, type Recovery } from '../../../src/operations/plan/protocol.ts';
+import { perform } from './commandSupport.ts';
 
 const { report } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 
@@ -80,8 +81,11 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     const identity = { context, clusterId, namespace: namespace.name, member, remotePort: 5432 };
     await client.request(forwardRequests.startForward, { identity, localPort: 0 });
 
+    const recoveries: Recovery[] = [];
+    client.on(planProgress, ({ recovery }) => recovery && recoveries.push(recovery));
     const began = Date.now();
-    const recovery = await client.request(podRequests.replacePod, { pod });
+    await perform(worker, { type: 'drill', set, pod });
+    const recovery = recoveries[0] ?? assert.fail();
     const took = Date.now() - began;
     assert.equal(recovery.pod, 'db-0');
     assert.ok(recovery.readyAfter > 0 && recovery.readyAfter <= took, String(recovery.readyAfter));
@@ -90,7 +94,7 @@ test('replaces a pod, and measures the interruption for its clients', async () =
     assert.ok((recovery.forward?.waited ?? 0) > 0);
     assert.deepEqual(recovery.volumes, [{ claim: 'data-db-0', isKept: true }]);
 
-    await assert.rejects(client.request(podRequests.replacePod, { pod }), { code: 'conflict' });
+    await assert.rejects(perform(worker, { type: 'drill', set, pod }), { code: 'conflict' });
     fake.reset();
     assert.match(
       report(set, [{ ...recovery, withoutEndpoints: null }], new Date(0)),
@@ -123,13 +127,13 @@ test('keeps the pods of a set that is being deleted', async () => {
     await inNamespace('wait', '--for=jsonpath={.status.readyReplicas}=1', 'statefulset/db');
     await inNamespace('delete', 'statefulset/db', '--cascade=background', '--wait=false');
     await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
-    const pod = await eventually('the set is being deleted', async () => {
+    const { set, pod } = await eventually('the set is being deleted', async () => {
       const rows = await worker.all('sets');
       const isDeleting = rows.some((row) => row.kind === 'statefulset' && row.deleting);
       const row = rows.find((row) => row.kind === 'ordinal');
-      return isDeleting && row?.pod?.ref;
+      return isDeleting && row?.pod && { set: row.set, pod: row.pod.ref };
     });
-    await assert.rejects(worker.client.request(podRequests.replacePod, { pod }), { code: 'conflict' });
+    await assert.rejects(perform(worker, { type: 'drill', set, pod }), /being deleted/);
     assert.equal((await cluster.get<Pod>('pod', 'db-0', namespace.name))?.metadata.uid, pod.uid);
   } finally {
     worker.dispose();

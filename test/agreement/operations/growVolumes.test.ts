@@ -5,8 +5,10 @@ import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../suppor
 import { eventually, TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
 import { mapRequests } from '../../../src/features/map/protocol.ts';
+import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
+import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { perform, planOf, riskCodes, runPlan, savedSetsOf, stepLabels } from './commandSupport.ts';
 
 // Grows the volumes of a StatefulSet with the real controllers. Only the volume resizer is a fake.
 
@@ -18,6 +20,8 @@ class World implements AsyncDisposable {
   readonly #end: () => PromiseLike<void>;
   readonly #resizer: AsyncDisposable;
   worker: TestWorker;
+  /** The set that a crashed worker has left unfinished. */
+  saved: SavedSet | undefined;
 
   constructor(namespace: string, end: () => PromiseLike<void>) {
     this.namespace = namespace;
@@ -69,6 +73,7 @@ class World implements AsyncDisposable {
   crash(): void {
     this.worker.thread?.terminate();
     this.worker.dispose();
+    this.saved = savedSetsOf(this.worker).unfinished[0] ?? this.saved;
     this.worker = this.#start();
   }
 
@@ -78,7 +83,7 @@ class World implements AsyncDisposable {
 
   set() {
     return cluster.get<{
-      metadata: { uid: string; labels: object };
+      metadata: { uid: string; labels: object; deletionTimestamp?: string };
       spec: { volumeClaimTemplates: Claim[]; persistentVolumeClaimRetentionPolicy: { whenDeleted: string } };
       status: { readyReplicas?: number; observedGeneration?: number };
     }>('statefulset', 'db', this.namespace);
@@ -110,33 +115,46 @@ for (const whenDeleted of ['Retain', 'Delete']) {
     await using world = await World.create({ whenDeleted });
     const before = await world.pods();
     const set = await world.ref();
-    const wanted = { set, template: 'data', size: '2Mi' };
-    const plan = await world.worker.client.request(volumeRequests.planGrow, wanted);
-    assert.deepEqual(
-      plan.claims.map(({ name }) => name),
-      ['data-db-0', 'data-db-1'],
+    const grow = { type: 'grow', set, template: 'data', size: '2Mi' } as const;
+    const steps = [
+      'growClaim PersistentVolumeClaim data-db-0',
+      'growClaim PersistentVolumeClaim data-db-1',
+      'recreateSet StatefulSet db',
+    ];
+    const plan = await planOf(world.worker, grow);
+    assert.deepEqual(stepLabels(plan), steps);
+    const first = new Promise<void>((resolve) =>
+      world.worker.client.on(planProgress, ({ done }) => done > 0 && resolve()),
     );
-    assert.equal(plan.replaces, true);
-
-    for (const claim of plan.claims) {
-      await world.worker.client.request(volumeRequests.growClaim, { set, claim, size: '2Mi' });
-      world.crash();
-    }
-    const rest = await world.worker.client.request(volumeRequests.planGrow, wanted);
-    assert.deepEqual([rest.claims, rest.replaces], [[], true], "completed steps aren't repeated");
+    await Promise.race([first, runPlan(world.worker, grow, plan)]);
+    world.crash();
+    assert.ok(
+      !stepLabels(await planOf(world.worker, grow)).includes(steps[0] ?? ''),
+      "completed steps aren't repeated",
+    );
 
     // The worker crashes at different times: before, during and after the deletion of the StatefulSet.
-    for (const ms of [0, 50, 150, 400]) {
-      const replaced = world.worker.client.request(volumeRequests.replaceSet, {
-        set,
-        manifest: plan.manifest,
-      });
-      replaced.catch(() => undefined);
+    const remaining = async () => {
+      await eventually(
+        'the old set is usable or gone',
+        async () => !(await world.set())?.metadata.deletionTimestamp,
+      );
+      const { saved } = world;
+      if (saved) return { type: 'resume', saved } as const;
+      return { ...grow, set: await world.ref() };
+    };
+    for (const ms of [0, 30, 80, 200]) {
+      const operation = await remaining();
+      const rest = await planOf(world.worker, operation);
+      const begun = new Promise<void>((resolve) =>
+        world.worker.client.on(planProgress, ({ done }) => done === rest.steps.length - 1 && resolve()),
+      );
+      await Promise.race([begun, runPlan(world.worker, operation, rest)]);
       await new Promise((resolve) => setTimeout(resolve, ms));
       world.crash();
     }
-    await world.worker.client.request(volumeRequests.replaceSet, { set, manifest: plan.manifest });
-    await world.worker.client.request(volumeRequests.replaceSet, { set, manifest: plan.manifest });
+    await perform(world.worker, await remaining());
+    assert.deepEqual((await planOf(world.worker, await remaining())).steps, []);
 
     const now = await eventually('the new set adopted its pods', async () => {
       const live = await world.set();
@@ -175,8 +193,7 @@ test('an open map keeps the timelines of the pods while their StatefulSet is rep
     const all = await timelines();
     return all.length === 2 && all.every(({ phases }) => phases.at(-1)?.state === 'ready') && all;
   });
-  const { manifest } = await client.request(volumeRequests.planGrow, { set, template: 'data', size: '2Mi' });
-  await client.request(volumeRequests.replaceSet, { set, manifest });
+  await perform(world.worker, { type: 'grow', set, template: 'data', size: '2Mi' });
   await eventually(
     'the new set adopted its pods',
     async () => (await world.set())?.status.readyReplicas === 2,
@@ -187,37 +204,14 @@ test('an open map keeps the timelines of the pods while their StatefulSet is rep
 test("changes nothing if the storage class doesn't allow expansion, or if the set was replaced", async () => {
   await using world = await World.create({ expandable: false });
   const set = await world.ref();
-  const { client } = world.worker;
-  await assert.rejects(client.request(volumeRequests.planGrow, { set, template: 'data', size: '2Mi' }), {
+  const plan = (size: string, uid = set.uid) =>
+    planOf(world.worker, { type: 'grow', set: { ...set, uid }, template: 'data', size });
+  await assert.rejects(plan('2Mi'), {
     code: 'forbidden',
     message: /^Storage class \S+ doesn't allow claim \S+ to grow/,
     remedy: /allowVolumeExpansion/,
   });
-  const other = { ...set, uid: 'other' };
-  await assert.rejects(
-    client.request(volumeRequests.planGrow, { set: other, template: 'data', size: '2Mi' }),
-    {
-      code: 'conflict',
-    },
-  );
-  const { claims } = await client.request(volumeRequests.planGrow, { set, template: 'data', size: '1Mi' });
-  assert.deepEqual(claims, []);
-  await assert.rejects(client.request(volumeRequests.planGrow, { set, template: 'data', size: '1k' }), {
-    message: /can't shrink/,
-  });
-  const same = await client.request(volumeRequests.planGrow, { set, template: 'data', size: '1024Ki' });
-  assert.equal(same.replaces, false);
-  const live = await world.set();
-  const manifest = JSON.stringify({ ...live, spec: { ...live?.spec, serviceName: 'other' } });
-  await assert.rejects(client.request(volumeRequests.replaceSet, { set: other, manifest }), {
-    code: 'conflict',
-  });
-  const invalid = JSON.stringify({
-    ...live,
-    spec: { ...live?.spec, selector: { matchLabels: { app: 'x' } } },
-  });
-  await assert.rejects(client.request(volumeRequests.replaceSet, { set, manifest: invalid }), {
-    code: 'invalid',
-  });
-  assert.equal((await world.set())?.metadata.uid, set.uid);
+  await assert.rejects(plan('2Mi', 'other'), { code: 'conflict' });
+  assert.deepEqual(riskCodes(await plan('1k')), ['smaller']);
+  for (const same of ['1Mi', '1024Ki']) assert.deepEqual((await plan(same)).steps, []);
 });

@@ -1,29 +1,32 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { cancelled, UserError, type ErrorCode } from '../../../src/base/errors.ts';
-import { applyAll } from '../../../src/operations/apply/apply.worker.ts';
-import { growClaim, planGrow } from '../../../src/operations/volumes/growVolumes.worker.ts';
-import { replaceSet } from '../../../src/operations/volumes/replaceSet.worker.ts';
-import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
+import { CancellationTokenSource } from 'vscode-jsonrpc';
+import { UserError, type ErrorCode } from '../../../src/base/errors.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
-import { commandDeps } from './commandSupport.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
-import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
+import { commandDeps, savedSetsOf } from './commandSupport.ts';
+import { planProgress, planRequests } from '../../../src/operations/plan/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { growClaim } from '../../../src/operations/volumes/growClaim.worker.ts';
+import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
+import { recreateSet } from '../../../src/operations/volumes/recreateSet.worker.ts';
+import { applying, performWith } from './clientSupport.ts';
+import { ApiError } from '../../../src/kube/http/serverErrors.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
-const commands = await import('../../../src/operations/volumes/growVolumes.ui.ts');
+const { offerResume } = await import('../../../src/operations/volumes/resume.ui.ts');
+const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
 
 // Runs Apply Manifest and Grow Volumes while requests are failing or other clients are changing the cluster.
 
@@ -42,6 +45,7 @@ after(async () => {
 
 const POLICY = '.spec.persistentVolumeClaimRetentionPolicy.whenDeleted';
 const SIZE = '.spec.volumeClaimTemplates[0].spec.resources.requests.storage';
+const RETAIN = 'spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}}';
 const kubectl = (...args: string[]) => cluster.must(['-n', namespace, ...args]);
 const read = (name: string, path: string) => kubectl('get', 'sts', name, '-o', `jsonpath={${path}}`);
 
@@ -85,14 +89,37 @@ async function create(name: string) {
   });
   const { context } = await worker.client.request(stateRequests.where);
   const set = { kind: 'StatefulSet', context, namespace, name, uid } as const;
-  return { set, ...(await planGrow(client, set, { template: 'data', size: '1.5Mi' })) };
+  const { steps } = await makePlan(client, { type: 'grow', set, template: 'data', size: '1.5Mi' });
+  const growth = steps.find((step) => step.type === 'growClaim') ?? assert.fail();
+  const recreation = steps.find((step) => step.type === 'recreateSet') ?? assert.fail();
+  const unfinished = new Map<string, SavedSet>();
+  const savedSets = {
+    save: (saved: SavedSet) => Promise.resolve(void unfinished.set(saved.set.uid, saved)),
+    forget: (saved: SavedSet) => Promise.resolve(void unfinished.delete(saved.set.uid)),
+  };
+  return {
+    set,
+    growth,
+    saved: recreation.saved,
+    unfinished,
+    recreate: () => recreateSet(client, recreation, { savedSets }),
+  };
+}
+
+/** Returns dependencies that run a kubectl command between the confirmation and the run. */
+function interfering(...args: string[]): ReturnType<typeof commandDeps> {
+  return commandDeps(worker, async (method) => {
+    if (method === planRequests.run.method) await kubectl(...args);
+  });
 }
 
 async function runClipboard(t: TestContext): Promise<void> {
   const cwd = await mkdtemp(join(tmpdir(), 'kubesets-grow-'));
   t.after(() => rm(cwd, { recursive: true }));
   const env = { PATH: dirname(cluster.kubectlPath) };
-  await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { cwd, env, timeout: 60_000 });
+  await writeFile(join(cwd, 'a.yaml'), fake.files['/a.yaml'] ?? '');
+  const script = fake.clipboard.replace('/a.yaml', 'a.yaml');
+  await promisify(execFile)('/bin/sh', ['-c', script], { cwd, env, timeout: 60_000 });
 }
 
 type Request = Parameters<typeof client.request>[0];
@@ -101,116 +128,125 @@ type Request = Parameters<typeof client.request>[0];
 function fail(
   t: TestContext,
   matches: (request: Request) => boolean,
-  { code, count, arrives }: { code: ErrorCode; count: number; arrives?: true },
+  { code, count, arrives, status }: { code: ErrorCode; count: number; arrives?: true; status?: number },
 ): void {
   const send = client.request.bind(client);
   let failed = 0;
   t.mock.method(client, 'request', async (request: Request) => {
     if (failed === count || (failed === 0 && !matches(request))) return send(request);
     if (failed++ === 0 && arrives) await send(request);
-    throw new UserError({ code, message: 'Failed.' });
+    const data = { code, message: 'Failed.' };
+    throw status === undefined
+      ? new UserError(data)
+      : new ApiError(data, { status, body: undefined, retryAfter: undefined });
   });
 }
 
 const isDelete = ({ method }: Request): boolean => method === 'DELETE';
 
 test('completes a re-creation if the server is lost at the deletion', async (t) => {
-  const { set, manifest } = await create('lost');
+  const { recreate, unfinished } = await create('lost');
   fail(t, isDelete, { code: 'unreachable', count: 3, arrives: true });
-  await replaceSet(client, set, manifest);
-  assert.equal(await read('lost', SIZE), '1536Ki');
+  await recreate();
+  assert.deepEqual([await read('lost', SIZE), unfinished.size], ['1536Ki', 0]);
 });
 
 test('restores the retention policy after a failed re-creation, or reports it as unfinished', async (t) => {
-  const { set, manifest } = await create('denied');
-  fail(t, isDelete, { code: 'forbidden', count: 1 });
-  await assert.rejects(replaceSet(client, set, manifest), { code: 'forbidden', reason: undefined });
-  assert.equal(await read('denied', POLICY), 'Delete');
+  const { recreate, unfinished } = await create('denied');
+  fail(t, isDelete, { code: 'forbidden', count: 1, status: 403 });
+  await assert.rejects(recreate(), { code: 'forbidden', reason: undefined });
+  assert.deepEqual([await read('denied', POLICY), unfinished.size], ['Delete', 0]);
   t.mock.reset();
+  const other = await create('logged-out');
   fail(t, isDelete, { code: 'unauthorized', count: Infinity, arrives: true });
-  await assert.rejects(replaceSet(client, set, manifest), { reason: 'SetUnfinished' });
+  await assert.rejects(other.recreate(), { code: 'unauthorized' });
+  assert.equal(other.unfinished.size, 1);
 });
 
 test('Resume keeps the definition after a failure, and requires the name in a protected context', async (t) => {
-  const { set, manifest } = await create('resume');
+  const { saved } = await create('resume');
+  await kubectl('patch', 'sts/resume', '-p', RETAIN);
   await kubectl('delete', 'sts/resume', '--cascade=orphan');
-  const stored = new Map<string, unknown>();
-  const replacements = new Replacements({
-    get: stored.get.bind(stored),
-    update: stored.set.bind(stored),
-  } as never);
-  await replacements.add({ set, manifest });
-  const offline = commandDeps(worker, () =>
-    Promise.reject(new UserError({ code: 'unreachable', message: 'Offline.' })),
-  );
-  await assert.rejects(commands.replaceSet({ ...offline, replacements }, { set, manifest }));
-  assert.equal(replacements.unfinished.length, 1);
-
   const guarded = new TestWorker({ ...worker.settings, protectedContexts: ['*'] });
   t.after(() => guarded.dispose());
-  fake.reset('Resume', 'resume');
-  commands.resumeReplacements({ ...commandDeps(guarded), replacements });
-  await eventually('the set is re-created', () => replacements.unfinished.length === 0);
+  const savedSets = savedSetsOf(guarded);
+  await savedSets.update({ saved, isDone: false });
+  fake.reset('Resume…');
+  offerResume(
+    commandDeps(guarded, () => Promise.reject(new UserError({ code: 'unreachable', message: 'Offline.' }))),
+  );
+  await eventually('Resume is offered again', () => fake.texts('warning').length === 2);
+  assert.equal(savedSets.unfinished.length, 1);
+
+  fake.reset('Resume…', 'Resume', 'resume');
+  offerResume(commandDeps(guarded));
+  await eventually('the set is re-created', () => savedSets.unfinished.length === 0);
   assert.match(fake.texts('input').join(), /Type resume to continue/);
   assert.equal(await read('resume', SIZE), '1536Ki');
 });
 
-test('shows the consequences of taking over fields, and stops if they change', async () => {
+test('shows the consequences of taking over fields, and asks again if they change', async () => {
   await create('scaled');
   await kubectl('scale', 'sts/scaled', '--replicas=2');
-  await assert.rejects(apply(definition('scaled'), ['Take Over These Fields', 'Copy as kubectl']));
-  assert.match(fake.texts('dialog').join(), /scaled-1 will be deleted, including volume claims and data/);
+  await kubectl('rollout', 'status', 'sts/scaled');
+  await assert.rejects(apply(definition('scaled'), ['Copy as kubectl']), { code: 'cancelled' });
+  assert.match(fake.texts('dialog').join(), /Data loss: .*data-scaled-1/);
   assert.match(fake.clipboard, /--force-conflicts/);
-  const deps = commandDeps(worker, async (method) => {
-    if (method === planRequests.checkChange.method) await kubectl('scale', 'sts/scaled', '--replicas=3');
+  const deps = interfering('scale', 'sts/scaled', '--replicas=3');
+  await assert.rejects(apply(definition('scaled'), ['Take Over and Apply and Lose Data'], deps), {
+    code: 'cancelled',
   });
-  await assert.rejects(
-    apply(definition('scaled'), ['Take Over These Fields', 'Apply'], deps),
-    /changed in the meantime/,
-  );
+  assert.match(fake.texts('dialog')[1] ?? '', /replicas 3 → 1/);
   assert.equal(await read('scaled', '.spec.replicas'), '3');
 });
 
 test('re-creates a set for a removed field, but only if the manifest has no other errors', async () => {
   const { set } = await create('removed');
   const text = definition('removed', { podManagementPolicy: undefined });
-  await assert.rejects(apply(`${text}\n---\n${definition('bad', { replicas: -1 })}`, ['Re-create']), /bad/);
+  await assert.rejects(apply(`${text}\n---\n${definition('bad', { replicas: -1 })}`, ['Apply']), /bad/);
   await assert.rejects(apply(text, ['Copy as kubectl']), { code: 'cancelled' });
   assert.equal(await read('removed', '.metadata.uid'), set.uid);
-  await apply(text, ['Dry Run', 'Re-create']);
-  assert.match(fake.texts('dialog').join(), /changes podManagementPolicy, which.*Helm manages/s);
-  assert.match(fake.texts('information').join(), /^Re-created removed/);
+  await apply(text, ['Apply']);
+  assert.match(fake.texts('dialog').join(), /podManagementPolicy Parallel → OrderedReady.*Helm/s);
+  assert.equal(await read('removed', '.spec.podManagementPolicy'), 'OrderedReady');
 });
 
-test('explains a changed selector, and a conflict with Scale', async () => {
+test('explains a changed selector, and that a manifest reverts Scale', async () => {
   const { set } = await create('own');
   const selector = { matchExpressions: [{ key: 'app', operator: 'Exists' }] };
   await assert.rejects(apply(definition('own', { selector }), []), /selector of StatefulSet own/);
   fake.reset('2', 'Scale');
   await scaleSet(commandDeps(worker), { row: { kind: 'statefulset', set } });
   await assert.rejects(apply(definition('own'), []), { code: 'cancelled' });
-  assert.match(fake.texts('dialog').join(), /replicas was changed with Scale.*replicas: changed with Scale/s);
+  assert.match(fake.texts('dialog').join(), /replicas 2 → 1/);
 });
 
 test('Grow Volumes rejects a smaller size, and explains how to finish after a cancellation', async () => {
   const { set } = await create('half');
   await kubectl('annotate', 'sts/half', 'meta.helm.sh/release-name-');
-  const deps = commandDeps(worker, (method) =>
-    method === volumeRequests.growClaim.method ? Promise.reject(cancelled()) : Promise.resolve(),
-  );
+  const deps = commandDeps(worker);
+  // No resizer runs, so the first step doesn't end until it is canceled.
+  const request = async (type: typeof planRequests.run, params: never): Promise<unknown> => {
+    if (type !== planRequests.run) return deps.worker.request(type, params);
+    const begun = new Promise<void>((resolve) => worker.client.on(planProgress, () => resolve()));
+    const source = new CancellationTokenSource();
+    void begun.then(() => source.cancel());
+    return worker.client.request(type, params, source.token);
+  };
   const grow = async (...answers: string[]) => {
     fake.reset(...answers);
-    await commands.growVolumes(deps, { row: { kind: 'statefulset', set } });
+    await growVolumes({ ...deps, worker: { ...deps.worker, request } } as never, {
+      row: { kind: 'statefulset', set },
+    });
   };
   await assert.rejects(grow('1M'), { code: 'cancelled' });
   assert.match(fake.texts('input').join(), /at least 1Mi/);
   await grow('1024Ki');
   await assert.rejects(grow('2Mi', 'Grow'), { code: 'cancelled' });
-  assert.match(fake.texts('dialog').join(), /2Mi in your manifest/);
   assert.match(fake.texts('information').join(), /run Grow Volumes again and enter 2Mi/);
 });
 
-test('reports what was applied before the connection was lost', async (t) => {
+test('stops applying when the connection is lost', async (t) => {
   const objects = ['a', 'b', 'c'].map((name) => ({
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -218,27 +254,27 @@ test('reports what was applied before the connection was lost', async (t) => {
     namespace,
     text: definition(name, { replicas: 0 }),
   }));
-  fail(t, ({ path }) => path.endsWith('/b'), { code: 'unreachable', count: 1 });
-  const outcomes = await applyAll(client, objects, {
-    dryRun: false,
-    force: false,
-    defaultNamespace: namespace,
-  });
-  assert.deepEqual(
-    outcomes.map(({ is }) => is),
-    ['created', 'failed', 'failed'],
-  );
+  const isWrite = ({ method, path, query }: Request): boolean =>
+    method === 'PATCH' && path.endsWith('/b') && !query?.['dryRun'];
+  fail(t, isWrite, { code: 'unreachable', count: 1 });
+  await assert.rejects(performWith(client, applying(namespace, ...objects)), { code: 'unreachable' });
+  const found = await Promise.all(objects.map(({ name }) => cluster.get('sts', name, namespace)));
+  assert.deepEqual(found.map(Boolean), [true, false, false]);
 });
 
 test('stops waiting for a claim if its new size is infeasible', async () => {
-  const { claims } = await create('full');
+  const { growth } = await create('full');
   const status = {
     allocatedResources: { storage: '2Mi' },
     allocatedResourceStatuses: { storage: 'ControllerResizeInfeasible' },
   };
   await kubectl('patch', 'pvc/data-full-0', '--subresource=status', '-p', JSON.stringify({ status }));
   await assert.rejects(
-    growClaim(client, claims[0] ?? assert.fail(), '2Mi', AbortSignal.timeout(30_000)),
+    growClaim(
+      client,
+      { ...growth, size: '2Mi' },
+      { signal: AbortSignal.timeout(30_000), report: () => undefined },
+    ),
     /can't grow/,
   );
 });
@@ -246,8 +282,10 @@ test('stops waiting for a claim if its new size is infeasible', async () => {
 test('the kubectl commands of Grow Volumes have the same result', async (t) => {
   const { set } = await create('manual');
   fake.reset('1.5Mi', 'Copy as kubectl');
-  await commands.growVolumes(commandDeps(worker), { row: { kind: 'statefulset', set } });
-  assert.match(fake.clipboard, /wait pvc.* &&\n.*whenDeleted: Retain/s);
+  await assert.rejects(growVolumes(commandDeps(worker), { row: { kind: 'statefulset', set } }), {
+    code: 'cancelled',
+  });
+  assert.match(fake.clipboard, /wait persistentvolumeclaim.* &&\n.*whenDeleted.*Retain/s);
   await using _resizer = fakeResizer(cluster, namespace);
   await runClipboard(t);
   assert.deepEqual([await read('manual', SIZE), await read('manual', POLICY)], ['1536Ki', 'Delete']);
@@ -261,17 +299,11 @@ test("doesn't offer to re-create a set with values that are invalid in a new set
 
 test("doesn't revert a retention policy that was changed during the confirmation", async () => {
   await create('kept');
-  let checks = 0;
-  const patch = 'spec: {persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}}';
-  const deps = commandDeps(worker, async (method) => {
-    // The second check is the last request before the dialog.
-    if (method === planRequests.checkChange.method && ++checks === 2)
-      await kubectl('patch', 'sts/kept', '-p', patch);
+  const deps = interfering('patch', 'sts/kept', '-p', RETAIN);
+  await assert.rejects(apply(definition('kept', { serviceName: 'other' }), ['Apply'], deps), {
+    code: 'cancelled',
   });
-  await assert.rejects(
-    apply(definition('kept', { serviceName: 'other' }), ['Re-create'], deps),
-    /changed in the meantime/,
-  );
+  assert.match(fake.texts('dialog')[1] ?? '', /gets whenDeleted: Delete/);
   assert.equal(await read('kept', POLICY), 'Retain');
 });
 
@@ -279,7 +311,7 @@ test('the kubectl commands of a re-creation work without double quotes, which Wi
   await create('copied');
   const text = definition('copied', { serviceName: 'no', podManagementPolicy: undefined });
   await assert.rejects(apply(text.replace('1024Ki', '2Mi'), ['Copy as kubectl']), { code: 'cancelled' });
-  assert.match(fake.texts('dialog').join(), /copied → no.*Parallel → OrderedReady.*\[data\] 1Mi → 2Mi/s);
+  assert.match(fake.texts('dialog').join(), /\[data\] 1Mi → 2Mi/);
   assert.doesNotMatch(fake.clipboard, /"/);
   await runClipboard(t);
   const paths = [SIZE, POLICY, '.spec.serviceName', '.spec.podManagementPolicy'];

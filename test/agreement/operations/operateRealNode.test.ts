@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, test } from 'node:test';
 import pg from 'pg';
 import type { CommandFunction } from '../../../src/host/command.ts';
-import { Replacements } from '../../../src/operations/volumes/replacements.ui.ts';
 import type { PodFacts } from '../../../src/state/rows/rows.ts';
 import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
@@ -14,12 +13,14 @@ import { claimsIn, fakeResizer } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { proxied, type ProxiedCluster } from '../../support/proxiedCluster.ts';
+import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { commandDeps, savedSetsOf } from './commandSupport.ts';
 
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
-const { growVolumes, resumeReplacements } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
+const { offerResume } = await import('../../../src/operations/volumes/resume.ui.ts');
+const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
 const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
 const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
 
@@ -115,12 +116,6 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   let worker: TestWorker;
   let writer: Writer;
   let connectionString = '';
-  const memory = new Map<string, unknown>();
-  const memento = {
-    get: (key: string) => memory.get(key),
-    update: (key: string, value: unknown) => Promise.resolve(void memory.set(key, value)),
-  };
-  const replacements = new Replacements(memento as never);
 
   const live = (): Promise<LiveSet | undefined> => cluster.get<LiveSet>('statefulset', 'pg', namespace);
   const pod = (): Promise<Pod | undefined> => cluster.get<Pod>('pod', 'pg-0', namespace);
@@ -142,14 +137,6 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     );
   }
 
-  const deps = () => ({
-    worker: worker.client,
-    settings: { cluster: { protectedContexts: [], kubeconfig: [] } },
-    replacements,
-    differences: { show: () => Promise.resolve() },
-    log: { error: (text: string) => worker.log.push(text) },
-  });
-
   /** Kills the worker. It restarts automatically, as in the editor. */
   async function crash(): Promise<void> {
     const died = new Promise<void>((resolve) => worker.client.onDidDie(() => resolve()));
@@ -166,7 +153,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
 
   async function run(command: CommandFunction, ...answers: readonly string[]): Promise<void> {
     fake.reset(...answers);
-    await command(deps() as never, { row: { kind: 'statefulset', set: (await members()).set } });
+    await command(commandDeps(worker) as never, { row: { kind: 'statefulset', set: (await members()).set } });
   }
 
   before(async () => {
@@ -228,7 +215,6 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   });
 
   test('Grow Volumes, interrupted after each step', async () => {
-    await using _resizer = fakeResizer(cluster, namespace);
     const before = await pod();
     // The finalizer delays the deletion of the set, so that the worker crashes before it creates the new set.
     const hold = (finalizers: readonly string[]): Promise<string> =>
@@ -239,17 +225,16 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     await hold(['example.com/hold']);
     const old = (await live())?.metadata.uid;
 
-    const request = async (type: never, params: never): Promise<unknown> => {
-      const result = await worker.client.request(type, params);
-      if ((type as unknown) !== volumeRequests.growClaim) return result;
-      await crash();
-      await outage();
-      return result;
-    };
-    fake.reset('2Gi', 'Grow');
-    const growing = growVolumes({ ...deps(), worker: { request } } as never, {
-      row: { kind: 'statefulset', set: (await members()).set },
-    });
+    // The worker crashes while it waits for the volume.
+    const waiting = new Promise<void>((resolve) => worker.client.on(planProgress, () => resolve()));
+    const first = run(growVolumes, '2Gi', 'Grow');
+    await Promise.race([first, waiting]);
+    await Promise.all([crash(), assert.rejects(first, { reason: 'WorkerStopped' })]);
+    await outage();
+    await successor('');
+
+    await using _resizer = fakeResizer(cluster, namespace);
+    const growing = run(growVolumes, '2Gi', 'Grow');
     await Promise.race([
       growing,
       eventually(
@@ -259,8 +244,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
         120_000,
       ),
     ]);
-    await crash();
-    await assert.rejects(growing, { reason: 'WorkerStopped' });
+    await Promise.all([crash(), assert.rejects(growing, { reason: 'WorkerStopped' })]);
     await outage();
     await eventually(
       'the garbage collector has released the pods',
@@ -271,11 +255,11 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     await eventually('the set is deleted', async () => (await live()) === undefined);
     await writer.progress();
 
-    // Another window resumes the replacement when it opens.
-    assert.equal(replacements.unfinished.length, 1);
-    fake.reset('Resume');
-    resumeReplacements(deps() as never);
-    await eventually('the set is re-created', () => replacements.unfinished.length === 0);
+    // Another window resumes the re-creation when it opens.
+    assert.equal(savedSetsOf(worker).unfinished.length, 1);
+    fake.reset('Resume…', 'Resume');
+    offerResume(commandDeps(worker));
+    await eventually('the set is re-created', () => savedSetsOf(worker).unfinished.length === 0);
     const set = await live();
     assert.notEqual(set?.metadata.uid, old);
     assert.equal(set?.spec.volumeClaimTemplates[0]?.spec.resources.requests.storage, '2Gi');

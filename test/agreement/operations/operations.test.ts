@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { apply, applyAll } from '../../../src/operations/apply/apply.worker.ts';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
-import { claimsIn } from '../../../src/operations/plan/claims.worker.ts';
-import { deleteInOrder } from '../../../src/operations/delete/deleteInOrder.worker.ts';
-import { deletePlan } from '../../../src/operations/delete/deletePlan.worker.ts';
 import { getObject } from '../../../src/kube/api/typedClients.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { claimTemplate, clientOf, eventually, statefulSet } from '../support.ts';
 import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
+import { attempt, type ApplyOptions } from '../../../src/operations/apply/apply.worker.ts';
+import { deleteObject } from '../../../src/operations/delete/deleteObject.worker.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { applying, performWith, runSteps, verdicts } from './clientSupport.ts';
+import { keptNames, lostNames, riskCodes, stepLabels } from './commandSupport.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -34,6 +35,9 @@ const document = (
 const set = (text: string, name = 'db'): ManifestObject =>
   document('StatefulSet', name, text, undefined, 'apps/v1');
 
+const apply = async (object: ManifestObject, options: ApplyOptions): Promise<ApplyOutcome> =>
+  (await attempt(client, object, options)).outcome;
+
 function causes(outcome: ApplyOutcome): readonly string[] {
   assert.ok('causes' in outcome, JSON.stringify(outcome));
   return outcome.causes.map((c) => `${c.field}: ${c.message}`);
@@ -42,7 +46,7 @@ function causes(outcome: ApplyOutcome): readonly string[] {
 test('reports whether an object was created, changed or unchanged, even in a dry run', async () => {
   await using ns = await testNamespace(cluster, 'apply');
   const run = (text: string, dryRun = false) =>
-    apply(client, set(text), { dryRun, force: false, defaultNamespace: ns.name });
+    apply(set(text), { dryRun, force: false, defaultNamespace: ns.name });
   const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
   const yaml = `# a comment\n---\n${statefulSet('db', 1)}`;
   assert.equal((await run(yaml, true)).is, 'created');
@@ -60,7 +64,7 @@ test('reports which field each server error refers to', async () => {
   await using ns = await testNamespace(cluster, 'refuse');
   const good = statefulSet('db', 1);
   const run = async (text: string, object = set(text)) => {
-    const outcome = await apply(client, object, { dryRun: true, force: false, defaultNamespace: ns.name });
+    const outcome = await apply(object, { dryRun: true, force: false, defaultNamespace: ns.name });
     assert.equal(outcome.is, 'failed', JSON.stringify(outcome));
     assert.ok('error' in outcome && outcome.error.code !== 'server', JSON.stringify(outcome));
     return causes(outcome);
@@ -101,18 +105,20 @@ test('reports the owner of a conflicting field, and overwrites the field only wi
   await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
     input: yaml,
   });
-  const run = (force: boolean, dryRun = false) =>
-    apply(client, set(yaml.replace('replicas: 1', 'replicas: 2')), {
+  const run = (dryRun: boolean) =>
+    apply(set(yaml.replace('replicas: 1', 'replicas: 2')), {
       dryRun,
-      force,
+      force: false,
       defaultNamespace: ns.name,
     });
   for (const dryRun of [true, false]) {
-    const outcome = await run(false, dryRun);
+    const outcome = await run(dryRun);
     assert.equal(outcome.is, 'conflict');
     assert.deepEqual(causes(outcome), ['spec.replicas: conflict with "someone"']);
   }
-  assert.equal((await run(true)).is, 'configured');
+  const plan = await performWith(client, applying(ns.name, set(yaml.replace('replicas: 1', 'replicas: 2'))));
+  assert.match(plan.risks.find(({ code }) => code === 'conflict')?.message ?? '', /someone: spec.replicas/);
+  assert.equal((await run(true)).is, 'unchanged');
 });
 
 test("creates a manifest's namespace before its objects, and returns warnings", async () => {
@@ -126,29 +132,26 @@ test("creates a manifest's namespace before its objects, and returns warnings", 
   const text = statefulSet('db', 0).replace('name: db', `name: db\n  namespace: ${name}`);
   // The namespace is last in the manifest but must be applied first.
   const objects = [{ ...inIt, text }, namespace];
-  const options = { force: false, defaultNamespace: 'default' };
   try {
-    const dry = await applyAll(client, objects, { ...options, dryRun: true });
-    assert.deepEqual(
-      dry.map((o) => o.is),
-      ['deferred', 'created'],
-    );
-    const done = await applyAll(client, objects, { ...options, dryRun: false });
-    assert.deepEqual(
-      done.map((o) => o.is),
-      ['created', 'created'],
-    );
+    assert.deepEqual(verdicts(await performWith(client, applying('default', ...objects))), [
+      'deferred',
+      'created',
+    ]);
+    assert.ok(await cluster.get('statefulset', 'db', name));
     const pod = `apiVersion: v1
 kind: Pod
 metadata: {name: w, namespace: ${name}}
 spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, image: i}]}
 `;
-    const warned = await apply(client, document('Pod', 'w', pod, name), { ...options, dryRun: true });
-    assert.ok(warned.is === 'created' && warned.warnings.length > 0, JSON.stringify(warned));
-    assert.match(warned.warnings[0] ?? '', /beta.kubernetes.io\/os.*deprecated/);
+    const { risks } = await makePlan(client, applying(name, document('Pod', 'w', pod, name)));
+    assert.match(
+      risks.find(({ code }) => code === 'warning')?.message ?? '',
+      /beta.kubernetes.io\/os.*deprecated/,
+    );
     const orphan = { ...inIt, namespace: 'not-there-at-all', text: statefulSet('db', 0) };
-    const [outcome] = await applyAll(client, [orphan], { ...options, dryRun: true });
-    assert.ok(outcome?.is === 'failed' && outcome.error.code === 'not-found', JSON.stringify(outcome));
+    const refused = await makePlan(client, applying('default', orphan));
+    assert.deepEqual(riskCodes(refused), ['rejected']);
+    assert.equal(refused.risks[0]?.objects?.[0]?.name, 'not-there-at-all');
   } finally {
     await cluster.must(['delete', 'namespace', name, '--wait=false', '--ignore-not-found']);
   }
@@ -162,78 +165,46 @@ async function deploy(namespace: string, more: string) {
     document('Service', 'db', service, namespace),
     { ...set(statefulSet('db', 2, more)), namespace },
   ];
-  const outcomes = await applyAll(client, objects, {
-    dryRun: false,
-    force: false,
-    defaultNamespace: 'default',
-  });
-  assert.ok(
-    outcomes.every((o) => o.is === 'created' || o.is === 'unchanged'),
-    JSON.stringify(outcomes),
-  );
+  await performWith(client, applying('default', ...objects));
   await eventually('two pods are ready', async () => {
     const live = await getObject(client, `/apis/apps/v1/namespaces/${namespace}/statefulsets/db`);
     return (live?.status as { readyReplicas?: number }).readyReplicas === 2;
   });
-  return { objects, claims: () => claimsIn(client, namespace, undefined) };
+  return objects;
 }
+
+const deleting = (objects: readonly ManifestObject[], keep: 'data' | 'nothing') =>
+  ({ type: 'delete', objects, namespace: 'default', keep }) as const;
 
 test('deletes workloads first and namespaces last, with or without claims', async () => {
   const namespace = `order-${crypto.randomUUID().slice(0, 6)}`;
-  const { objects, claims } = await deploy(namespace, claimTemplate);
-  assert.deepEqual((await claims()).map((c) => c.name).sort(), ['data-db-0', 'data-db-1']);
-  const some = await deletePlan(client, objects.slice(1), { defaultNamespace: 'default' });
-  assert.deepEqual(
-    some.objects.map((o) => [o.object.kind, o.exists]),
-    [
-      ['StatefulSet', true],
-      ['Service', true],
-    ],
-  );
-  assert.deepEqual(some.claims.map((c) => [c.name, c.goesWith]).sort(), [
-    ['data-db-0', undefined],
-    ['data-db-1', undefined],
-  ]);
-  const progress: string[] = [];
-  const run = (plan: typeof some, choice: 'keep' | 'delete') =>
-    deleteInOrder(client, plan, {
-      claims: choice,
-      onProgress: (p) => progress.push(`${p.done}/${p.total} ${p.message}`),
-    });
-  await run(some, 'keep');
-  assert.equal((await claims()).length, 2, 'kept');
+  const objects = await deploy(namespace, claimTemplate);
+  const claims = ['data-db-0', 'data-db-1'];
+  const progress: number[] = [];
+  const some = await performWith(client, deleting(objects.slice(1), 'data'), {
+    report: ({ done }) => void progress.push(done),
+  });
+  assert.deepEqual(stepLabels(some), ['delete StatefulSet db', 'delete Service db']);
+  assert.deepEqual(keptNames(some), claims);
+  assert.equal((await cluster.list('pvc', namespace)).length, 2, 'kept');
   assert.equal(await cluster.must(['get', 'pods,sts,svc', '-n', namespace, '-o', 'name']), '');
-  assert.equal(progress[0], '0/2 StatefulSet db');
-  assert.equal(progress.at(-1), '2/2 ');
+  assert.deepEqual([...new Set(progress)], [0, 1, 2]);
 
-  // The StatefulSet was deleted without its claims. The confirmation for deleting the namespace must still mention them.
-  const again = await deletePlan(client, objects, { defaultNamespace: 'default' });
-  assert.deepEqual(again.claims.map((c) => [c.name, c.goesWith]).sort(), [
-    ['data-db-0', 'namespace'],
-    ['data-db-1', 'namespace'],
-  ]);
+  // The StatefulSet was deleted without its claims. The plan to delete the namespace must still list them.
+  assert.deepEqual(lostNames(await makePlan(client, deleting(objects, 'nothing'))), claims);
 
   await deploy(namespace, claimTemplate);
-  const all = await deletePlan(client, objects, { defaultNamespace: 'default' });
-  assert.deepEqual(
-    all.objects.map((o) => o.object.kind),
-    ['StatefulSet', 'Service', 'Namespace'],
-  );
-  assert.ok(all.claims.every((c) => c.goesWith === 'namespace'));
-  await run(all, 'delete');
+  const all = await performWith(client, deleting(objects, 'nothing'));
+  assert.deepEqual(stepLabels(all), [...stepLabels(some), `delete Namespace ${namespace}`]);
+  assert.deepEqual(lostNames(all), claims);
   assert.equal(await getObject(client, `/api/v1/namespaces/${namespace}`), undefined);
-  const gone = await deletePlan(client, objects, { defaultNamespace: 'default' });
-  assert.ok(gone.objects.every((o) => !o.exists) && gone.claims.length === 0);
+  assert.deepEqual((await makePlan(client, deleting(objects, 'nothing'))).steps, []);
 });
 
 test("a deletion reports what blocks it, can be canceled, and doesn't delete a re-created StatefulSet", async () => {
   await using ns = await testNamespace(cluster, 'blocked');
-  const { objects } = await deploy(
-    ns.name,
-    `  persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Retain}\n${claimTemplate}`,
-  );
-  const plan = await deletePlan(client, objects.slice(1), { defaultNamespace: 'default' });
-  assert.ok(plan.claims.length === 2 && plan.claims.every((c) => c.goesWith === 'set'));
+  const operation = deleting((await deploy(ns.name, claimTemplate)).slice(1), 'data');
+  const plan = await makePlan(client, operation);
   const patch = (value: string) =>
     cluster.must([
       'patch',
@@ -246,16 +217,18 @@ test("a deletion reports what blocks it, can be canceled, and doesn't delete a r
       `{"metadata":{"finalizers":${value}}}`,
     ]);
   await patch('["test.example/hold"]');
-  const quiet = { claims: 'keep', onProgress: () => undefined } as const;
+  assert.ok(riskCodes(await makePlan(client, operation)).includes('finalizer'));
   const messages = new Set<string>();
-  const onProgress = (p: { message: string }) => void messages.add(p.message);
   const controller = new AbortController();
-  const run = deleteInOrder(client, plan, { ...quiet, onProgress, signal: controller.signal });
+  const run = runSteps(client, operation, plan, {
+    report: ({ message }) => void messages.add(message),
+    signal: controller.signal,
+  });
   await eventually('one pod is left', () => messages.has('StatefulSet db: 1 pod left'));
   controller.abort();
   await assert.rejects(run);
   await assert.rejects(
-    deleteInOrder(client, plan, { ...quiet, timeout: 500 }),
+    deleteObject(client, plan.steps[0] ?? assert.fail(), { report: () => undefined, timeout: 500 }),
     (e: Error & { code?: string }) => {
       assert.equal(e.code, 'timeout');
       assert.match(e.message, /StatefulSet db.*pod db-1 \(finalizers test.example\/hold\)/);
@@ -265,7 +238,7 @@ test("a deletion reports what blocks it, can be canceled, and doesn't delete a r
   await patch('null');
   await eventually('the set is deleted', async () => !(await cluster.get('statefulset', 'db', ns.name)));
   await deploy(ns.name, '');
-  await assert.rejects(deleteInOrder(client, plan, quiet), { code: 'conflict' });
+  await assert.rejects(runSteps(client, operation, plan), { code: 'conflict' });
   assert.ok(await cluster.get('statefulset', 'db', ns.name));
 });
 
@@ -280,7 +253,7 @@ test('compares objects with the result of applying them, and changes nothing', a
   const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
   assert.equal(await getObject(client, path), undefined);
 
-  await apply(client, set(yaml), { dryRun: false, force: false, defaultNamespace: ns.name });
+  await apply(set(yaml), { dryRun: false, force: false, defaultNamespace: ns.name });
   const [same] = await diff(set(yaml));
   assert.ok(same?.live);
   assert.equal(same.after, same.live);

@@ -5,18 +5,19 @@ import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { commandDeps } from './commandSupport.ts';
+import {
+  changedPlan,
+  commandDeps,
+  effectsOn,
+  perform,
+  planOf,
+  riskCodes,
+  stepLabels,
+} from './commandSupport.ts';
 import { type Blocked, rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
-import { scaleRequests } from '../../../src/operations/scale/protocol.ts';
-import { nodeRequests } from '../../../src/operations/nodes/protocol.ts';
+import { planProgress } from '../../../src/operations/plan/protocol.ts';
 
-const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
-const { holdRollout } = await import('../../../src/operations/rollout/holdRollout.ui.ts');
-const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
-const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
 
 // Tests rolling updates that are stuck (kubernetes/kubernetes#67250) or on hold, with the real controller.
@@ -167,8 +168,8 @@ for (const start of [0, 5]) {
       blocked?.pods.map((pod) => pod.name),
       [name(2)],
     );
-    for (const { pod } of blocked?.pods ?? [])
-      await it.worker.client.request(podRequests.deletePod, { pod: pod?.ref ?? assert.fail() });
+    const plan = await perform(it.worker, { type: 'unblock', set: (await it.row())?.set ?? assert.fail() });
+    assert.deepEqual(stepLabels(plan), [`deletePod Pod ${name(2)}`]);
     await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
     await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
   });
@@ -182,22 +183,15 @@ test("an old pod that isn't ready blocks a rollout until a restart or rollback r
   await it.apply({ version: '2' });
   await isBlocked(it, 'outdated', 'db-0');
 
-  const { client } = it.worker;
   const set = (await it.row())?.set ?? assert.fail();
-  const { unready } = await client.request(planRequests.setSpec, { set });
-  assert.deepEqual(
-    unready.map((pod) => pod.name),
-    ['db-0'],
+  assert.ok(
+    stepLabels(await perform(it.worker, { type: 'restart', sets: [set] })).includes('deletePod Pod db-0'),
   );
-  await client.request(rolloutRequests.restartSet, { set, unready });
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
 
   await it.apply({ version: '3', broken: true });
   await isBlocked(it, 'template', 'db-2');
-  const [current, previous] = await client.request(rolloutRequests.revisions, { set });
-  const spec = await client.request(planRequests.setSpec, { set });
-  const names = { from: current?.name ?? '', to: previous?.name ?? '' };
-  await client.request(rolloutRequests.rollBack, { set, ...names, unready: spec.unready });
+  assert.deepEqual(effectsOn('Pod', await perform(it.worker, { type: 'rollBack', set })), ['recreate db-2']);
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
 });
 
@@ -231,21 +225,19 @@ test('with the update strategy OnDelete, a restart repairs an unready pod, even 
   await it.apply({ onDelete: true });
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
   await it.apply({ onDelete: true, version: '2', broken: true });
-  const { members, set } = await it.worker.client.request(stateRequests.members, {
-    kind: 'StatefulSet',
-    ...{ namespace: (await it.row())?.set.namespace ?? '', name: 'db' },
-  });
-  await it.worker.client.request(podRequests.deletePod, { pod: members[1]?.pod?.ref ?? assert.fail() });
-  await eventually('db-1 is broken', async () => (await it.ready()) === 'db-0:1 db-2:1');
+  const { set } = (await it.row()) ?? assert.fail();
+  await eventually('the controller has seen the template', async () => (await it.row())?.updated === 0);
+  await shared.delete('pod', 'db-1', set.namespace);
+  await eventually('db-1 is broken', () => it.isStuck('template', 'db-1'));
   await it.apply({ onDelete: true, version: '3' });
-  fake.reset('Restart');
-  const deps = commandDeps(it.worker, async (method) => {
-    if (method !== podRequests.replacePod.method) return;
-    await it.worker.client.request(stateRequests.show, { view: 'sets', visible: false });
-    await it.worker.client.request(stateRequests.configure, { ...it.worker.settings, context: 'other' });
+  const { client, settings } = it.worker;
+  const left = new Promise<void>((resolve) => client.on(planProgress, () => resolve())).then(async () => {
+    await client.request(stateRequests.show, { view: 'sets', visible: false });
+    await client.request(stateRequests.configure, { ...settings, context: 'other' });
   });
-  await restartSet(deps, { row: { kind: 'statefulset', set } });
-  assert.match(fake.texts('dialog')[0] ?? '', /aren't ready and will be deleted first: db-1\./);
+  const plan = await perform(it.worker, { type: 'restart', sets: [set] });
+  await left;
+  assert.deepEqual(stepLabels(plan), ['deletePod Pod db-1', 'replacePod Pod db-2', 'replacePod Pod db-0']);
   await eventually('all pods are replaced', async () => (await it.ready()) === 'db-0:3 db-1:3 db-2:3');
 });
 
@@ -253,16 +245,15 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
   await using it = await world('hold');
   await it.apply();
   await isReady(it, 'db-0:1 db-1:1 db-2:1');
-  const { client } = it.worker;
   const set = (await it.row())?.set ?? assert.fail();
-  await client.request(rolloutRequests.setPartition, { set, from: 0, to: 3 });
+  await perform(it.worker, { type: 'hold', set });
   await it.apply({ version: '2', partition: 3 });
   await eventually('on hold', async () => (await it.row())?.held);
-  await client.request(rolloutRequests.setPartition, { set, from: 3, to: 2 });
+  const next = { type: 'continue', set, pods: 'next' } as const;
+  const plan = await perform(it.worker, next);
+  assert.deepEqual(effectsOn('Pod', plan), ['recreate db-2']);
   await isReady(it, 'db-0:1 db-1:1 db-2:2');
-  await assert.rejects(client.request(rolloutRequests.setPartition, { set, from: 3, to: 0 }), {
-    code: 'conflict',
-  });
+  assert.deepEqual(effectsOn('Pod', await changedPlan(it.worker, next, plan)), ['recreate db-1']);
   const ordinals = (await it.worker.all('sets')).filter((row) => row.kind === 'ordinal');
   assert.deepEqual(
     ordinals.map((row) => [row.name, row.pod?.updated]),
@@ -272,66 +263,44 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
       ['db-2', true],
     ],
   );
-  await client.request(rolloutRequests.setPartition, { set, from: 2, to: 0 });
+  await perform(it.worker, { ...next, pods: 'all' });
   await isReady(it, 'db-0:2 db-1:2 db-2:2');
 });
 
-test('cancels a change if the spec was changed while its dialog was open', async () => {
+test('asks again if a change of the spec gives an operation other effects', async () => {
   await using it = await world('changed');
   await it.apply({ replicas: 1 });
   await isReady(it, 'db-0:1');
   await it.apply({ replicas: 1, version: '2' });
   await isReady(it, 'db-0:2');
-  const row = (await it.row()) ?? assert.fail();
-  for (const [make, request, answers, spec] of [
-    [
-      scaleSet,
-      scaleRequests.scaleSet,
-      ['0', 'Scale'],
-      { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } },
-    ],
-    [
-      restartSet,
-      rolloutRequests.restartSet,
-      ['Restart'],
-      { updateStrategy: { rollingUpdate: { partition: 1 } } },
-    ],
-    [
-      rollBack,
-      rolloutRequests.rollBack,
-      ['Revision 1', 'Roll Back'],
-      { updateStrategy: { rollingUpdate: { partition: 0 } } },
-    ],
-    [
-      holdRollout,
-      rolloutRequests.setPartition,
-      ['Hold'],
-      { updateStrategy: { type: 'OnDelete', rollingUpdate: null } },
-    ],
+  const { set } = (await it.row()) ?? assert.fail();
+  const partition = (partition: number) => ({ updateStrategy: { rollingUpdate: { partition } } });
+  for (const [operation, spec] of [
+    [{ type: 'scale', set, replicas: 0 }, { replicas: 2 }],
+    [{ type: 'restart', sets: [set] }, partition(2)],
+    [{ type: 'rollBack', set }, partition(0)],
+    [{ type: 'hold', set }, { updateStrategy: { type: 'OnDelete', rollingUpdate: null } }],
   ] as const) {
-    const deps = commandDeps(it.worker, async (method) => {
-      if (method === request.method)
-        await shared.must(['-n', row.set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
-    });
-    fake.reset(...answers);
-    await assert.rejects(make(deps, { row }), /db was changed in the meantime/, request.method);
+    const plan = await planOf(it.worker, operation);
+    await shared.must(['-n', set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
+    await changedPlan(it.worker, operation, plan);
+    await isReady(it, 'db-0:2 db-1:2');
   }
 });
 
 test('Unblock Rollout keeps a pod that is ready by now', async () => {
   await using it = await world('recovered');
-  await it.apply({ replicas: 1 });
-  const member = await eventually('db-0 is ready', async () =>
-    (await it.worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
-  );
-  const deps = commandDeps(it.worker);
-  const request = (type: typeof rolloutRequests.blockedRollout, params: never): Promise<unknown> =>
-    type === rolloutRequests.blockedRollout
-      ? Promise.resolve({ by: 'outdated', pods: [member] })
-      : deps.worker.request(type, params);
-  fake.reset('Delete');
-  await unblockRollout({ ...deps, worker: { request } } as never, { row: await it.row() });
-  assert.deepEqual(fake.texts('information'), ["Pod db-0 is ready now and wasn't deleted."]);
+  await it.apply({ replicas: 1, broken: true });
+  await eventually('db-0 is running', () => it.isStuck('template', 'db-0'));
+  await it.apply({ replicas: 1, broken: true, version: '2', onDelete: true });
+  await eventually('db-0 is outdated', () => it.isStuck('outdated', 'db-0'));
+  const { set } = await eventually('db has a row', () => it.row());
+  const operation = { type: 'unblock', set } as const;
+  const plan = await planOf(it.worker, operation);
+  assert.deepEqual(stepLabels(plan), ['deletePod Pod db-0']);
+  await shared.must(['-n', set.namespace, 'label', 'pod/db-0', `${unreadyLabel}-`]);
+  await isReady(it, 'db-0:1');
+  assert.deepEqual(riskCodes(await changedPlan(it.worker, operation, plan)), ['not-blocked']);
   assert.equal(await it.ready(), 'db-0:1');
 });
 
@@ -363,13 +332,12 @@ test('a drain preview counts the pods of a node against their budget', async () 
   await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
   await isReady(it, 'db-0:1 db-1:1');
   await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
-  const evictions = await it.worker.client.request(nodeRequests.drainPreview, {
-    context: set.context,
-    name: nodeName,
-  });
-  assert.deepEqual(
-    evictions.filter(({ namespace }) => namespace === set.namespace).map(({ blocked }) => blocked),
-    [undefined, 'The disruption budget db allows evicting only 1 of its 2 pods on this node.'],
+  const { risks } = await planOf(it.worker, { type: 'drain', node: nodeName });
+  // The node may also have pods of other tests.
+  assert.ok(
+    risks.some(
+      ({ code, message }) => code === 'budget' && /\bdb\b.* 1 required, 0 on other nodes/.test(message),
+    ),
   );
 });
 

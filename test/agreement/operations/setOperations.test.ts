@@ -1,19 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import {
-  listRevisions,
-  rollBack,
-  deleteUnready,
-  restartSet,
-} from '../../../src/operations/rollout/rollout.worker.ts';
 import { changeText } from '../../../src/operations/plan/changeText.ts';
-import { readSetSpec } from '../../../src/operations/plan/sets.worker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { statefulSet } from './deleteSupport.ts';
-import { scaleSet } from '../../../src/operations/scale/scale.worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
+import { performWith, runSteps } from './clientSupport.ts';
+import { effectsOn, keptNames, riskCodes } from './commandSupport.ts';
+import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -46,16 +43,15 @@ test("scales a set only if it hasn't changed since the confirmation", async () =
   const set = await create(namespace.name);
   const autoscale = ['-n', namespace.name, 'autoscale', 'statefulset/db', '--min=1', '--max=5'];
   await cluster.must([...autoscale, '--name=load']);
-  const { pods, claimTemplates, deletesClaims, autoscaler } = await readSetSpec(client, set);
-  assert.deepEqual([pods, claimTemplates, deletesClaims, autoscaler], [3, ['data'], false, 'load']);
+  const toZero = { type: 'scale', set, replicas: 0 } as const;
+  const stale = await makePlan(client, toZero);
+  assert.deepEqual(riskCodes(stale), ['no-ready-pod', 'autoscaler']);
   await cluster.must(['-n', namespace.name, 'delete', 'hpa', 'load']);
 
-  await scaleSet(client, set, { from: 3, to: 1 });
-  assert.equal((await live(namespace.name)).spec.replicas, 1);
-  await assert.rejects(scaleSet(client, set, { from: 3, to: 0 }), { code: 'conflict' });
-  const successor = { ...set, uid: '00000000-0000-0000-0000-000000000000' };
-  await assert.rejects(scaleSet(client, successor, { from: 1, to: 0 }), { code: 'conflict' });
-  await assert.rejects(restartSet(client, successor), { code: 'conflict' });
+  const plan = await performWith(client, { type: 'scale', set, replicas: 1 });
+  assert.deepEqual(effectsOn('Pod', plan), ['delete db-1', 'delete db-2']);
+  assert.deepEqual(keptNames(plan), ['data-db-1', 'data-db-2']);
+  await assert.rejects(runSteps(client, toZero, stale), { code: 'conflict' });
   assert.equal((await live(namespace.name)).spec.replicas, 1);
 });
 
@@ -65,7 +61,8 @@ test('restarts all pods', async () => {
   const uids = async (): Promise<readonly string[]> =>
     (await cluster.list('pods', namespace.name)).map(({ metadata }) => metadata.uid);
   const before = await uids();
-  await restartSet(client, set);
+  const plan = await performWith(client, { type: 'restart', sets: [set] });
+  assert.deepEqual(effectsOn('Pod', plan), ['recreate db-0', 'recreate db-1', 'recreate db-2']);
   await eventually('all pods are new and ready', async () => {
     const now = await uids();
     const { readyReplicas } = (await live(namespace.name)).status;
@@ -79,7 +76,7 @@ test("doesn't delete pods that have become ready", async () => {
   const pod = async (): Promise<string> =>
     cluster.must(['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}']);
   const uid = await pod();
-  await deleteUnready(client, set, [{ context: '', namespace: namespace.name, name: 'db-0', uid }]);
+  await deletePod(client, { object: { namespace: namespace.name, name: 'db-0', uid }, after: set });
   assert.equal(await pod(), uid);
   const deleted = ['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.deletionTimestamp}'];
   assert.equal(await cluster.must(deleted), '');
@@ -104,9 +101,9 @@ test('lists revisions with their pods, and rolls back to an earlier revision', a
       [1, ['main'], 0, ''],
     ],
   );
-  const [from = '', to = ''] = revisions.map(({ name }) => name);
-  await assert.rejects(rollBack(client, set, { from: to, to }), { code: 'conflict' });
-  await rollBack(client, set, { from, to });
+  const [current, previous] = revisions.map(({ name }) => name);
+  for (const revision of [current, 'db-none'])
+    assert.deepEqual(riskCodes(await makePlan(client, { type: 'rollBack', set, revision })), ['no-revision']);
+  await performWith(client, { type: 'rollBack', set, revision: previous });
   assert.equal(await image(), 'main');
-  await assert.rejects(rollBack(client, set, { from, to: 'db-none' }), { code: 'not-found' });
 });

@@ -17,12 +17,9 @@ import { openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { deleteRequests } from '../../../src/operations/delete/protocol.ts';
-import { volumeRequests } from '../../../src/operations/volumes/protocol.ts';
 import { logRequests } from '../../../src/features/logs/protocol.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
-import { applyRequests } from '../../../src/operations/apply/protocol.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
 
 const set = {
   apiVersion: 'apps/v1',
@@ -167,26 +164,12 @@ describe('a context that now points to another server or user', { concurrency: f
       const ref = row.pod?.ref;
       assert.ok(ref?.clusterId !== undefined);
       const { client } = worker;
-      const object = {
-        text: JSON.stringify(set),
-        apiVersion: 'apps/v1',
-        kind: 'StatefulSet',
-        name: 'db',
-        namespace: space.name,
-      };
+      const operation = { type: 'deletePods', pods: [ref] } as const;
       const where = await client.request(stateRequests.where);
-      const plan = await client.request(deleteRequests.planDelete, { objects: [object] });
-      const changed = { ...set, spec: { ...set.spec, serviceName: 'other' } };
-      const text = JSON.stringify(changed);
-      const replacement = await client.request(volumeRequests.planReplace, {
-        object: { ...object, text },
-        where,
-      });
-      assert.ok(replacement);
+      const { plan, cluster: target } = await client.request(planRequests.plan, { target: where, operation });
       await toOtherUser();
       await client.request(stateRequests.refresh);
       const { clusterId } = ref;
-      const apply = { objects: [object], where, dryRun: false, force: [] };
       for (const [what, run] of Object.entries({
         forward: () =>
           client.request(forwardRequests.startForward, {
@@ -202,11 +185,11 @@ describe('a context that now points to another server or user', { concurrency: f
             columns: 80,
             rows: 25,
           }),
-        pod: () => client.request(podRequests.deletePod, { pod: ref }),
         members: () => client.request(stateRequests.members, row.set),
-        apply: () => client.request(applyRequests.apply, apply),
-        delete: () => client.request(deleteRequests.delete, { plan, claims: 'delete', id: 'd' }),
-        replace: () => client.request(volumeRequests.replaceSet, replacement),
+        'plan for a row': () => client.request(planRequests.plan, { target: ref, operation }),
+        'plan for a manifest': () => client.request(planRequests.plan, { target: where, operation }),
+        run: () =>
+          client.request(planRequests.run, { target, operation, confirmed: plan.fingerprint, id: 'r' }),
       })) {
         await assert.rejects(
           run(),

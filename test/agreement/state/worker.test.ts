@@ -3,13 +3,13 @@ import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-import { podRequests } from '../../../src/operations/pods/protocol.ts';
 import type { Row, OrdinalRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
 import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { proxied } from '../../support/proxiedCluster.ts';
 import { rounds } from '../../support/seed.ts';
+import { perform } from '../operations/commandSupport.ts';
 
 // Tests the real worker thread.
 
@@ -219,7 +219,7 @@ describe('the worker on a real control plane', { concurrency: 2 }, () => {
         return row?.pod?.ref.uid === before.pod?.ref.uid ? undefined : row;
       });
       assert.ok(before.pod && after.pod);
-      await assert.rejects(worker.client.request(podRequests.deletePod, { pod: before.pod.ref }), {
+      await assert.rejects(perform(worker, { type: 'deletePods', pods: [before.pod.ref] }), {
         code: 'conflict',
       });
       const kept = (await cluster.list('pods', namespace.name)).map(({ metadata }) => [

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { UserError } from '../../../src/base/errors.ts';
+import type { ManifestObject } from '../../../src/kube/api/types.ts';
+import type { Client } from '../../../src/kube/client.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
+import { refusalOf } from '../../../src/operations/plan/planText.ts';
+import type { Operation, Plan } from '../../../src/operations/plan/protocol.ts';
+import { runPlan, type Runner } from '../../../src/operations/plan/run.worker.ts';
+
+// Runs plans without a worker thread, so that tests can intercept their requests.
+
+/** Runs the steps of a plan without planning again. Throws the first failure. */
+export async function runSteps(
+  client: Client,
+  operation: Operation,
+  plan: Plan,
+  more: Partial<Runner> = {},
+): Promise<void> {
+  assert.equal(refusalOf(plan), undefined);
+  const runner: Runner = {
+    client,
+    signal: AbortSignal.timeout(120_000),
+    savedSets: { save: () => Promise.resolve(), forget: () => Promise.resolve() },
+    report: () => undefined,
+    untilReady: () => assert.fail('needs a worker'),
+    replacePod: () => assert.fail('needs a worker'),
+    ...more,
+  };
+  const result = await runPlan(runner, operation, plan);
+  const [failure] = 'failures' in result ? result.failures : [];
+  if (failure) throw new UserError(failure.error);
+}
+
+/** Plans and runs an operation, and returns its plan. */
+export async function performWith(
+  client: Client,
+  operation: Operation,
+  more?: Partial<Runner>,
+): Promise<Plan> {
+  const plan = await makePlan(client, operation);
+  await runSteps(client, operation, plan, more);
+  return plan;
+}
+
+export function applying(namespace: string, ...objects: readonly ManifestObject[]): Operation {
+  return { type: 'apply', objects, namespace };
+}
+
+/** Returns the server's verdict on each object of a manifest: its error message, or a word such as `created`. */
+export function verdicts({ outcomes = [] }: Pick<Plan, 'outcomes'>): readonly string[] {
+  return outcomes.map((outcome) => ('error' in outcome ? outcome.error.message : outcome.is));
+}

@@ -288,6 +288,17 @@ function stages(databases: boolean): readonly object[] {
       { delete: true },
       { from: delays.terminate, ms: terminatingMs },
     ),
+    // A kubelet also ends pods with finalizers. Otherwise, a pod and its ephemeral claims would wait for each other.
+    stage(
+      'pod-end',
+      'Pod',
+      [
+        among('.metadata.finalizers.[]', 'foregroundDeletion'),
+        among('.metadata.deletionGracePeriodSeconds > 0 | tostring', 'true'),
+      ],
+      { delete: true },
+      { from: delays.terminate, ms: terminatingMs },
+    ),
     ...(played
       ? [
           stage('pod-create-played', 'Pod', [living, pending, absent('.status.startTime'), ...played], {

@@ -31,10 +31,7 @@ journey(
     await window.openFile('shop.yaml');
     await window.goTo(1);
     await window.quickFix('Delete StatefulSet web');
-    assert.match(
-      (await window.dialog('Delete')).message,
-      new RegExp(`^Delete StatefulSet ${namespace}/web from`),
-    );
+    assert.equal((await window.dialog('Delete')).message, `Delete StatefulSet ${namespace}/web?`);
     await eventually(async () =>
       assert.deepEqual(await left(), [
         'persistentvolumeclaim/backup',
@@ -48,9 +45,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('keep-claims');
     const { detail } = await window.dialog('Delete, Keep Claims');
-    for (const kept of ['/backup', 'data-db-0']) {
-      assert.ok(detail.indexOf(kept) > detail.indexOf('also deletes:'), detail);
-    }
+    assert.match(detail, /^Will be kept: PersistentVolumeClaim backup, data-db-0$/m);
     const data = ['persistentvolumeclaim/backup', 'persistentvolumeclaim/data-db-0'];
     await eventually(async () => assert.deepEqual(await left(), data));
     await window.until(namespace, '2 retained volumes');
@@ -60,11 +55,23 @@ journey(
 
     await window.palette('Delete Manifest Objects in Order');
     await window.page.locator('.monaco-dialog-box').waitFor();
-    assert.equal(await window.page.locator('.monaco-dialog-box', { hasText: 'Keep' }).count(), 0);
-    await window.dialog('Delete with Claims and Data');
+    await window.milestone('lose-data');
+    // Enter doesn't delete data.
+    await window.page.keyboard.press('Enter');
+    await eventually(async () =>
+      assert.match(
+        await window.editorText(),
+        /Delete PersistentVolumeClaim delete\/data-db-0 \(loses data\)/,
+      ),
+    );
+    await window.milestone('plan');
+    assert.deepEqual(await left(), data);
+    await window.toast('with all data?', 'Continue');
+    assert.match((await window.dialog('Delete and Lose Data')).detail, /^Data loss: 2 volume claims/);
     await eventually(async () => assert.deepEqual(await left(), []));
     await window.row(namespace).waitFor({ state: 'detached' });
 
+    await window.openFile('shop.yaml');
     await window.palette('Delete Manifest Objects in Order');
     await window.toast(/Nothing to delete/);
   },

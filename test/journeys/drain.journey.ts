@@ -14,11 +14,9 @@ journey(
       cluster.must(['-n', namespace, 'get', what, '-o', `jsonpath=${path}`]);
     const button = (name: string) =>
       window.page.locator('.monaco-dialog-box').getByRole('button', { name, exact: true });
-    const dryRun = async (choice?: string): Promise<void> => {
+    const dryRun = async (): Promise<void> => {
       await button('Dry Run').click();
-      if (choice !== undefined) await window.choose(choice);
-      const accepted = `the API server accepts ${choice === undefined ? 'this change' : `"${choice}"`}`;
-      await window.page.locator('.dialog-message-detail', { hasText: accepted }).waitFor();
+      await window.page.locator('.dialog-message-detail', { hasText: 'the API server accepts' }).waitFor();
     };
     await cluster.apply(statefulSet('db', { namespace, replicas: 2 }), {
       apiVersion: 'policy/v1',
@@ -40,7 +38,7 @@ journey(
     await window.milestone('preview-drain');
     const drain = await window.dialog('Cancel');
     assert.equal(drain.message, `Drain preview for node ${node}`);
-    assert.match(drain.detail, new RegExp(`${namespace}/db-0: .*disruption budget db`));
+    assert.match(drain.detail, /PodDisruptionBudget db delays or blocks the drain/);
 
     await window.menu(node, 'Cordon', 'Nodes');
     await dryRun();
@@ -60,17 +58,16 @@ journey(
     await window.milestone('force');
     const force = await window.dialog('Force Delete');
     assert.match(force.detail, new RegExp(`Node ${node} is not ready\\. Make sure that it is shut down`));
-    assert.match(force.detail, /Kubernetes never runs two pods named db-0/);
+    assert.match(force.detail, /two pods with the same name may write to one volume/);
     await eventually(async () => assert.notEqual(await get('pod/db-0', '{.metadata.uid}'), lost));
     await cluster.setNodeReady(node, true);
     // The scheduler may wait before it tries again.
     await window.until('db', /2\/2 ready/, 90_000);
 
     await window.menu('db', 'Delete');
-    await dryRun('Delete, Keep Claims');
+    await dryRun();
     await window.milestone('delete');
     await button('Copy as kubectl').click();
-    await window.choose('Delete, Keep Claims');
     await eventually(async () =>
       assert.match(
         await window.page.evaluate<string>('navigator.clipboard.readText()'),
@@ -84,7 +81,7 @@ journey(
     await window.menu('data-db-1', 'Delete');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete-claim');
-    assert.match((await window.dialog('Delete with Claims and Data')).message, /data-db-1/);
+    assert.match((await window.dialog('Delete and Lose Data')).message, /data-db-1/);
     await window.row('data-db-1').waitFor({ state: 'detached' });
     await eventually(async () => assert.equal(await get('pvc', '{.items[*].metadata.name}'), 'data-db-0'));
     await window.noToasts();

@@ -238,13 +238,11 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('conflict');
     const conflict = await window.dialog('Cancel');
-    assert.match(conflict.message, /Other tools manage fields/);
-    assert.match(conflict.detail, /settings\s+data\.mode: conflict with "test-cluster"/);
+    assert.match(conflict.detail, /data\.mode.*test-cluster/);
     assert.equal(await mode(), 'slow');
 
     await window.palette('Apply Manifest');
-    await window.dialog('Take Over These Fields');
-    assert.match((await window.dialog('Apply')).message, /Apply 1 object to kube-sets\?/);
+    assert.match((await window.dialog('Take Over and Apply')).message, /Apply 1 object to kube-sets\?/);
     await window.type('kube-set');
     assert.match(await window.validation(/exactly/), /Type kube-sets exactly\./);
     await window.milestone('protected');

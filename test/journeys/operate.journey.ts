@@ -22,7 +22,7 @@ journey(
     await window.menu('db', 'Scale');
     await window.milestone('scale');
     await window.type('3');
-    assert.match((await window.dialog('Scale')).detail, /2 more pods will be created/);
+    assert.match((await window.dialog('Scale')).detail, /Will be created: .*Pod db-1, db-2/);
     await window.until('db', /3\/3 ready/, 60_000);
 
     await window.menu('db', 'Scale');
@@ -30,10 +30,9 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('scale-down');
     const { message, detail } = await window.dialog('Scale');
-    assert.equal(message, 'Scale StatefulSet db from 3 to 1?');
-    assert.match(detail, /db-2, db-1\./);
-    assert.match(detail, /claims are kept/);
-    assert.match(detail, /not a majority of 3/);
+    assert.equal(message, 'Scale StatefulSet db to 1?');
+    assert.match(detail, /Will be deleted: Pod db-1, db-2/);
+    assert.match(detail, /Will be kept: PersistentVolumeClaim data-db-1, data-db-2/);
     await window.until('db', /1\/1 ready/);
 
     const before = await pods();

@@ -49,7 +49,7 @@ journey(
     await window.milestone('hold');
     assert.match(
       (await window.dialog('Hold')).detail,
-      /won't affect any pods until you choose Continue Rollout/,
+      /aren't updated until you choose Continue Rollout: db-0, db-1/,
     );
     await window.until('db', /on hold/);
     await cluster.apply(database(2, { partition: 2 }));
@@ -81,7 +81,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('unblock');
     const { message } = await window.dialog('Delete');
-    assert.match(message, /Delete pods of StatefulSet db that block its rollout/);
+    assert.match(message, /Delete the outdated pods that block the rollout of StatefulSet db/);
     await window.until('db', /2\/2 ready/);
 
     const resizer = fakeResizer(cluster, namespace);
@@ -107,7 +107,10 @@ journey(
     await setFinalizers();
     assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');
     await window.milestone('resume');
-    await window.toast(/Interrupted while re-creating/, 'Resume');
+    await window.toast(/Interrupted while re-creating/, 'Resume…');
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.milestone('resume-plan');
+    await window.dialog('Resume');
     await eventually(async () => {
       const size = '{.spec.volumeClaimTemplates[0].spec.resources.requests.storage}';
       assert.equal(await get('statefulset/db', size), '2Mi');
@@ -137,6 +140,7 @@ journey(
     await window.menu('db', 'Delete');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete');
+    await window.dialog('Keep Pods…');
     await window.dialog('Delete, Keep Pods');
     await eventually(async () => {
       assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');

@@ -95,7 +95,7 @@ journey(
     await fileMenu(window, ['kustomization.yaml'], 'Apply Manifest');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('kustomization');
-    assert.match((await window.dialog('Cancel')).detail, /ConfigMap \S+\/built-more/);
+    assert.match((await window.dialog('Cancel')).detail, /ConfigMap built-more/);
 
     // Selects one namespace, which unchecks *All namespaces*.
     await window.openView('Kube Sets');
@@ -128,7 +128,7 @@ journey(
     await window.milestone('delete-two-pods');
     const question = await window.dialog('Delete');
     assert.match(question.message, /Delete 2 pods\?/);
-    assert.match(question.detail, new RegExp(`^${namespace}/web-0\\n${namespace}/web-2\\n`));
+    assert.match(question.detail, /Will be re-created: Pod web-0, web-2/);
     await window.type(context);
     await eventually(async () => {
       const now = await uids();

@@ -103,7 +103,7 @@ journey(
     await window.milestone('apply');
     const asked = await window.dialog('Apply');
     assert.match(asked.message, /Apply 4 objects to kube-sets\?/);
-    assert.match(asked.detail, /StatefulSet mongodb\/mongodb/);
+    assert.match(asked.detail, /Will be created: .*StatefulSet mongodb/);
 
     // The pods appear in order, including those that don't exist yet.
     await window.expand('mongodb', 1);
@@ -147,7 +147,10 @@ journey(
     await window.milestone('delete-pod');
     const warned = await window.dialog('Delete');
     assert.match(warned.message, /Delete pod mongodb-0\?/);
-    assert.match(warned.detail, /re-create it with the same name and volumes/);
+    assert.match(
+      warned.detail,
+      /Will be re-created: Pod mongodb-0\nWill be kept: PersistentVolumeClaim \S+-mongodb-0/,
+    );
     await window.until('mongodb-0', /re-created in/, 60_000);
     await window.milestone('back');
     const second = await identity(cluster, 'mongodb-0', 'mongodb');
@@ -189,7 +192,8 @@ journey(
       await window.palette('Delete Manifest Objects in Order');
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone(`delete-${file.replace('.yaml', '')}`);
-      await window.dialog(file === 'mongodb.yaml' ? 'Delete with Claims and Data' : 'Delete');
+      if (file === 'mongodb.yaml') await window.dialog('Delete with Data…');
+      await window.dialog(file === 'mongodb.yaml' ? 'Delete and Lose Data' : 'Delete');
       const name = file.replace('.yaml', '');
       await window.row(name).waitFor({ state: 'detached', timeout: 90_000 });
     }

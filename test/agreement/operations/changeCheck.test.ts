@@ -35,7 +35,7 @@ test('a read-only context rejects every change, and allows reading', async () =>
   });
   const pod = { ...target, namespace: namespace.name, name: 'db-0', uid };
   const operation = { type: 'deletePods', pods: [pod] } as const;
-  const confirmed = (await planOf(product.worker, operation)).fingerprint;
+  const confirmed = await planOf(product.worker, operation);
 
   for (const pattern of ['recorded', 'http://127.0.0.1:*']) {
     product.worker.settings = { ...product.worker.settings, readOnlyContexts: [pattern] };
@@ -142,7 +142,7 @@ test('a dry run sends no write request, and each write request of a run has the 
   const set = { kind: 'StatefulSet', namespace, name: 'db' } as const;
   const pods = [{ namespace, name: 'db-0' }];
   const dryRun = async (operation: Operation) => {
-    const confirmed = (await planOf(worker, operation)).fingerprint;
+    const confirmed = await planOf(worker, operation);
     return worker.client.request(planRequests.run, { target, operation, confirmed, id: 'r', dryRun: true });
   };
   interface Live {

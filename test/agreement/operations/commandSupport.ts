@@ -79,7 +79,7 @@ export async function runPlan(
 ): Promise<RunResult> {
   savedSetsOf(worker);
   const target = await currentCluster(worker);
-  const request = { target, operation, confirmed: plan.fingerprint, id: 'test' };
+  const request = { target, operation, confirmed: plan, id: 'test' };
   return worker.client.request(planRequests.run, request, token);
 }
 

@@ -188,8 +188,7 @@ describe('a context that now points to another server or user', { concurrency: f
         members: () => client.request(stateRequests.members, row.set),
         'plan for a row': () => client.request(planRequests.plan, { target: ref, operation }),
         'plan for a manifest': () => client.request(planRequests.plan, { target: where, operation }),
-        run: () =>
-          client.request(planRequests.run, { target, operation, confirmed: plan.fingerprint, id: 'r' }),
+        run: () => client.request(planRequests.run, { target, operation, confirmed: plan, id: 'r' }),
       })) {
         await assert.rejects(
           run(),

@@ -46,7 +46,12 @@ test('runs the confirmed plan, and nothing if the dialog is canceled', async () 
   const confirmed = confirm(['Delete']);
   assert.deepEqual(await confirmed.result, planWith());
   assert.partialDeepStrictEqual(confirmed.runs, [
-    { target: { context: 'ctx' }, operation: question.operation, confirmed: 'first', dryRun: false },
+    {
+      target: { context: 'ctx' },
+      operation: question.operation,
+      confirmed: { fingerprint: 'first' },
+      dryRun: false,
+    },
   ]);
   const { result, runs } = confirm([]);
   await assert.rejects(result, canceled);
@@ -87,7 +92,7 @@ test('asks again if the plan has changed', async () => {
   const { result, runs } = confirm(['Delete', 'Delete and Lose Data'], { results: [{ changed: losing }] });
   assert.equal(await result, losing);
   assert.deepEqual(
-    runs.map(({ confirmed }) => confirmed),
+    runs.map(({ confirmed }) => confirmed.fingerprint),
     ['first', 'second'],
   );
   assert.match(fake.texts('dialog')[1] ?? '', /\nThe cluster has changed\..*\n\nData loss\./);
@@ -222,7 +227,7 @@ test('Try Again makes a new plan, and runs it only after another confirmation', 
     });
     await (more.length === 0 ? assert.rejects(result, canceled) : result);
     assert.deepEqual(
-      runs.map(({ confirmed }) => confirmed),
+      runs.map(({ confirmed }) => confirmed.fingerprint),
       ['first', ...more.map(() => 'second')],
     );
     assert.match(fake.texts('dialog')[1] ?? '', /^Completed 1 of 2 steps\.\nPod shop\/db-1: Replaced\./);

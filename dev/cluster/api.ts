@@ -55,11 +55,16 @@ export class Api {
   }
 
   /** Deletes an object, if it exists. */
-  async delete(path: string): Promise<void> {
-    await text(await this.#send('DELETE', path)).catch(ignoreNotFound);
+  async delete(path: string, options: object = {}): Promise<void> {
+    const headers = { 'content-type': 'application/json', 'transfer-encoding': 'chunked' };
+    await text(await this.#send('DELETE', path, options, headers)).catch(ignoreNotFound);
   }
 
-  async watch<T>(path: string, onEvent: (type: string, object: T) => void, signal?: AbortSignal): Promise<void> {
+  async watch<T>(
+    path: string,
+    onEvent: (type: string, object: T) => void,
+    signal?: AbortSignal,
+  ): Promise<void> {
     const response = await this.#send('GET', path);
     signal?.addEventListener('abort', () => response.destroy());
     if (response.statusCode !== 200) await text(response);

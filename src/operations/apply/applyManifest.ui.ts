@@ -5,7 +5,7 @@ import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { isSetKind, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { Question } from '../plan/confirm.ui.ts';
-import { refusalOf } from '../plan/planText.ts';
+import { losesData, refusalOf } from '../plan/planText.ts';
 import type { NamedSet, Plan } from '../plan/protocol.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
@@ -65,8 +65,8 @@ function question(
       objects.length === 1
         ? vscode.l10n.t('Apply 1 object to {0}?', where.context)
         : vscode.l10n.t('Apply {0} objects to {1}?', objects.length, where.context),
-    action: ({ risks }) =>
-      risks.some(({ code }) => code === 'conflict')
+    action: (plan) =>
+      plan.risks.some(({ code }) => code === 'conflict') && !losesData(plan)
         ? vscode.l10n.t('Take Over and Apply')
         : vscode.l10n.t('Apply'),
     detail,

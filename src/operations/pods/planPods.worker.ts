@@ -22,6 +22,7 @@ export async function planDeletePods(
 
 export async function planDrill(snapshot: Snapshot, operation: OperationOf<'drill'>): Promise<Draft> {
   const set = await snapshot.set(operation.set);
+  if (set.isTerminating) return refused('terminating', l10n.t('{0} is being deleted.', set.name));
   const members = await membersOf(snapshot, set);
   const unready = members.find((pod) => !isAvailable(pod));
   if (unready || members.length < Math.max(1, desiredPods(set))) {

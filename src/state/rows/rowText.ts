@@ -65,7 +65,7 @@ export function withClaimWarning(text: RowText, claim: string | undefined): RowT
   return {
     ...text,
     ...(text.icon === errorIcon.icon ? {} : warningIcon),
-    description: join(l10n.t('Claim being deleted, data at risk: {0}', claim), text.description),
+    description: join(l10n.t('Data at risk: claim {0} is being deleted', claim), text.description),
     tooltip: [
       ...text.tooltip,
       l10n.t(

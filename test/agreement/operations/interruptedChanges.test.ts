@@ -193,7 +193,7 @@ test('shows the consequences of taking over fields, and asks again if they chang
   assert.match(fake.texts('dialog').join(), /Data loss: .*data-scaled-1/);
   assert.match(fake.clipboard, /--force-conflicts/);
   const deps = interfering('scale', 'sts/scaled', '--replicas=3');
-  await assert.rejects(apply(definition('scaled'), ['Take Over and Apply and Lose Data'], deps), {
+  await assert.rejects(apply(definition('scaled'), ['Apply and Lose Data'], deps), {
     code: 'cancelled',
   });
   assert.match(fake.texts('dialog')[1] ?? '', /replicas 3 → 1/);

@@ -39,14 +39,6 @@ await addPool(cluster, POOL);
 after(async () => {
   worker.dispose();
   observer[Symbol.dispose]();
-  await eventually(
-    'the pods are gone',
-    async () => {
-      const { items } = await cluster.api.get<{ items: Live[] }>('/api/v1/pods');
-      return !items.some(({ spec }) => poolNodes(POOL).includes(spec?.nodeName ?? ''));
-    },
-    PATIENCE,
-  );
   for (const name of poolNodes(POOL)) await cluster.delete('node', name);
   await cluster.stop();
 });
@@ -160,7 +152,7 @@ async function check(scenario: Scenario): Promise<string> {
   const first = await firstPossible(world);
   if (!first) return 'nothing possible';
   const { operation } = first;
-  await world.interfere(operation);
+  await world.interfere();
   let plan: Plan | undefined = first.plan;
   for (let asked = 1; plan && isPossible(plan); asked++) {
     const shown: Plan = plan;

@@ -11,8 +11,6 @@ const POOL = 'kubesets.test/pool';
 const FINALIZER = 'example.com/hold';
 /** Controllers count as settled when nothing has changed for this time (ms). */
 const QUIET = 700;
-/** The delay for pods that the server removes at once. KWOK deletes by name, so with a short delay it can hit the successor. */
-const BY_SERVER = '10m';
 export const PATIENCE = 90_000;
 
 export const poolNodes = (pool: string): readonly string[] =>
@@ -40,6 +38,10 @@ const claimSpec = {
 };
 const at = <T>(all: readonly T[], index: number): T | undefined => all[index % all.length];
 
+function ignoreReplaced(error: Error & { status?: number }): void {
+  if (![404, 409, 422].includes(error.status ?? 0)) throw error;
+}
+
 /** A namespace with one set named `db`, and everything that happened to it. */
 export class World implements AsyncDisposable {
   readonly namespace = `world-${crypto.randomUUID().slice(0, 8)}`;
@@ -48,6 +50,8 @@ export class World implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #observer: Observer;
   readonly #pool: string;
+  /** The UIDs of the pods on the failed node. */
+  readonly #stranded = new Set<string>();
   #failedNode: string | undefined;
   #images = 0;
 
@@ -57,6 +61,7 @@ export class World implements AsyncDisposable {
     this.#observer = observer;
     this.scenario = scenario;
     this.#pool = scenario.history.failedNode === undefined ? sharedPool : this.namespace;
+    this.view.onPod = (pod) => this.#end(pod);
     observer.views.set(this.namespace, this.view);
   }
 
@@ -104,7 +109,7 @@ export class World implements AsyncDisposable {
   }
 
   /** Does what the second user does before the operation is confirmed. */
-  async interfere(operation: Operation): Promise<void> {
+  async interfere(): Promise<void> {
     const { does, index = 0 } = this.scenario.colleague ?? {};
     if (does === 'scaleUp' && this.#isStateful)
       await this.#patchSet({ replicas: (this.set?.spec?.replicas ?? 0) + 1 });
@@ -117,13 +122,15 @@ export class World implements AsyncDisposable {
     if (does === 'useClaim') await this.#addForeignPod('restore', index);
     if (does === 'update') await this.#update();
     if (does) await this.settle();
-    await this.#prepare(operation);
   }
 
-  async #prepare(operation: Operation): Promise<void> {
-    if (operation.type !== 'deletePods' || !operation.force) return;
-    const pods = this.pods.filter(({ metadata }) => operation.pods.some(({ uid }) => uid === metadata.uid));
-    for (const pod of pods) await this.#patchPod(pod, { annotations: { [delays.terminate]: BY_SERVER } });
+  /** Plays the kubelet, which is a fake: it ends a terminating pod. KWOK would delete it by name, which can hit its successor. */
+  #end({ metadata: { name, uid, deletionGracePeriodSeconds } }: Live): void {
+    if (!deletionGracePeriodSeconds || this.#stranded.has(uid)) return;
+    const options = { gracePeriodSeconds: 0, preconditions: { uid } };
+    void sleep(100)
+      .then(() => this.#cluster.api.delete(`/api/v1/namespaces/${this.namespace}/pods/${name}`, options))
+      .catch(ignoreReplaced);
   }
 
   /** Repairs everything that controllers can wait for. Returns whether anything was broken. */
@@ -133,10 +140,11 @@ export class World implements AsyncDisposable {
       await this.#cluster.patch('node', node, undefined, { metadata: { labels: { [notReadyLabel]: null } } });
       await untilTaints(this.#cluster, node, false);
     }
+    this.#stranded.clear();
+    for (const pod of this.pods) this.#end(pod);
     const broken = this.pods.filter((pod) => this.#isBroken(pod));
     const metadata = {
       labels: { [unreadyLabel]: null },
-      annotations: { [delays.terminate]: '0s' },
       finalizers: null,
     };
     await Promise.all(broken.map((pod) => this.#patchPod(pod, metadata)));
@@ -185,10 +193,9 @@ export class World implements AsyncDisposable {
     }
     for (const kind of ['statefulsets', 'daemonsets', 'pods', 'pvc', 'pdb'])
       await cluster.delete(kind, '', this.namespace);
-    if (this.#pool === this.namespace) {
-      await this.#until('the pods are gone', () => this.view.all('Pod').length === 0);
+    await this.#until('the pods are gone', () => this.view.all('Pod').length === 0);
+    if (this.#pool === this.namespace)
       for (const name of poolNodes(this.#pool)) await cluster.delete('node', name);
-    }
     this.#observer.views.delete(this.namespace);
   }
 
@@ -220,15 +227,15 @@ export class World implements AsyncDisposable {
         }[set.strategy],
         selector: { matchLabels: { app: 'db' } },
         template: {
-          metadata: this.#podMetadata('db', set.gracePeriod),
+          metadata: this.#podMetadata('db'),
           spec: { ...this.#podSpec(), terminationGracePeriodSeconds: set.gracePeriod, volumes },
         },
       },
     };
   }
 
-  #podMetadata(app: string, gracePeriod = 30): object {
-    return { labels: { app }, annotations: { [delays.terminate]: gracePeriod === 0 ? BY_SERVER : '100ms' } };
+  #podMetadata(app: string): object {
+    return { labels: { app }, annotations: { [delays.terminate]: '1h' } };
   }
 
   #podSpec(): object {
@@ -352,7 +359,7 @@ export class World implements AsyncDisposable {
       .some((pod) => pod.spec?.nodeName === node && !this.pods.includes(pod));
     if (node === undefined || hasForeignPod) return;
     for (const pod of this.pods.filter(({ spec }) => spec?.nodeName === node)) {
-      await this.#patchPod(pod, { annotations: { [delays.terminate]: '1h' } });
+      this.#stranded.add(pod.metadata.uid);
       await this.#makeUnready(pod);
     }
     await this.#cluster.patch('node', node, undefined, { metadata: { labels: { [notReadyLabel]: 'true' } } });
@@ -390,9 +397,7 @@ export class World implements AsyncDisposable {
     const { name, uid } = pod.metadata;
     await this.#cluster
       .patch('pod', name, this.namespace, { metadata: { ...metadata, uid } })
-      .catch((error: { status?: number }) => {
-        if (![404, 409, 422].includes(error.status ?? 0)) throw error as Error;
-      });
+      .catch(ignoreReplaced);
   }
 
   async #create(
@@ -425,17 +430,24 @@ export class World implements AsyncDisposable {
       !!view.named('PersistentVolumeClaim', name);
     const isWaiting = ({ metadata, spec }: Live): boolean =>
       metadata.deletionTimestamp
-        ? metadata.finalizers?.includes(FINALIZER) === true ||
-          metadata.annotations?.[delays.terminate] === '1h'
+        ? metadata.finalizers?.includes(FINALIZER) === true || this.#stranded.has(metadata.uid)
         : metadata.labels?.[unreadyLabel] !== undefined ||
           (!!spec?.volumes?.some(({ name }) => name === 'shared') && !isUsable('shared'));
     return (
-      (set !== undefined &&
-        !set.metadata.deletionTimestamp &&
-        set.status?.observedGeneration !== set.metadata.generation) ||
+      (set !== undefined && !set.metadata.deletionTimestamp && this.#isBehind(set)) ||
       view.all('Pod').some((pod) => !isReady(pod) && !isWaiting(pod)) ||
       [...view.objects.values()].some((object) => this.#isDue(object))
     );
+  }
+
+  /** Returns whether the controller has yet to see the set, or to replace the next pod of a rollout that nothing blocks. */
+  #isBehind({ metadata, spec = {}, status = {} }: Live): boolean {
+    if (status.observedGeneration !== metadata.generation) return true;
+    const { pods } = this;
+    const { type, rollingUpdate } = spec.updateStrategy ?? {};
+    if (type === 'OnDelete' || pods.length !== (spec.replicas ?? 3) || !pods.every(isReady)) return false;
+    const updated = (this.#isStateful ? status.updatedReplicas : status.updatedNumberScheduled) ?? 0;
+    return updated < pods.length - (rollingUpdate?.partition ?? 0);
   }
 
   /** Returns whether an object is waiting to be bound or removed. */

@@ -66,7 +66,7 @@ journey(
     );
     await window.milestone('plan');
     assert.deepEqual(await left(), data);
-    await window.toast('with all data?', 'Continue');
+    await window.toast('with all data?', 'Back to Dialog');
     assert.match((await window.dialog('Delete and Lose Data')).detail, /^Data loss: 2 volume claims/);
     await eventually(async () => assert.deepEqual(await left(), []));
     await window.row(namespace).waitFor({ state: 'detached' });

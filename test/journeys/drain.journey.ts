@@ -71,7 +71,7 @@ journey(
     await eventually(async () =>
       assert.match(
         await window.page.evaluate<string>('navigator.clipboard.readText()'),
-        /delete statefulsets\.apps\/db --cascade=foreground/,
+        /delete statefulset\S*\/db .*--cascade=foreground/,
       ),
     );
     await window.menu('db', 'Delete');

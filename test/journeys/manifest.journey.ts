@@ -238,7 +238,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('conflict');
     const conflict = await window.dialog('Cancel');
-    assert.match(conflict.detail, /data\.mode.*test-cluster/);
+    assert.match(conflict.detail, /from test-cluster: data\.mode/);
     assert.equal(await mode(), 'slow');
 
     await window.palette('Apply Manifest');

@@ -67,7 +67,7 @@ journey(
     await window.milestone('roll-back');
     await window.dialog('Show Diff');
     await window.milestone('roll-back-diff');
-    await window.toast('Roll back StatefulSet db', 'Continue');
+    await window.toast('Roll back StatefulSet db', 'Back to Dialog');
     assert.match((await window.dialog('Roll Back')).message, /^Roll back StatefulSet db to revision 1\?$/);
     await eventually(async () => {
       const path = 'jsonpath={.spec.template.metadata.annotations}';

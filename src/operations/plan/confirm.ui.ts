@@ -159,7 +159,7 @@ function buttonsOf(deps: ConfirmDeps, asked: Asked): readonly Button[] {
   // A dialog would cover the editor and prevent scrolling.
   const review = (open: () => Promise<unknown> | undefined) => async (): Promise<undefined> => {
     await open();
-    if (!(await notify('information', message, vscode.l10n.t('Continue')))) throw cancelled();
+    if (!(await notify('information', message, vscode.l10n.t('Back to Dialog')))) throw cancelled();
   };
   const changing = [
     ...actionOf(asked).map((label): Button => [label, agree]),

@@ -54,10 +54,11 @@ function effectLines({ effects, kept, steps }: Plan): readonly string[] {
   const emptied = new Set(
     effects.flatMap(({ kind, action, name }) => (kind === 'Namespace' && action === 'delete' ? name : [])),
   );
-  // The risks have already named the volumes.
+  // The risks have already named the lost claims and their volumes.
+  const isLost = ({ kind, cause, losesData }: Effect): boolean =>
+    cause === 'reclaim' || (losesData && kind === 'PersistentVolumeClaim');
   const shown = effects.filter(
-    (one) =>
-      !isDerived(one) && one.cause !== 'reclaim' && (named.has(one.uid) || !emptied.has(one.namespace ?? '')),
+    (one) => !isDerived(one) && !isLost(one) && (named.has(one.uid) || !emptied.has(one.namespace ?? '')),
   );
   const isChange = ({ action, kind }: Effect): boolean =>
     action === 'update' || (action === 'recreate' && kind !== 'Pod');

@@ -135,7 +135,7 @@ test('applies nothing if the manifest was edited while the dialog was open', asy
   fake.files = { '/a.yaml': configMap('a') };
   const { runs, services, deps: all } = deps();
   services.differences.showText = () => Promise.resolve(void (fake.files = { '/a.yaml': configMap('b') }));
-  fake.reset('Show Plan', 'Continue', 'Apply');
+  fake.reset('Show Plan', 'Back to Dialog', 'Apply');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'conflict' });
   assert.deepEqual(runs, []);
 });

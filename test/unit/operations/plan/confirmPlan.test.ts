@@ -148,7 +148,9 @@ test('copies the kubectl commands instead of running the plan', async () => {
 });
 
 test('opens the complete plan, and returns to the dialog only on request', async () => {
-  const { result, opened, runs } = confirm(['Show Plan', 'Continue', 'Show Plan'], { plan: () => losing });
+  const { result, opened, runs } = confirm(['Show Plan', 'Back to Dialog', 'Show Plan'], {
+    plan: () => losing,
+  });
   await assert.rejects(result, canceled);
   assert.deepEqual([opened.length, fake.texts('dialog').length, runs], [2, 2, []]);
   assert.match(opened[0] ?? '', /^Delete pod db-0\?\n[^]*\nRisks\n {2}Data loss\.\n/);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
@@ -184,7 +185,13 @@ async function liveSet(snapshot: Snapshot, { set: { namespace, name } }: SavedSe
 
 /** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
 function ownPolicyChange({ raw }: Set, definition: AnySet): object | undefined {
-  const isOnlyChange = raw.metadata?.generation === (definition.metadata?.generation ?? 0) + 1;
+  const ignored = [...REPLACEABLE, 'persistentVolumeClaimRetentionPolicy'].map(
+    (field) => [field, undefined] as const,
+  );
+  const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });
+  const isOnlyChange =
+    raw.metadata?.generation === (definition.metadata?.generation ?? 0) + 1 &&
+    isDeepStrictEqual(rest(raw), rest(definition));
   if (!isOnlyChange || !retainsAll(raw) || retainsAll(definition)) return undefined;
   return { persistentVolumeClaimRetentionPolicy: definition.spec?.persistentVolumeClaimRetentionPolicy };
 }

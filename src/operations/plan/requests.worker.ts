@@ -94,9 +94,12 @@ export function isOwnPatch({ manager, operation }: Entry): boolean {
   return manager === FIELD_MANAGER && operation === 'Update';
 }
 
+/** The field managers of Helm, Flux and Argo CD. */
+const DEPLOYERS = ['helm', 'helm-controller', 'kustomize-controller', 'argocd-controller'];
+
 /**
  * Removes our entries from `managedFields`. With `handsOver`, the tool that applied the object gets the fields of the pod template, so that
- * its next apply also removes those that its manifest lacks.
+ * its next apply also removes those that its manifest lacks. With `includesApplied`, a deployment tool gets all our fields for the same reason.
  */
 export async function releaseFields(
   client: Api,
@@ -114,8 +117,15 @@ export async function releaseFields(
     if (others.length === all.length || others.length === 0) return undefined;
     const templateOf = ({ fieldsV1 }: Entry): unknown =>
       (fieldsV1 as { 'f:spec'?: { 'f:template'?: object } })['f:spec']?.['f:template'];
-    const heir = others.find((entry) => handsOver && entry.operation === 'Apply' && templateOf(entry));
-    const fields = { 'f:spec': { 'f:template': all.filter(isOurs).map(templateOf).find(Boolean) ?? {} } };
+    const heir = others.find(
+      (entry) =>
+        entry.operation === 'Apply' &&
+        (includesApplied ? DEPLOYERS.includes(entry.manager ?? '') : handsOver && templateOf(entry)),
+    );
+    const applied = all.find((entry) => isOurs(entry) && !isOwnPatch(entry))?.fieldsV1 as object | undefined;
+    const fields = includesApplied
+      ? (applied ?? {})
+      : { 'f:spec': { 'f:template': all.filter(isOurs).map(templateOf).find(Boolean) ?? {} } };
     const managedFields = others.map((entry) =>
       entry === heir ? merged(entry, { fieldsV1: fields }) : entry,
     );

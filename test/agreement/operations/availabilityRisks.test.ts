@@ -1,0 +1,282 @@
+import assert from 'node:assert/strict';
+import { after, afterEach, test } from 'node:test';
+import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { lint } from '../../../src/manifests/lint/lint.ts';
+import type { ManifestFile } from '../../../src/manifests/workspace/file.ts';
+import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
+import { fake } from '../../support/fakeVscode.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { commandDeps, perform, planOf } from './commandSupport.ts';
+import { simple } from './deleteSupport.ts';
+import {
+  answering,
+  codesOf,
+  file,
+  isReady,
+  noClaims,
+  onDelete,
+  ordered,
+  Scenario,
+  setRow,
+  withImage,
+} from './scenarioSupport.ts';
+
+const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
+const { deletePod, forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
+const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
+const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
+const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
+const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
+
+// Situations in which a command can cause an outage. Each test checks what the dialog says, and then what the controllers do.
+
+const cluster = await sharedCluster();
+await cluster.apply(expandableClass);
+const here = await Scenario.start(cluster, 'availability');
+const { namespace } = here;
+const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+const deps = commandDeps(worker);
+afterEach(() => cluster.delete('sts', '', namespace));
+after(async () => {
+  worker.dispose();
+  await here[Symbol.asyncDispose]();
+  await cluster.stop();
+});
+
+const ETCD = 'registry.k8s.io/etcd:3.5.21-0';
+
+async function uidsOf(app: string): Promise<readonly string[]> {
+  return (await here.pods(app)).map(({ metadata }) => metadata.uid);
+}
+
+/** Waits until all `old` pods have ready successors. Returns the order of their deletion, and the fewest ready pods until then. */
+async function observeReplacement(app: string, old: readonly string[]) {
+  let fewest = Infinity;
+  const order = new Set<string>();
+  await eventually(`the pods of ${app} are replaced`, async () => {
+    const pods = await here.pods(app);
+    const isOld = ({ metadata }: (typeof pods)[number]): boolean => old.includes(metadata.uid);
+    for (const pod of pods) if (!isOld(pod) || pod.metadata.deletionTimestamp) order.add(pod.metadata.name);
+    fewest = Math.min(fewest, pods.filter(isReady).length);
+    return pods.filter((pod) => isReady(pod) && !isOld(pod)).length === old.length;
+  });
+  return { fewest, order: [...order] };
+}
+
+test('Restart counts a pod of a Parallel set that is already not ready', async () => {
+  const set = await here.create('parallel', { replicas: 3, spec: noClaims });
+  await here.failProbe('parallel-0');
+  const old = await uidsOf('parallel');
+  const [{ text }] = await answering(['Restart'], () => restartSet(deps, setRow(set)));
+  assert.match(text, /Ready pods of parallel: 2 now, at least 1 at all times/);
+  assert.ok((await observeReplacement('parallel', old)).fewest >= 1);
+});
+
+test('Delete Pod and Failover Drill warn about a PodDisruptionBudget', async () => {
+  const set = await here.create('guarded', { replicas: 2, spec: noClaims });
+  const budget = (minAvailable: number) =>
+    cluster.apply(
+      here.object('policy/v1', 'PodDisruptionBudget', 'guard', {
+        spec: { minAvailable, selector: { matchLabels: { app: 'guarded' } } },
+      }),
+    );
+  await budget(1);
+  assert.deepEqual(codesOf(await planOf(worker, { type: 'drill', set })), []);
+  await budget(2);
+  const [row, uid] = [await here.podRow('guarded-0'), await here.uid('pod', 'guarded-0')];
+  const [drill] = await answering(['Each pod in turn'], () => failoverDrill(deps, setRow(set)));
+  const [deletion] = await answering(['Delete'], () => deletePod(deps, row));
+  for (const { text } of [drill, deletion])
+    assert.match(text, /PodDisruptionBudget guard will be violated. Ready pods: 2 required, 1 left/);
+  await here.gone('pod', 'guarded-0', uid);
+});
+
+test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis replicas', async () => {
+  const [pair, trio, redis] = await Promise.all([
+    here.create('pair', { replicas: 2, image: ETCD, spec: noClaims }),
+    here.create('trio', { replicas: 3, image: ETCD, spec: noClaims }),
+    here.create('redis', {
+      replicas: 2,
+      image: 'redis:8',
+      spec: noClaims,
+      container: { args: ['--replicaof', 'primary', '6379'] },
+    }),
+  ]);
+  const [drill] = await answering(['Each pod in turn'], () => failoverDrill(deps, setRow(pair)));
+  assert.match(drill.text, /pair will lose its quorum: 1 of 2/);
+  for (const set of [trio, redis]) {
+    assert.deepEqual(codesOf(await planOf(worker, { type: 'drill', set })), []);
+    const pods = [{ namespace, name: `${set.name}-0` }];
+    assert.ok(!codesOf(await planOf(worker, { type: 'deletePods', pods })).includes('majority'));
+  }
+  await here.failProbe('trio-2');
+  const row = await here.podRow('trio-0');
+  const [deletion] = await answering([], () => deletePod(deps, row));
+  assert.match(deletion.text, /trio will lose its quorum: 1 of 3/);
+});
+
+test('Failover Drill says that it updates the pod of an OnDelete set', async () => {
+  const set = await here.create('pending', { replicas: 2, spec: { ...noClaims, ...onDelete } });
+  await here.change('pending', withImage('db:2'));
+  const [{ text }] = await answering(['pending-1', 'Run Drill'], () => failoverDrill(deps, setRow(set)));
+  assert.match(text, /pending-1 will be updated to another revision: .*db:1 → db:2/);
+  await here.runs('pending', ['db:1', 'db:2']);
+});
+
+test('a held rollout still holds after Grow Volumes', async () => {
+  const set = await here.create('held', { replicas: 2, spec: ordered });
+  await perform(worker, { type: 'hold', set });
+  await here.change('held', withImage('db:2'));
+  await perform(worker, { type: 'continue', set, pods: 'next' });
+  await here.runs('held', ['db:1', 'db:2']);
+  await here.ready('held');
+  const old = await uidsOf('held');
+  await using _resizer = fakeResizer(cluster, namespace);
+  await answering(['2Mi', 'Grow'], () => growVolumes(deps, setRow(set)));
+  const grown = await here.ready('held');
+  assert.notEqual(grown.uid, set.uid);
+  assert.deepEqual(await uidsOf('held'), old);
+
+  const plan = await perform(worker, { type: 'deletePods', pods: [{ namespace, name: 'held-0' }] });
+  assert.ok(!codesOf(plan).includes('revision'));
+  await here.gone('pod', 'held-0', old[0]);
+  await here.runs('held', ['db:1', 'db:2']);
+  await perform(worker, { type: 'continue', set: grown, pods: 'all' });
+  await here.runs('held', ['db:2', 'db:2']);
+});
+
+test('Roll Back names only the pod that it re-creates', async () => {
+  const set = await here.create('stuck', { replicas: 5, spec: { ...noClaims, ...ordered } });
+  const old = await uidsOf('stuck');
+  await here.change('stuck', withImage('db:broken', { [unreadyLabel]: 'true' }));
+  await eventually('the rollout is stuck', async () => {
+    const pod = (await here.pods('stuck'))[4];
+    return pod?.metadata.uid !== old[4] && pod?.status?.phase === 'Running';
+  });
+  const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
+  assert.match(text, /^Will be re-created: Pod stuck-4$/m);
+  await here.runs('stuck', Array<string>(5).fill('db:1'));
+  assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
+});
+
+test('Force Delete names the finalizer that keeps a pod', async (t) => {
+  await here.create('final', { spec: noClaims });
+  const setFinalizers = (finalizers: readonly string[]) =>
+    cluster.patch('pod', 'final-0', namespace, { metadata: { finalizers } });
+  await setFinalizers(['example.com/backup']);
+  t.after(() => setFinalizers([]));
+  const [row, old] = [await here.podRow('final-0'), await uidsOf('final')];
+  await cluster.delete('pod', 'final-0', namespace);
+  const [{ text }] = await answering(['Force Delete'], () => forceDeletePod(deps, row));
+  assert.match(text, /Finalizer example.com\/backup keeps final-0 Terminating, even after a forced deletion/);
+  assert.deepEqual(await uidsOf('final'), old);
+});
+
+/** Runs Grow Volumes. The volume grows only after `meanwhile`, which runs while the command waits. */
+async function growSlowly(name: string, meanwhile: () => Promise<unknown>): Promise<void> {
+  const set = await here.create(name);
+  const growing = answering(['2Mi', 'Grow'], () => growVolumes(deps, setRow(set)));
+  growing.catch(() => undefined);
+  await eventually('the claim has the new size', async () =>
+    JSON.stringify(await here.get('pvc', `data-${name}-0`)).includes('"2Mi"'),
+  );
+  await meanwhile();
+  await using _resizer = fakeResizer(cluster, namespace);
+  await growing;
+}
+
+test("Grow Volumes doesn't revive a set that someone deletes while the volumes grow", async () => {
+  await assert.rejects(
+    growSlowly('deleted', () => cluster.delete('sts', 'deleted', namespace)),
+    /StatefulSet deleted .*(deleted|no longer exists)/,
+  );
+  assert.equal(await here.get('sts', 'deleted'), undefined);
+  assert.deepEqual(deps.savedSets.unfinished, []);
+});
+
+test('Grow Volumes shows the event that explains why it waits', async () => {
+  await growSlowly('slow', async () => {
+    const involvedObject = {
+      kind: 'PersistentVolumeClaim',
+      namespace,
+      name: 'data-slow-0',
+      uid: await here.uid('pvc', 'data-slow-0'),
+    };
+    const event = {
+      involvedObject,
+      type: 'Warning',
+      reason: 'VolumeResizeFailed',
+      message: 'The pool is full',
+      lastTimestamp: new Date(Date.now() + 1000).toISOString(),
+    };
+    await cluster.create(namespace, here.object('v1', 'Event', 'slow', event));
+    await eventually('the event is shown', () =>
+      fake.texts('progress').includes('data-slow-0: The pool is full'),
+    );
+  });
+});
+
+test("Apply mentions the linter's errors that keep pods from starting", async () => {
+  const runtimeErrors = (one: ManifestFile) =>
+    Promise.resolve(
+      lint(one, [one], {}).flatMap(({ severity, basis, message }) =>
+        severity === 'error' && basis === 'runtime' ? message : [],
+      ),
+    );
+  const manifest = file(here.manifest('linted', { image: 'postgres:17' }));
+  const [{ text }] = await answering([], () => applyManifest({ ...deps, runtimeErrors }, manifest));
+  assert.match(text, /Pods may not start: .*POSTGRES_PASSWORD/);
+  assert.equal(await here.get('sts', 'linted'), undefined);
+});
+
+for (const [kind, field, source] of [
+  ['ConfigMap', 'data', 'configMapRef'],
+  ['Secret', 'stringData', 'secretRef'],
+] as const) {
+  test(`Apply says that pods keep the old values of a ${kind}, and offers Restart`, async () => {
+    const name = kind.toLowerCase();
+    const set = here.manifest(name, { spec: noClaims, container: { envFrom: [{ [source]: { name } }] } });
+    const apply = (MODE: string) =>
+      applyManifest(deps, file(here.object('v1', kind, name, { [field]: { MODE } }), set));
+    await answering(['Apply'], () => apply('slow'));
+    await here.ready(name);
+    const old = await uidsOf(name);
+    const [{ text }] = await answering(['Apply', 'Restart…', 'Restart'], () => apply('fast'));
+    assert.match(text, new RegExp(`The pods of ${name} keep the old values of ${kind} ${name}`));
+    await observeReplacement(name, old);
+  });
+}
+
+test('Apply offers the manifest of a missing namespace from the same folder', async () => {
+  await using missing = new Scenario(cluster, `${namespace}-new`, here.context);
+  const manifest = file(missing.manifest('db', { spec: noClaims }));
+  await assert.rejects(
+    answering([], () => applyManifest(deps, manifest)),
+    new RegExp(missing.namespace),
+  );
+  const others = [simple('Namespace', missing.namespace), missing.object('v1', 'ConfigMap', 'unrelated')];
+  fake.files = { ...fake.files, '/app/base.yaml': others.map((one) => JSON.stringify(one)).join('\n---\n') };
+  const [{ text }] = await answering(['Apply'], () => applyManifest(deps, manifest));
+  assert.match(text, /doesn't exist. Its manifest in the same folder is applied, too/);
+  await missing.ready('db');
+  assert.equal(await missing.get('configmap', 'unrelated'), undefined);
+});
+
+for (const type of ['restart', 'drill'] as const) {
+  test(`a ${type} that replaces pods one at a time replaces the primary last`, async () => {
+    const set = await here.create(type, { replicas: 3, spec: { ...noClaims, ...onDelete } });
+    for (const [i, role] of ['replica', 'master', 'replica'].entries())
+      await cluster.patch('pod', `${type}-${i}`, namespace, { metadata: { labels: { 'spilo-role': role } } });
+    const [observed, plan] = await Promise.all([
+      observeReplacement(type, await uidsOf(type)),
+      perform(worker, type === 'drill' ? { type, set } : { type, sets: [set] }),
+    ]);
+    assert.match(plan.risks.find(({ code }) => code === 'primary')?.message ?? '', new RegExp(`${type}-1`));
+    assert.deepEqual(
+      observed.order,
+      [2, 0, 1].map((i) => `${type}-${i}`),
+    );
+    assert.ok(observed.fewest >= 2);
+  });
+}

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { dirname } from 'node:path';
+import { after, test } from 'node:test';
+import { promisify } from 'node:util';
+import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
+import { delays } from '../../../dev/cluster/kwok.ts';
+import { fake } from '../../support/fakeVscode.ts';
+import { TestWorker } from '../../support/worker.ts';
+import { commandDeps } from './commandSupport.ts';
+import { answering, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
+
+const { previewDrain } = await import('../../../src/operations/nodes/cordon.ui.ts');
+const { forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
+
+// Risks that depend on the state of a node.
+
+const NODE = 'risky-1';
+const cluster = await exclusiveCluster();
+await cluster.addNode(NODE);
+const here = await Scenario.start(cluster, 'node-risks');
+const { namespace, context } = here;
+const settings = { kubeconfig: [cluster.kubeconfig], namespaces: [namespace] };
+const worker = new TestWorker(settings);
+after(async () => {
+  worker.dispose();
+  await here[Symbol.asyncDispose]();
+  await cluster.removeNode(NODE);
+  await cluster.stop();
+});
+
+const onNode = { spec: noClaims, pod: { nodeSelector: { 'kubernetes.io/hostname': NODE } } };
+const node = { row: { kind: 'node', context, name: NODE } };
+
+test("Preview Drain warns about a set's only pod", async () => {
+  await here.create('single', onNode);
+  const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
+  assert.match(text, /StatefulSet single will have no ready pod/);
+});
+
+test('Preview Drain copies only a dry run, also in a read-only context', async (t) => {
+  await here.create('drained', onNode);
+  const uid = await here.uid('pod', 'drained-0');
+  const readOnly = new TestWorker({ ...settings, readOnlyContexts: ['*'] });
+  t.after(() => readOnly.dispose());
+  for (const one of [worker, readOnly]) {
+    const [{ buttons }] = await answering(['Copy as kubectl'], () => previewDrain(commandDeps(one), node));
+    assert.deepEqual(buttons, ['Show Plan', 'Copy as kubectl']);
+    const env = { PATH: dirname(cluster.kubectlPath), HOME: cluster.dir };
+    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { env, timeout: 60_000 });
+    assert.match(stdout, /drained-0 \(server dry run\)/);
+  }
+  assert.equal(await here.uid('pod', 'drained-0'), uid);
+  assert.equal(
+    (await here.get<{ spec: { unschedulable?: true } }>('node', NODE))?.spec.unschedulable,
+    undefined,
+  );
+});
+
+test('Force Delete asks again if the node becomes ready while the dialog is open', async () => {
+  await here.create('lost', onNode);
+  const [row, uid] = [await here.podRow('lost-0'), await here.uid('pod', 'lost-0')];
+  await cluster.patch('pod', 'lost-0', namespace, {
+    metadata: { annotations: { [delays.terminate]: '1h' } },
+  });
+  await cluster.setNodeReady(NODE, false);
+  await cluster.delete('pod', 'lost-0', namespace);
+  const recover = () => cluster.setNodeReady(NODE, true);
+  const [first, second] = await answering([recover, 'Force Delete'], () =>
+    forceDeletePod(commandDeps(worker), row),
+  );
+  assert.match(first.text, /Node risky-1 is not ready/);
+  assert.match(second?.text ?? '', /The cluster has changed.*Node risky-1 is ready/s);
+  assert.ok(second?.buttons.includes('Delete Normally…'));
+  assert.equal((await here.get<Pod>('pod', 'lost-0'))?.metadata.uid, uid);
+});

@@ -6,10 +6,10 @@ import { written } from '../apply/provided.ts';
 import { namesText } from '../plan/changeText.ts';
 import type { Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, Risk, Step } from '../plan/protocol.ts';
-import { isSnapshot } from '../prediction/effects.ts';
+import { hasUnknownContents, isSnapshot } from '../prediction/effects.ts';
 import { hasType, isClaim, isPod, isSet, itemOf, stepObject, types } from '../prediction/item.ts';
 import type { Item, SetItem } from '../prediction/item.ts';
-import { isUnchecked, type ClusterState } from '../prediction/model.ts';
+import type { ClusterState } from '../prediction/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
 import { claimTemplatesOf } from '../prediction/rollout.ts';
 import { isTemplateClaim, retainedOwners, simulate } from '../prediction/simulate.ts';
@@ -39,8 +39,23 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     };
   }
   const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
-  await predict(snapshot, objects.map(deletion));
-  if (operation.keep === 'data') return { ...keepingData(snapshot, objects), risks };
+  const { model } = await predict(snapshot, objects.map(deletion));
+  if (operation.keep === 'data') {
+    // Each object is simulated, so leave out the many that none of them affects.
+    const affected = new Set([...model.fates.keys()].map(({ uid }) => uid));
+    const isRelevant = (item: Item): boolean =>
+      affected.has(item.uid) || isPod(item) || 'metadata' in item.raw;
+    const { nodes, hasAllNodes, unchecked, minorVersion, date } = snapshot;
+    const items = new Map([...snapshot.items].filter(([, item]) => isRelevant(item)));
+    const state = { items, nodes, hasAllNodes, unchecked, minorVersion, date };
+    return {
+      ...keepingData(
+        state,
+        objects.filter((item) => !isClaim(item) || !item.isTerminating),
+      ),
+      risks,
+    };
+  }
   // A claim in a deleted namespace goes with it, after the other pods that may use it.
   const emptied = new Set(objects.flatMap((item) => (hasType(item, types.Namespace) ? item.name : [])));
   const deletions = objects
@@ -120,14 +135,6 @@ function lostData(state: ClusterState, steps: readonly Step[]): readonly Item[] 
       : hasType(item, types.Volume) || isSnapshot(item) || cause === 'definition';
     return isData ? (state.items.get(item.uid) ?? item) : [];
   });
-}
-
-function hasUnknownContents(state: ClusterState, item: Item): boolean {
-  if (hasType(item, types.Namespace)) return isUnchecked(state, types.Claim, item.name);
-  return (
-    hasType(item, types.Definition) &&
-    state.unchecked.some(({ resource }) => item.name.startsWith(`${resource}.`))
-  );
 }
 
 /** `sets` also has the StatefulSets that exist only in the manifest, because their claims may still exist. */

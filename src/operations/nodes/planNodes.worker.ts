@@ -60,6 +60,8 @@ export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain
           ];
     },
   );
+  if (pods.length === 0)
+    risks.push({ code: 'no-pods', level: 'other', message: l10n.t('No pods would be evicted.') });
   return { steps: pods.map((pod) => ({ type: 'evictPod', object: stepObject(pod) })), risks };
 }
 

@@ -21,7 +21,7 @@ import {
 import { planScale } from '../scale/planScale.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
 import { isAllowed, type Draft } from './draft.worker.ts';
-import { isDerived } from './planText.ts';
+import { emptiedNamespaces, isDerived } from './planText.ts';
 import type {
   Availability,
   Confirmed,
@@ -38,8 +38,13 @@ import { permissionText, stepCommands, stepPermissions } from './steps.ts';
  * Predicts what an operation will do, from the objects as they are now. Changes nothing.
  * @throws UserError if the server can't be reached, or an object of the operation can't be read or no longer exists
  */
-export async function makePlan(client: Client, operation: Operation, signal?: AbortSignal): Promise<Plan> {
-  const snapshot = new Snapshot(client, signal);
+export async function makePlan(
+  client: Client,
+  operation: Operation,
+  signal?: AbortSignal,
+  readSecrets?: boolean,
+): Promise<Plan> {
+  const snapshot = new Snapshot(client, signal, readSecrets);
   const draft = await draftOf(snapshot, operation);
   const steps = [
     ...(operation.retainVolumes ? await retainSteps(snapshot, draft.steps) : []),
@@ -103,8 +108,9 @@ export async function assess(
   snapshot: Snapshot,
   operation: Operation,
   steps: readonly Step[],
+  options?: Parameters<typeof predict>[2],
 ): Promise<Prediction> {
-  const outcome = await predict(snapshot, steps);
+  const outcome = await predict(snapshot, steps, options);
   const { model, rollouts } = outcome;
   const effects = effectsOf(outcome);
   const claims = effects.filter(
@@ -157,16 +163,24 @@ function commandsOf(
   return all.includes(undefined) ? [] : all.flatMap((commands) => commands ?? []);
 }
 
-/** Returns whether the confirmation of an earlier plan also holds for this one. More ready pods don't need a new confirmation. */
+/**
+ * Returns whether the confirmation of an earlier plan also holds for this one. More ready pods don't need a new confirmation. Neither do
+ * up to 2% fewer, because the nodes of a large cluster come and go all the time.
+ */
 export function isConfirmed(plan: Plan, { fingerprint, availability }: Confirmed): boolean {
   const isKept = ({ set, fewest }: Availability): boolean =>
-    availability.every((promised) => promised.set.uid !== set.uid || promised.fewest <= fewest);
+    availability.every(
+      (promised) => promised.set.uid !== set.uid || promised.fewest - promised.now / 50 <= fewest,
+    );
   return plan.fingerprint === fingerprint && plan.availability.every(isKept);
 }
 
+/** The messages of these risks count or name pods and nodes, so they change with each step of a rollout. */
+const VOLATILE = ['revision', 'not-updated', 'budget', 'waits-for-node', 'waits-for-pod'];
+
 /**
- * Leaves out what changes all the time without changing the decision: derived objects, the names of pods that have no identity, and new
- * values, which a webhook may generate. Hold Rollout ignores all but data, because the rollout goes on until it is confirmed.
+ * Leaves out what changes all the time without changing the decision: derived objects, the contents of a deleted namespace except data, the
+ * names of pods that have no identity, and new values, which a webhook may generate. Hold Rollout ignores all but data, because the rollout goes on until it is confirmed.
  */
 function fingerprintOf({ operation, effects, model }: Prediction, risks: readonly Risk[]): string {
   const isHold = operation.type === 'hold';
@@ -175,23 +189,25 @@ function fingerprintOf({ operation, effects, model }: Prediction, risks: readonl
     if (!hasType(effect, types.Pod) || owner?.kind === 'StatefulSet') return effect.uid ?? nameKey(effect);
     return effect.node === undefined ? (owner?.uid ?? effect.uid ?? nameKey(effect)) : 'DaemonSet';
   };
+  const emptied = emptiedNamespaces(effects);
+  const isDecisive = (effect: Effect): boolean =>
+    effect.losesData ||
+    (!isHold && !isDerived(effect) && (isClaim(effect) || !emptied.has(effect.namespace ?? '')));
   const parts = [
-    ...effects
-      .filter((effect) => (isHold ? effect.losesData : !isDerived(effect)))
-      .map((effect) => {
-        const { action, losesData, isDelayed, revision, changes = [] } = effect;
-        return [
-          action,
-          identity(effect),
-          losesData,
-          isDelayed,
-          revision,
-          changes.map(({ path, from }) => [path, from]),
-        ];
-      }),
+    ...effects.filter(isDecisive).map((effect) => {
+      const { action, losesData, isDelayed, revision, changes = [] } = effect;
+      return [
+        action,
+        identity(effect),
+        losesData,
+        isDelayed,
+        revision,
+        changes.map(({ path, from }) => [path, from]),
+      ];
+    }),
     ...risks
       .filter(({ level }) => (isHold ? level === 'data' : level !== 'detail'))
-      .map(({ message }) => message),
+      .map(({ code, message }) => (VOLATILE.includes(code) ? code : message)),
   ];
   return [...new Set(parts.map((part) => JSON.stringify(part)))].sort().join('\n');
 }

@@ -14,6 +14,12 @@ export function isDerived({ kind, cause }: Effect): boolean {
   return cause !== undefined && DERIVED.includes(kind);
 }
 
+export function emptiedNamespaces(effects: readonly Effect[]): ReadonlySet<string> {
+  return new Set(
+    effects.flatMap(({ kind, action, name }) => (kind === 'Namespace' && action === 'delete' ? name : [])),
+  );
+}
+
 export function losesData({ risks }: Pick<Plan, 'risks'>): boolean {
   return risks.some(({ code }) => code === 'data-loss');
 }
@@ -51,9 +57,7 @@ function availabilityLines({ availability }: Plan): readonly string[] {
 
 function effectLines({ effects, kept, steps }: Plan): readonly string[] {
   const named = new Set(steps.map(({ object }) => object.uid));
-  const emptied = new Set(
-    effects.flatMap(({ kind, action, name }) => (kind === 'Namespace' && action === 'delete' ? name : [])),
-  );
+  const emptied = emptiedNamespaces(effects);
   // The risks have already named the lost claims and their volumes.
   const isLost = ({ kind, cause, losesData }: Effect): boolean =>
     cause === 'reclaim' || (losesData && kind === 'PersistentVolumeClaim');

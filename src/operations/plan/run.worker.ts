@@ -6,8 +6,8 @@ import { applyStep, FATAL } from '../apply/apply.worker.ts';
 import { deleteObject, sendDeletion } from '../delete/deleteObject.worker.ts';
 import { retainClaims } from '../delete/retainClaims.worker.ts';
 import { deletePod } from '../pods/deletePod.worker.ts';
-import { isClaim, nameKey } from '../prediction/item.ts';
-import { risksOf } from '../prediction/risks.ts';
+import { hasType, isClaim, nameKey, types } from '../prediction/item.ts';
+import { risksOf, type Prediction } from '../prediction/risks.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
 import { growClaim, resize } from '../volumes/growClaim.worker.ts';
 import { recreateSet, tryCreation, type SavedSets } from '../volumes/recreateSet.worker.ts';
@@ -31,6 +31,7 @@ import { isSlow, stepText } from './steps.ts';
 export interface Runner {
   readonly client: Client;
   readonly signal: AbortSignal;
+  readonly readSecrets?: boolean | undefined;
   readonly savedSets: SavedSets;
   report(progress: Omit<Progress, 'id'>): void;
   /** Waits until all pods of the set are ready. */
@@ -39,7 +40,7 @@ export interface Runner {
   replacePod(pod: Step['object']): Promise<Recovery>;
 }
 
-/** After this time (ms), a prediction is checked again before the next step that can delete data. */
+/** After this time (ms), a prediction is checked again before a step that can delete data indirectly. */
 const FRESH_MS = 1_000;
 
 /**
@@ -56,11 +57,16 @@ export async function runPlan(runner: Runner, operation: Operation, plan: Plan):
     if (failed.has(step.group)) continue;
     const report = (message: string): void => runner.report({ done, message });
     const assertCovered = async (): Promise<void> => {
-      if (clock.now() - predicted < FRESH_MS || !canDeleteData(step)) return;
-      // Pods are replaced one at a time, and each is checked when its turn comes.
-      const rest = plan.steps.slice(at, step.type === 'replacePod' ? at + 1 : undefined);
-      await assertNoMoreLoss(new Snapshot(client, signal), operation, rest, plan);
-      predicted = clock.now();
+      const isDirect =
+        step.type === 'replacePod' || isClaim(step.object) || hasType(step.object, types.Namespace);
+      if (!canDeleteData(step) || (!isDirect && clock.now() - predicted < FRESH_MS)) return;
+      // The other steps are checked when their turn comes.
+      const rest = plan.steps.slice(at, isDirect ? at + 1 : undefined);
+      const prediction = await assess(new Snapshot(client, signal, runner.readSecrets), operation, rest, {
+        skipsDependents: isDirect,
+      });
+      assertNoMoreLoss(prediction, plan);
+      if (!isDirect) predicted = clock.now();
     };
     try {
       signal.throwIfAborted();
@@ -88,13 +94,7 @@ function canDeleteData(step: Step): boolean {
 }
 
 /** @throws UserError (`conflict`) if the steps would now delete data that the confirmed plan didn't list, or a claim that is in use */
-async function assertNoMoreLoss(
-  snapshot: Snapshot,
-  operation: Operation,
-  steps: readonly Step[],
-  confirmed: Plan,
-): Promise<void> {
-  const prediction = await assess(snapshot, operation, steps);
+function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const remedy = l10n.t('Run the command again to see what it will do now.');
   // The garbage collector may not have reached everything that earlier steps have deleted.
   const leaving = new Set(confirmed.effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));

@@ -39,7 +39,9 @@ export function servePlans(services: Services, forwards: Forwards): void {
     const cluster = { ...clusterRef(store), server: client.server, isProtected: isProtected(session) };
     return {
       cluster,
-      plan: await sessions.pinned(session, () => makePlan(client, request.operation, signal)),
+      plan: await sessions.pinned(session, () =>
+        makePlan(client, request.operation, signal, sessions.settings.readSecrets),
+      ),
     };
   });
   router.on(planRequests.run, async (request, signal) => {
@@ -59,7 +61,8 @@ async function run(
   signal: AbortSignal,
 ): Promise<RunResult> {
   const { client, store } = session;
-  const plan = await makePlan(client, operation, signal);
+  const { readSecrets } = sessions.settings;
+  const plan = await makePlan(client, operation, signal, readSecrets);
   if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: plan };
   if (dryRun) return tryPlan(client, plan, signal);
   if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
@@ -71,6 +74,7 @@ async function run(
   const runner: Runner = {
     client,
     signal,
+    readSecrets,
     report: (progress) => router.notify(planProgress, { id, ...progress }),
     savedSets: {
       save: (saved) =>

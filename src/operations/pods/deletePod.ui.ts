@@ -43,6 +43,8 @@ function question(pods: Pods): Question {
         : vscode.l10n.t('Delete pod {0}?', name),
     action: vscode.l10n.t('Delete'),
     name,
-    detail: vscode.l10n.t('Files outside of volumes are lost. Port forwards reconnect automatically.'),
+    detail: vscode.l10n.t(
+      'Files in containers and emptyDir volumes are lost. Port forwards reconnect automatically.',
+    ),
   };
 }

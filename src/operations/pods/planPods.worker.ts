@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { roleOf } from '../../state/objects/managers.ts';
@@ -7,6 +8,7 @@ import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
 import { refused, type Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, Step } from '../plan/protocol.ts';
 import { stepObject, types, type Item, type PodItem, type SetItem } from '../prediction/item.ts';
+import { isUnchecked } from '../prediction/model.ts';
 import { isAvailable } from '../prediction/rollout.ts';
 import { missingError, type Snapshot } from '../prediction/snapshot.worker.ts';
 
@@ -38,8 +40,18 @@ export async function planDrill(snapshot: Snapshot, operation: OperationOf<'dril
   return { steps: replacements(set, chosen) };
 }
 
-/** Returns the pods that a set would re-create, without leftover and misscheduled pods. */
+/**
+ * Returns the pods that a set would re-create, without leftover and misscheduled pods.
+ * @throws UserError (`forbidden`) if pods can't be listed
+ */
 export async function membersOf(snapshot: Snapshot, set: SetItem & Item): Promise<readonly PodItem[]> {
+  if (isUnchecked(snapshot, types.Pod, set.namespace)) {
+    throw new UserError({
+      code: 'forbidden',
+      message: l10n.t("Can't list the pods of {0}.", set.name),
+      remedy: l10n.t('Ask your cluster administrator for permission to list pods.'),
+    });
+  }
   const pods = snapshot.podsOf(set);
   if (set.kind === 'StatefulSet') {
     const spec = trimStatefulSet(set.raw);

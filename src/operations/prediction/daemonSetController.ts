@@ -1,6 +1,7 @@
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { revisionOf, scaled, type PodItem } from './item.ts';
+import type { Template } from './revisions.ts';
 import { isAvailable, type Rollout } from './rollout.ts';
 
 // Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
@@ -19,12 +20,28 @@ export function syncDaemonSet(rollout: Rollout): void {
   const { type, rollingUpdate = {} } = rollout.set.raw.spec?.updateStrategy ?? {};
   const nodes = nodeStates(rollout);
   const desired = nodes.filter(({ shouldRun }) => shouldRun).length;
-  const surges = type !== 'OnDelete' && scaled(rollingUpdate.maxSurge ?? 0, 1) > 0;
+  const surges = hasSurge(rollout);
   const version = model.version;
   for (const node of nodes) manage(rollout, node, surges);
   if (type === 'OnDelete' || model.version !== version) return;
   if (surges) surge(rollout, nodes);
   else replace(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxUnavailable ?? 1, desired)));
+}
+
+function hasSurge({ set }: Rollout): boolean {
+  const { type, rollingUpdate } = set.raw.spec?.updateStrategy ?? {};
+  return set.kind === 'DaemonSet' && type !== 'OnDelete' && scaled(rollingUpdate?.maxSurge ?? 0, 1) > 0;
+}
+
+/** Returns the host port that keeps a successor from starting next to a pod (kubernetes/kubernetes#106417). */
+export function contestedPort(rollout: Rollout, pod: PodItem): number | undefined {
+  if (!hasSurge(rollout) || !isAvailable(pod) || revisionOf(pod) === rollout.update) return undefined;
+  const portsOf = ({ spec }: Template = {}): readonly number[] =>
+    (spec?.containers ?? [])
+      .flatMap(({ ports = [] }) => ports)
+      .flatMap(({ hostPort, containerPort }) => (spec?.hostNetwork ? containerPort : hostPort) ?? []);
+  const used = portsOf(rollout.templateOf(revisionOf(pod)));
+  return portsOf(rollout.template).find((port) => used.includes(port));
 }
 
 function manage(rollout: Rollout, { name, shouldRun, keep, pods }: NodeState, surges: boolean): void {
@@ -56,16 +73,16 @@ function outdatedPod({ update }: Rollout, { pods }: NodeState): PodItem | undefi
 /** Replaces old pods after deleting them. Goes on for as long as their successors become ready, which keeps large sets fast. */
 function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: number): void {
   const { model } = rollout;
-  const budget = maxUnavailable - nodes.filter(({ pods }) => !pods.some(isAvailable)).length;
   const outdated = nodes.flatMap((node) => {
     const pod = outdatedPod(rollout, node);
     return pod ? [{ node, pod }] : [];
   });
-  for (const { pod } of outdated) if (!pod.isReady) model.delete(pod, 'controller');
+  for (const { pod } of outdated) if (rollout.isUnproven(pod)) model.delete(pod, 'controller');
+  const budget = maxUnavailable - nodes.filter(({ pods }) => !pods.some(isAvailable)).length;
   // The controller's order is random. Assume the worst: it begins with the pods that can't terminate.
   const canEnd = ({ pod }: { pod: PodItem }): number =>
     Number(pod.finalizers.length === 0 && !model.hasFailed(pod.node));
-  const candidates = outdated.filter(({ pod }) => pod.isReady).sort((a, b) => canEnd(a) - canEnd(b));
+  const candidates = outdated.filter(({ pod }) => !pod.isTerminating).sort((a, b) => canEnd(a) - canEnd(b));
   for (let at = 0; budget > 0 && at < candidates.length; at += budget) {
     const batch = candidates.slice(at, at + budget);
     const pods = batch.map(({ pod }) => pod);
@@ -83,7 +100,7 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
 function surge(rollout: Rollout, nodes: readonly NodeState[]): void {
   for (const node of nodes) {
     const old = outdatedPod(rollout, node);
-    if (!old) continue;
+    if (!old || contestedPort(rollout, old) !== undefined) continue;
     const next = node.pods.find((pod) => !pod.isTerminating && pod !== old);
     if (node.shouldRun && !next) rollout.createPod(node.name, rollout.update);
     else if (!old.isReady || !next || next.isReady) rollout.model.delete(old, 'controller');

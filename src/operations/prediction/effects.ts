@@ -12,7 +12,15 @@ import {
   type Item,
   type PodItem,
 } from './item.ts';
-import { reclaimPolicyOf, volumeOf, type Fate, type Model } from './model.ts';
+import {
+  isUnchecked,
+  type ClusterState,
+  type Unchecked,
+  reclaimPolicyOf,
+  volumeOf,
+  type Fate,
+  type Model,
+} from './model.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.ts';
@@ -75,6 +83,19 @@ function revisionChanges(
 
 export function isSnapshot(item: Pick<Item, 'apiVersion' | 'kind'>): boolean {
   return groupOf(item) === 'snapshot.storage.k8s.io' && /^VolumeSnapshot(Content)?$/.test(item.kind);
+}
+
+/** Returns whether deleting a cluster-scoped object can delete data that couldn't be read. */
+export function hasUnknownContents(state: ClusterState, item: Item): boolean {
+  if (item.namespace !== undefined || hasType(item, types.Volume)) return false;
+  if (hasType(item, types.Namespace)) return isUnchecked(state, types.Claim, item.name);
+  const isInstance = ({ resource }: Unchecked): boolean =>
+    hasType(item, types.Definition) &&
+    (item.name.startsWith(`${resource}.`) || item.name.endsWith(`.${resource.split('/')[0]}`));
+  // It may own namespaces or claims.
+  return (
+    isUnchecked(state, types.Namespace) || isUnchecked(state, types.Claim) || state.unchecked.some(isInstance)
+  );
 }
 
 /** Returns whether deleting an object loses data. A volume that couldn't be read is assumed to be deleted with its claim. */

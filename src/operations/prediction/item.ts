@@ -37,6 +37,8 @@ export interface PodItem extends Item {
   isScheduled: boolean;
   /** The condition Ready. It can stay true on a failed node. */
   isReady: boolean;
+  /** When the condition Ready last changed, in ms since 1970. */
+  readonly readySince: number;
 }
 
 /** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
@@ -100,7 +102,7 @@ export function stepObject(item: Item): StepObject {
 }
 
 const BUILT_IN_FINALIZER =
-  /^(?:foregroundDeletion|orphan|external-attacher\/.*)$|(?:kubernetes|k8s)\.io(?:\/|$)/;
+  /^(?:foregroundDeletion|orphan|external-attacher\/.*)$|(?:^|\.)(?:kubernetes|k8s)\.io(?:\/|$)/;
 
 /** Keeps only the metadata of an object. */
 export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = {} }: RawObject): Item {
@@ -131,7 +133,7 @@ export function itemOf(itemType: Type, raw: RawObject): Item {
 function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { volumes = [], nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ephemeralClaims = volumes.flatMap(({ name, ephemeral }) => (ephemeral ? `${item.name}-${name}` : []));
-  const isReady = status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
+  const ready = status.conditions?.find(({ type }) => type === 'Ready');
   return {
     ...item,
     node: targetNode(spec),
@@ -141,7 +143,8 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     // Protobuf lists omit zeros.
     hasGracePeriod: Boolean(item.isTerminating ? metadata?.deletionGracePeriodSeconds : seconds),
     isScheduled: Boolean(nodeName),
-    isReady: status.phase === 'Running' && isReady === true,
+    isReady: status.phase === 'Running' && ready?.status === 'True',
+    readySince: new Date(ready?.lastTransitionTime ?? 0).getTime(),
   };
 }
 

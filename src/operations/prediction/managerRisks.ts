@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import type { Operation, Risk, Step } from '../plan/protocol.ts';
-import { isSet, refOf, type Item } from './item.ts';
+import { isSet, refOf, type Item, type SetItem } from './item.ts';
 import type { Fate, Model } from './model.ts';
 import type { Outcome } from './simulate.ts';
 
@@ -30,7 +30,19 @@ export function* managerRisks(
     if (said.has(message)) continue;
     said.add(message);
     yield { ...classify(manager, change, operation), message, objects: [refOf(item)] };
+    if (change === 'replicas' && isSet(item)) yield* revertedGrowth(item, fate);
   }
+}
+
+function* revertedGrowth({ name, raw }: SetItem, { changes = [] }: Fate): Iterable<Risk> {
+  const grows = changes.some(({ path, from, to }) => path === 'spec.replicas' && Number(to) > Number(from));
+  const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = raw.spec ?? {};
+  if (!grows || policy?.whenScaled !== 'Delete' || volumeClaimTemplates.length === 0) return;
+  const message = l10n.t(
+    "When the manager of {0} reverts this change, the new pods' claims are deleted with their data (whenScaled: Delete).",
+    name,
+  );
+  yield { code: 'retention', level: 'data', message };
 }
 
 function isDeleted({ fates }: Model, { kind, name }: Manager): boolean {

@@ -6,7 +6,7 @@ import { isNodeReady } from '../../state/members/podState.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { FieldChange } from '../plan/explainChange.ts';
 import type { Cause, ObjectRef } from '../plan/protocol.ts';
-import { groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
+import { controllerOf, groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
 
 /** A kind of object that couldn't be read completely. */
@@ -27,6 +27,8 @@ export interface ClusterState {
   readonly unchecked: readonly Unchecked[];
   /** The minor version of Kubernetes, or 0 if it wasn't read. */
   readonly minorVersion: number;
+  /** When the objects were read, in ms since 1970. */
+  readonly date: number;
 }
 
 export function isUnchecked({ unchecked }: ClusterState, { resource }: Type, namespace?: string): boolean {
@@ -67,6 +69,10 @@ export class Model {
   /** Each time that a pod started or stopped serving, in order. */
   readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
   readonly blockers = new Map<string, Blocker>();
+  /** The nodes that a drain closes to new pods. */
+  readonly drained = new Set<string | undefined>();
+  /** The deleted pods with a local volume on a node that takes no new pods, by the claim of that volume. */
+  readonly stranded = new Map<Item, PodItem>();
   /** True once unready pods and failed nodes are assumed to have recovered, and finalizers to have been removed. */
   isRecovered = false;
   /** Increases with each change. */
@@ -119,6 +125,14 @@ export class Model {
     return node !== undefined && !isNodeReady(node);
   }
 
+  /** Returns whether a node is cordoned, not ready or gone. */
+  isClosed(name: string | undefined): boolean {
+    const { nodes, hasAllNodes } = this.state;
+    const node = nodes.get(name ?? '');
+    if (!node) return name !== undefined && (hasAllNodes || nodes.has(name) || this.drained.has(name));
+    return node.unschedulable || !isNodeReady(node) || this.drained.has(name);
+  }
+
   /** Returns whether a pod was ready for clients when it was read. */
   wasServing({ uid }: PodItem): boolean {
     const pod = this.state.items.get(uid);
@@ -148,7 +162,7 @@ export class Model {
     this.note(item, { changes: [...earlier, ...changes] });
     if (isSet(item)) this.active.add(item);
     // A new reclaim policy also applies to a volume that was released earlier.
-    if ((item.raw as Json<V1PersistentVolume>).status?.phase === 'Released') this.#reclaim(item);
+    if ((item.raw as Json<V1PersistentVolume>).status?.phase === 'Released') this.#reclaim(item, undefined);
   }
 
   setOwners(item: Item, owners: Item['owners']): void {
@@ -170,6 +184,7 @@ export class Model {
     this.#terminating.add(item);
     if (isPod(item)) this.#stop(item);
     else this.#collect(item);
+    for (const pod of this.usersOf(item)) this.follow(pod);
     this.#deleteContents(item);
   }
 
@@ -187,11 +202,12 @@ export class Model {
     return this.#starting.has(pod);
   }
 
-  /** Makes the new pods ready, unless one of their claims is missing. */
+  /** Makes the new pods ready, unless one of their claims is missing or stranded. */
   startPods(only?: readonly PodItem[]): void {
     for (const pod of only ?? [...this.#starting]) {
       for (const name of pod.ephemeralClaims) this.#createEphemeralClaim(pod, name);
       if (this.unusableClaims(pod).length > 0) continue;
+      if (!this.isRecovered && this.claimsOf(pod).some((claim) => this.stranded.has(claim))) continue;
       this.#starting.delete(pod);
       this.#makeReady(pod);
     }
@@ -243,6 +259,11 @@ export class Model {
   #stop(pod: PodItem): void {
     this.#starting.delete(pod);
     if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
+    if (controllerOf(pod)?.kind === 'StatefulSet' && this.isClosed(pod.node)) {
+      for (const claim of this.claimsOf(pod))
+        if (isLocal(this.named(types.Volume, undefined, volumeOf(claim) ?? '')))
+          this.stranded.set(claim, pod);
+    }
     for (const { uid } of pod.owners) {
       const owner = this.items.get(uid);
       if (owner && isSet(owner)) this.active.add(owner);
@@ -319,11 +340,11 @@ export class Model {
     const volume = isClaim(item) && this.named(types.Volume, undefined, volumeOf(item) ?? '');
     if (!volume) return;
     this.follow(volume);
-    this.#reclaim(volume);
+    this.#reclaim(volume, 'reclaim');
   }
 
-  #reclaim(volume: Item): void {
-    if (reclaimPolicyOf(volume) === 'Delete') this.delete(volume, 'reclaim');
+  #reclaim(volume: Item, cause: Cause | undefined): void {
+    if (reclaimPolicyOf(volume) === 'Delete') this.delete(volume, cause);
   }
 }
 
@@ -332,6 +353,16 @@ const TERMINATED: Fate = { isDeleted: true, isGone: true, cause: 'terminating' }
 /** Returns the name of a claim's volume: undefined if it has none, and '' if it is unknown. */
 export function volumeOf(claim: Item | undefined): string | undefined {
   return (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.spec?.volumeName;
+}
+
+/** Storage drivers tie a volume to its node with the host name, or with their own label, such as `topology.topolvm.io/node`. */
+function isLocal(volume: Item | undefined): boolean {
+  const terms = (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec?.nodeAffinity?.required;
+  return (terms?.nodeSelectorTerms ?? []).some(({ matchExpressions = [], matchFields = [] }) =>
+    [...matchExpressions, ...matchFields].some(
+      ({ key = '', values = [] }) => values.length === 1 && /(?:name|node|nodeid)$/i.test(key),
+    ),
+  );
 }
 
 export function reclaimPolicyOf(volume: Item | undefined): string | undefined {

@@ -7,9 +7,14 @@ import { inParallel, type Snapshot } from './snapshot.worker.ts';
 /**
  * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read, such as the dependents of a
  * deleted object, so it repeats until nothing is missing.
+ * With `skipsDependents`, it reads only pods, claims, sets and the like, which takes far fewer requests.
  * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
  */
-export async function predict(snapshot: Snapshot, steps: readonly Step[]): Promise<Outcome> {
+export async function predict(
+  snapshot: Snapshot,
+  steps: readonly Step[],
+  { skipsDependents = false } = {},
+): Promise<Outcome> {
   const namespaces = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
   await inParallel([...namespaces], (namespace) => snapshot.loadNamespace(namespace));
   // The preview of a drain spans many namespaces, and deletes nothing.
@@ -17,7 +22,7 @@ export async function predict(snapshot: Snapshot, steps: readonly Step[]): Promi
   for (;;) {
     const outcome = simulate(snapshot, steps);
     const { loads } = snapshot;
-    await loadAffected(snapshot, outcome, isPreview);
+    await loadAffected(snapshot, outcome, isPreview || skipsDependents);
     if (snapshot.loads === loads) return outcome;
   }
 }
@@ -25,7 +30,7 @@ export async function predict(snapshot: Snapshot, steps: readonly Step[]): Promi
 async function loadAffected(
   snapshot: Snapshot,
   { model, rollouts }: Outcome,
-  isPreview: boolean,
+  skipsDependents: boolean,
 ): Promise<void> {
   const deleted = [...model.fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
   // The dependents of a cluster-scoped object can be anywhere. Volumes aren't worth a search of the whole cluster.
@@ -41,11 +46,14 @@ async function loadAffected(
   }
   const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
   const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
+  // A volume can tie a pod to a node that takes no new pods.
+  const closed = deleted.filter(isPod).filter(({ node }) => model.isClosed(node));
+  const claims = [...deleted.filter(isClaim), ...closed.flatMap((pod) => model.claimsOf(pod))];
   await Promise.all([
     snapshot.loadNodes(hasDaemonSet ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))]),
-    snapshot.loadVolumes(deleted.filter(isClaim).flatMap((claim) => volumeOf(claim) || [])),
+    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
     rollouts.length > 0 && snapshot.loadVersion(),
     ...[...scopes].map((namespace) => namespace !== undefined && snapshot.loadNamespace(namespace)),
   ]);
-  if (!isPreview) for (const namespace of scopes) await snapshot.loadDependents(namespace);
+  if (!skipsDependents) for (const namespace of scopes) await snapshot.loadDependents(namespace);
 }

@@ -7,8 +7,21 @@ import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import { changeText, namesText, objectLabel, objectsText } from '../plan/changeText.ts';
 import { riskLevels } from '../plan/protocol.ts';
 import type { Availability, Effect, Operation, Risk, Step } from '../plan/protocol.ts';
-import { readyPods } from './effects.ts';
-import { hasType, isClaim, isPod, isSet, refOf, revisionOf, scaled, selects, types } from './item.ts';
+import { parseOrdinal } from '../../state/objects/names.ts';
+import { contestedPort } from './daemonSetController.ts';
+import { hasUnknownContents, readyPods } from './effects.ts';
+import {
+  controllerOf,
+  hasType,
+  isClaim,
+  isPod,
+  isSet,
+  refOf,
+  revisionOf,
+  scaled,
+  selects,
+  types,
+} from './item.ts';
 import type { Item, PodItem, SetItem } from './item.ts';
 import { managerRisks } from './managerRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from './model.ts';
@@ -33,14 +46,19 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   releasedVolumes,
   retention,
   terminatingClaims,
+  emptyDirs,
   forcedDeletion,
   readiness,
   budgets,
   primaries,
   missingClaims,
+  localVolumes,
   newClaimTemplates,
+  takenNames,
+  hostPorts,
   delays,
   pendingRevisions,
+  runningRollouts,
   outdatedPods,
   staleEnvironment,
   ({ operation, steps, ...outcome }) => managerRisks(operation, steps, outcome),
@@ -103,6 +121,13 @@ function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   });
   for (const [group, all] of groups)
     yield risk('data', 'data-loss', lossText(group, all.length, objectsText(all)));
+  for (const item of deleted(model).filter((one) => hasUnknownContents(model.state, one))) {
+    const message = l10n.t(
+      "Data loss is possible: couldn't check what is deleted along with {0}.",
+      objectLabel(item),
+    );
+    yield risk('data', 'data-loss', message);
+  }
   for (const { set } of rollouts) {
     const shrinks = model.fates
       .get(set)
@@ -207,6 +232,24 @@ function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
   }
 }
 
+/** Finds StatefulSets that keep their files only in `emptyDir` volumes, as many charts do if persistence is off. */
+function* emptyDirs({ operation, model, rollouts }: Prediction): Iterable<Risk> {
+  if (operation.type === 'delete') return;
+  for (const { set, template, initialPods } of rollouts) {
+    const volumes = template.spec?.volumes ?? [];
+    const names = volumes.flatMap(({ name, emptyDir }) => (emptyDir && name) || []);
+    const pods = initialPods.filter((pod) => model.fates.get(pod)?.isDeleted && pod.claims.length === 0);
+    const isStored = set.kind === 'DaemonSet' || volumes.some((one) => one.hostPath ?? one.nfs);
+    if (isStored || names.length === 0 || pods.length === 0) continue;
+    const message = l10n.t(
+      '{0} has no persistent volume. The files in these emptyDir volumes are lost with each pod: {1}.',
+      set.name,
+      namesText(names),
+    );
+    yield risk('data', 'empty-dir', message);
+  }
+}
+
 function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
   const pods = steps
     .flatMap(
@@ -282,14 +325,22 @@ function needsQuorum({ template }: Rollout): boolean {
 }
 
 /** Follows `getExpectedPodCount` in pkg/controller/disruption. */
-function* budgets({ model, operation }: Prediction): Iterable<Risk> {
+function* budgets({ model, operation, steps }: Prediction): Iterable<Risk> {
   const pods = [...model.items.values()].filter(isPod);
   for (const budget of model.items.values()) {
     if (!hasType(budget, types.Budget) || budget.isTerminating) continue;
     const { spec = {}, status = {} } = budget.raw as Json<V1PodDisruptionBudget>;
     const isSelected = (pod: PodItem): boolean =>
       pod.namespace === budget.namespace && selects(spec.selector, pod);
-    const { now, fewest } = readyPods(model, isSelected);
+    // Controllers work at the same time, so the worst moments of their workloads can coincide.
+    const isInTurn = steps.every(({ type }) => type === 'replacePod');
+    const groupOf = (pod: PodItem): string | undefined => (isInTurn ? '' : controllerOf(pod)?.uid);
+    const all = [...model.state.items.values(), ...pods].filter(isPod).filter(isSelected);
+    let [now, fewest] = [0, 0];
+    for (const group of new Set(all.map(groupOf))) {
+      const ready = readyPods(model, (pod) => isSelected(pod) && groupOf(pod) === group);
+      [now, fewest] = [now + ready.now, fewest + ready.fewest];
+    }
     // A drain doesn't change the number of replicas, but the simulation re-creates only the pods of sets.
     const expected = Math.max(
       pods.filter(isSelected).length,
@@ -344,12 +395,59 @@ function* missingClaims({ model, rollouts }: Prediction): Iterable<Risk> {
   }
 }
 
+function* localVolumes({ model }: Prediction): Iterable<Risk> {
+  const pods = [...model.stranded].flatMap(([claim, pod]) =>
+    !claim.isTerminating && model.named(types.Pod, pod.namespace, pod.name) ? pod : [],
+  );
+  for (const [node, all] of Map.groupBy(new Set(pods), (pod) => pod.node ?? '')) {
+    const message = l10n.t(
+      "{0} can't start again while node {1} is cordoned or not ready, because a volume is local to that node.",
+      objectsText(all),
+      node,
+    );
+    yield risk('availability', 'local-volume', message);
+  }
+}
+
+/** Finds the pods that have the name of an ordinal but belong to no set, for example after their labels were changed. */
+function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
+  for (const { set } of rollouts.filter(({ set }) => set.kind === 'StatefulSet' && !set.isTerminating)) {
+    const { replicas = 1, ordinals: { start = 0 } = {} } = set.raw.spec ?? {};
+    const pods = [...model.items.values()].filter((item) => {
+      if (!isPod(item) || item.namespace !== set.namespace || controllerOf(item)?.uid === set.uid)
+        return false;
+      const offset = (parseOrdinal(set.name, item.name) ?? -1) - start;
+      return offset >= 0 && offset < replicas;
+    });
+    if (pods.length === 0) continue;
+    const message = l10n.t(
+      "{0} makes no progress, because these pods have its names but don't belong to it: {1}. Restore their labels or delete them.",
+      set.name,
+      objectsText(pods),
+    );
+    yield risk('availability', 'name-taken', message);
+  }
+}
+
+function* hostPorts({ rollouts }: Prediction): Iterable<Risk> {
+  for (const rollout of rollouts) {
+    const port = rollout.pods.map((pod) => contestedPort(rollout, pod)).find(Boolean);
+    if (port === undefined) continue;
+    const message = l10n.t(
+      "The new pods of {0} can't start, because the old ones use host port {1}. Set maxSurge to 0 and maxUnavailable to 1.",
+      rollout.set.name,
+      port,
+    );
+    yield risk('availability', 'host-port', message);
+  }
+}
+
 function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
   for (const rollout of rollouts) {
     const pods = rollout.pods.filter((pod) => lacksClaims(rollout, pod));
     if (pods.length === 0) continue;
     const message = l10n.t(
-      "Running pods can't get a new volume, so {0} makes no progress until you delete these pods: {1}.",
+      "Running pods can't get a new volume, so {0} makes no progress until you delete these pods, the lowest ordinal first: {1}.",
       rollout.set.name,
       objectsText(pods),
     );
@@ -406,6 +504,23 @@ function* pendingRevisions({ operation, rollouts, effects }: Prediction): Iterab
       text,
     );
     yield risk('availability', 'revision', message);
+  }
+}
+
+/** Finds the pods that are updated with or without this change. */
+function* runningRollouts({ operation, effects, model }: Prediction): Iterable<Risk> {
+  if (operation.type !== 'deletePods' && operation.type !== 'scale') return;
+  const updated = new Set(
+    effects.flatMap(({ action, uid, changes = [] }) =>
+      action === 'recreate' && changes.length > 0 ? uid : [],
+    ),
+  );
+  const pods = deleted(model).filter(
+    (pod) => updated.has(pod.uid) && model.fates.get(pod)?.cause === 'controller',
+  );
+  for (const set of new Set(pods.flatMap((pod) => model.items.get(controllerOf(pod)?.uid ?? '') ?? []))) {
+    const message = l10n.t('A rollout of {0} is in progress. The plan includes the rest of it.', set.name);
+    yield risk('other', 'in-progress', message);
   }
 }
 
@@ -499,19 +614,28 @@ function* autoscalers({ effects, model }: Prediction): Iterable<Risk> {
   }
 }
 
+/** A DaemonSet deletes its pods on all nodes that no longer match at once. */
+function isPlacementChange({ kind, changes = [] }: Effect): boolean {
+  return (
+    kind === 'DaemonSet' &&
+    changes.some(({ path }) => /nodeSelector|affinity|nodeName|tolerations/.test(path))
+  );
+}
+
 function* unchecked({ model, effects, rollouts }: Prediction): Iterable<Risk> {
   const gone = deleted(model);
   const levels: Readonly<Record<string, Risk['level'] | false>> = {
     [types.Pod.resource]: 'data',
     [types.Claim.resource]: gone.some((item) => !isPod(item) || item.claims.length > 0) && 'data',
     [types.Volume.resource]: effects.some(({ losesData }) => losesData) && 'data',
+    [types.Node.resource]: effects.some(isPlacementChange) && 'availability',
     [types.Budget.resource]: model.timeline.some(({ change }) => change < 0) && 'availability',
   };
   // Other kinds rarely depend on pods.
   const others = gone.some((item) => !isPod(item) && !isClaim(item)) ? 'other' : 'detail';
   const byLevel = Map.groupBy(model.state.unchecked, ({ resource, namespace }) => {
-    const level =
-      namespace !== undefined || resource === types.Volume.resource ? levels[resource] : undefined;
+    const isClusterScoped = resource === types.Volume.resource || resource === types.Node.resource;
+    const level = namespace !== undefined || isClusterScoped ? levels[resource] : undefined;
     return (level ?? others) || 'detail';
   });
   for (const [level, all] of byLevel) {

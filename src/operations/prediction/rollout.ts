@@ -66,6 +66,12 @@ export class Rollout {
     return known ?? this.revisions.find((one) => one.label === label)?.template;
   }
 
+  /** Returns whether a pod isn't ready, or not yet for `minReadySeconds`. Some updates replace all such pods at once. */
+  isUnproven({ isReady, readySince }: PodItem): boolean {
+    const seconds = this.set.raw.spec?.minReadySeconds ?? 0;
+    return !isReady || (seconds > 0 && readySince + seconds * 1000 > this.model.state.date);
+  }
+
   /** Identifies the ordinal or node of a pod. */
   memberOf({ name, node }: Pick<PodItem, 'name' | 'node'>): string {
     return `${nameKey(this.set)}/${this.set.kind === 'StatefulSet' ? name : node}`;

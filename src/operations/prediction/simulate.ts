@@ -22,14 +22,17 @@ export interface Outcome {
 /**
  * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless a claim is missing, and that
  * controllers act at the worst moment for availability. Where they wait for something that is broken now, it continues as if that had been
- * repaired, and marks all later effects as delayed.
+ * repaired, and marks all later effects as delayed. So are the effects of the steps that follow one which may never end.
  */
 export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
   const simulation = new Simulation(state);
-  for (const step of steps) if (!simulation.run(step)) break;
+  for (const step of steps) simulation.run(step);
   simulation.waitUntil(() => false);
   return simulation;
 }
+
+/** Real controllers can re-create pods forever. A simulation that did so would block the worker. */
+const MAX_CHANGED = 200_000;
 
 class Simulation implements Outcome {
   readonly model: Model;
@@ -43,14 +46,13 @@ class Simulation implements Outcome {
     return [...this.model.active].map((set) => this.#rolloutOf(set));
   }
 
-  /** Returns false if the step never ends. */
-  run(step: Step): boolean {
+  run(step: Step): void {
     const { model } = this;
     const { object } = step;
     if (step.type === 'recreateSet') return this.#recreate(step);
     if (step.type === 'apply') return this.#apply(step);
     const item = model.items.get(object.uid ?? '');
-    if (!item) return true;
+    if (!item) return;
     const isGone = (): boolean => !model.items.has(item.uid);
     switch (step.type) {
       case 'patch':
@@ -58,15 +60,17 @@ class Simulation implements Outcome {
       case 'growClaim':
         return this.#patch(item, { spec: { resources: { requests: { storage: step.size } } } });
       case 'releaseFields':
-        return true;
+        return;
       case 'retainClaims':
         return this.#retainClaims(item as SetItem & Item, step.claims);
-      case 'deletePod':
       case 'evictPod':
-        return this.#deletePod(item as PodItem, 'force' in step && step.force === true);
+        model.drained.add((item as PodItem).node);
+        return this.#deletePod(item as PodItem, false);
+      case 'deletePod':
+        return this.#deletePod(item as PodItem, step.force === true);
       case 'replacePod': {
         const set = model.items.get(step.set.uid ?? '');
-        if (!set || !isSet(set)) return false;
+        if (!set || !isSet(set)) return;
         model.active.add(set);
         const isReady = (): boolean => {
           const { pods } = this.#rolloutOf(set);
@@ -74,14 +78,15 @@ class Simulation implements Outcome {
             isAvailable(pod) && (model.isRecovered || !model.hasFailed(pod.node));
           return pods.length >= step.pods && pods.every(isUp);
         };
-        if (!this.waitUntil(isReady)) return false;
+        if (!this.waitUntil(isReady)) return;
         model.delete(item);
-        return this.waitUntil(() => isGone() && isReady());
+        this.waitUntil(() => isGone() && isReady());
+        return;
       }
       case 'delete':
         if (step.orphan) this.#orphanDependents(item);
         model.delete(item);
-        return this.waitUntil(isGone);
+        this.waitUntil(isGone);
     }
   }
 
@@ -103,7 +108,8 @@ class Simulation implements Outcome {
       phase();
       return model.version !== version;
     };
-    while (phases.some(changes));
+    while (phases.some(changes))
+      if (model.fates.size > MAX_CHANGED) throw new Error("The simulated controllers don't settle");
   }
 
   #sync(): void {
@@ -125,43 +131,42 @@ class Simulation implements Outcome {
   }
 
   /** Controllers other than those of sets aren't simulated. They are assumed to create a successor. */
-  #deletePod(pod: PodItem, force: boolean): true {
+  #deletePod(pod: PodItem, force: boolean): void {
     const { model } = this;
     if (force) pod.hasGracePeriod = false;
     model.delete(pod);
     const controller = controllerOf(pod);
     const owner = model.items.get(controller?.uid ?? '');
     if (controller && !(owner && isSet(owner)) && !pod.hasEnded) model.note(pod, { successor: pod });
-    return true;
   }
 
-  #patch(item: Item, patch: object): true {
+  #patch(item: Item, patch: object): void {
     const raw = merged(item.raw, patch) as RawObject;
     this.model.update(item, raw, explainChange(item.raw, raw));
-    return true;
   }
 
-  #apply({ object, after, changes }: StepOf<'apply'>): true {
+  #apply({ object, after, changes }: StepOf<'apply'>): void {
     const { model } = this;
     const item = model.named(object, object.namespace, object.name);
     if (!item) model.create(object, after);
     else if (changes.length > 0) model.update(item, after, changes);
-    if (
-      item &&
-      hasType(item, types.Deployment) &&
-      changes.some(({ path }) => path.startsWith('spec.template.'))
-    )
-      this.#replacePodsOf(item);
-    return true;
+    const endsPods = changes.some(
+      ({ path, to }) => path.startsWith('spec.template.') || (path === 'spec.replicas' && Number(to) === 0),
+    );
+    if (item && hasType(item, types.Deployment) && endsPods) this.#replacePodsOf(item);
   }
 
   /** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. */
   #replacePodsOf(deployment: Item): void {
     const { model } = this;
-    const { selector, template } = (deployment.raw as Json<V1Deployment>).spec ?? {};
+    const { selector, template, replicas } = (deployment.raw as Json<V1Deployment>).spec ?? {};
     for (const pod of [...model.items.values()].filter(isPod)) {
       const isOwn = pod.namespace === deployment.namespace && controllerOf(pod)?.kind === 'ReplicaSet';
       if (!isOwn || !selects(selector, pod)) continue;
+      if (replicas === 0) {
+        model.delete(pod, 'controller');
+        continue;
+      }
       const metadata = { namespace: pod.namespace, name: `${deployment.name}-*`, labels: pod.labels };
       const successor = model.create(types.Pod, { metadata, spec: template?.spec }) as PodItem;
       model.startPods([successor]);
@@ -178,17 +183,16 @@ class Simulation implements Outcome {
       );
   }
 
-  #retainClaims(set: SetItem & Item, others: readonly string[]): true {
+  #retainClaims(set: SetItem & Item, others: readonly string[]): void {
     const { model } = this;
     set.raw = merged(set.raw, { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } }) as RawObject;
     for (const claim of [...model.items.values()].filter(isClaim)) {
       if (claim.namespace === set.namespace) model.setOwners(claim, retainedOwners(set, claim, others));
     }
-    return true;
   }
 
   /** The set keeps its item, because its successor adopts the same pods and revisions. */
-  #recreate({ object, saved }: StepOf<'recreateSet'>): true {
+  #recreate({ object, saved }: StepOf<'recreateSet'>): void {
     const { model } = this;
     const definition = definitionOf(saved);
     const item = model.named(object, object.namespace, object.name);
@@ -198,10 +202,12 @@ class Simulation implements Outcome {
         this.#retainClaims(item as SetItem & Item, []);
         item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
         model.note(item, { successor: item });
+        // A set doesn't adopt terminating pods.
+        for (const pod of model.dependentsOf(item).filter(isPod))
+          if (pod.isTerminating) model.setOwners(pod, []);
       }
       model.update(item, definition, explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }));
     }
-    return true;
   }
 }
 

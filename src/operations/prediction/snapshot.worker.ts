@@ -59,7 +59,11 @@ const POD: Message = {
     'status',
     {
       1: ['phase', 'string'],
-      2: ['conditions', { 1: ['type', 'string'], 2: ['status', 'string'] }, 'repeated'],
+      2: [
+        'conditions',
+        { 1: ['type', 'string'], 2: ['status', 'string'], 4: ['lastTransitionTime', 'time'] },
+        'repeated',
+      ],
     },
   ],
 };
@@ -77,6 +81,8 @@ const NAMESPACED = [
 
 /** The maximum number of objects of one kind that are searched for dependents. */
 const MAX_DEPENDENTS = 10_000;
+/** The time limit (ms) for each kind. An aggregated API or a conversion webhook may never answer. */
+const DEPENDENTS_TIMEOUT = 5_000;
 /** Up to this number of nodes are read one by one instead of listing all. */
 const FEW_NODES = 20;
 const PARALLEL_REQUESTS = 16;
@@ -88,15 +94,20 @@ export class Snapshot implements ClusterState {
   readonly items = new Map<string, Item>();
   readonly nodes = new Map<string, Node | undefined>();
   readonly unchecked: Unchecked[] = [];
+  readonly date: number;
   hasAllNodes = false;
   minorVersion = 0;
   readonly #loads = new Map<string, Promise<unknown>>();
   /** The UIDs of the items of which only the metadata was read. */
   readonly #partial = new Set<string>();
+  readonly #readSecrets: boolean;
 
-  constructor(client: Client, signal?: AbortSignal) {
+  /** Without `readSecrets`, Secrets stay unchecked, because even their metadata can have a copy of their contents. */
+  constructor(client: Client, signal?: AbortSignal, readSecrets = true) {
+    this.#readSecrets = readSecrets;
     this.client = client;
     this.signal = signal;
+    this.date = client.clock.date();
   }
 
   /** The number of things that have been requested. It grows whenever a method has read something new. */
@@ -166,8 +177,10 @@ export class Snapshot implements ClusterState {
         type.kind !== 'Event' &&
         (namespace === undefined || (type.namespaced && !NAMESPACED.some((one) => hasType(type, one))));
       await inParallel(resources.filter(isNeeded), async (type) => {
+        if (type.kind === 'Secret' && !this.#readSecrets)
+          return void this.unchecked.push({ resource: type.resource, namespace });
         const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
-        const options = { trim, accept: METADATA_LIST };
+        const options = { trim, accept: METADATA_LIST, timeout: DEPENDENTS_TIMEOUT };
         for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
       });
     });
@@ -225,7 +238,7 @@ export class Snapshot implements ClusterState {
   async #list<T>(
     type: Type,
     namespace: string | undefined,
-    options: Pick<ListOptions<T>, 'trim' | 'accept' | 'protobuf'>,
+    options: Pick<ListOptions<T>, 'trim' | 'accept' | 'protobuf' | 'timeout'>,
     most = Infinity,
   ): Promise<readonly T[]> {
     const { client, signal } = this;
@@ -237,7 +250,7 @@ export class Snapshot implements ClusterState {
     return page?.objects ?? [];
   }
 
-  /** Notes a request that the server rejects, and returns undefined for it. A kind that no longer exists has no objects. */
+  /** Notes a request that the server rejects or doesn't answer, and returns undefined for it. A kind that no longer exists has no objects. */
   async #orUnchecked<T>(
     type: Type,
     namespace: string | undefined,
@@ -246,10 +259,12 @@ export class Snapshot implements ClusterState {
     try {
       return await read();
     } catch (error) {
-      if (!(error instanceof ApiError) || hasCode(error, 'unauthorized')) throw error;
-      const { resource } = type;
-      if (error.status !== 404)
-        this.unchecked.push({ resource, namespace, isForbidden: error.status === 403 });
+      const status = error instanceof ApiError ? error.status : undefined;
+      // The core API always answers, unless the connection is lost.
+      const isSilent = hasCode(error, 'timeout') && type.apiVersion.includes('.');
+      if ((status === undefined && !isSilent) || hasCode(error, 'unauthorized')) throw error;
+      if (status !== 404)
+        this.unchecked.push({ resource: type.resource, namespace, isForbidden: status === 403 });
       return undefined;
     }
   }

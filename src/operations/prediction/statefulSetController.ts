@@ -52,9 +52,19 @@ function processReplicas(sync: Sync): boolean {
   for (const offset of sync.replicas.keys()) {
     // The controller works in batches of 1, 2, 4… pods, and stops after a batch with an error.
     if (hasFailed && Number.isInteger(Math.log2(offset + 1))) break;
-    if (!processReplica(sync, offset)) hasFailed = true;
+    if (!processReplica(sync, offset) && !hasStaleClaim(sync, offset)) hasFailed = true;
   }
   return !hasFailed;
+}
+
+/** Returns whether a missing pod's claim still belongs to its predecessor. The controller then waits without an error (`PodClaimIsStale`). */
+function hasStaleClaim({ rollout: { model, set }, spec, replicas }: Sync, offset: number): boolean {
+  if (replicas[offset] || spec.whenScaled !== 'Delete') return false;
+  return spec.claimTemplates
+    .map(({ name }) =>
+      model.named(types.Claim, set.namespace, claimName(name, set.name, spec.start + offset)),
+    )
+    .some((claim) => claim?.owners.some(({ kind }) => kind === 'Pod'));
 }
 
 /** Returns false after an error, or if the controller has to wait for the pod. */
@@ -100,7 +110,8 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
   const { namespace } = set;
   const ordinal = spec.start + offset;
   if (createClaims(sync, ordinal).some(({ isTerminating }) => isTerminating)) return undefined;
-  if (model.named(types.Pod, namespace, `${set.name}-${ordinal}`)) return undefined;
+  const other = model.named(types.Pod, namespace, `${set.name}-${ordinal}`);
+  if (other) return void model.follow(other);
   // `newVersionedStatefulSetPod`. Without `rollingUpdate`, which has no default if `type` is set, the pods that aren't updated act as the partition.
   const hasPartition = set.raw.spec?.updateStrategy?.rollingUpdate || spec.updateStrategy !== 'RollingUpdate';
   const partition =
@@ -152,11 +163,12 @@ function updatePods(sync: Sync): void {
     for (const pod of candidates) if (!(isOutdated(pod) ? replace(sync, [pod]) : isAvailable(pod))) return;
     return;
   }
-  const unavailable = replicas.filter((pod) => !isAvailable(pod)).length;
-  const budget = Math.max(1, scaled(most, spec.replicas, Math.floor)) - unavailable;
+  const isStuck = (pod: PodItem): boolean => rollout.isUnproven(pod) && !model.isStarting(pod);
   // Before 1.37, outdated pods that aren't ready use up the budget and stay (kubernetes/kubernetes#137409).
   if (model.state.minorVersion >= 37 && !isOrdered)
-    for (const pod of candidates.filter(isOutdated)) if (!pod.isReady) model.delete(pod, 'controller');
+    for (const pod of candidates.filter(isOutdated).filter(isStuck)) model.delete(pod, 'controller');
+  const unavailable = replicas.filter((pod) => !isAvailable(pod)).length;
+  const budget = Math.max(1, scaled(most, spec.replicas, Math.floor)) - unavailable;
   const outdated = candidates.filter(isOutdated);
   for (let at = 0; budget > 0 && at < outdated.length; at += budget)
     if (!replace(sync, outdated.slice(at, at + budget))) return;

@@ -23,6 +23,8 @@ export async function restart(
       : vscode.l10n.t('Restart the pods of {0} workloads?', sets.length),
     action: vscode.l10n.t('Restart'),
     name: only?.name,
-    detail: vscode.l10n.t('Files outside of volumes are lost. Port forwards reconnect automatically.'),
+    detail: vscode.l10n.t(
+      'Files in containers and emptyDir volumes are lost. Port forwards reconnect automatically.',
+    ),
   });
 }

@@ -63,6 +63,12 @@ const LABELED_OPERATORS = [
     apiVersion: 'clickhouse.altinity.com/v1',
     kind: 'ClickHouseInstallation',
   },
+  {
+    marks: {},
+    nameLabel: 'clickhouse-keeper.altinity.com/chk',
+    apiVersion: 'clickhouse-keeper.altinity.com/v1',
+    kind: 'ClickHouseKeeperInstallation',
+  },
 ];
 
 /**

@@ -4,13 +4,6 @@ export interface PodNameParts {
   readonly ordinal: number;
 }
 
-/** The names with all ordinals from `highest` down to `lowest`. A set can have too many replicas to list them. */
-export interface NameRange {
-  readonly parent: string;
-  readonly highest: number;
-  readonly lowest: number;
-}
-
 // The controller parses ordinals as int32 (pkg/controller/statefulset/stateful_set_utils.go).
 const ORDINAL = /^(.+)-(\d{1,10})$/;
 

@@ -20,6 +20,7 @@ import {
   Scenario,
   setRow,
   withImage,
+  type Pod,
 } from './scenarioSupport.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
@@ -280,3 +281,72 @@ for (const type of ['restart', 'drill'] as const) {
     assert.ok(observed.fewest >= 2);
   });
 }
+
+/** Creates a DaemonSet, and waits until its pods are ready. */
+async function createAgent(name: string, spec: object, container: object = {}) {
+  const labels = { app: name };
+  const template = {
+    metadata: { labels },
+    spec: { containers: [{ name: 'main', image: 'agent:1', ...container }] },
+  };
+  await cluster.create(
+    namespace,
+    here.object('apps/v1', 'DaemonSet', name, {
+      spec: { selector: { matchLabels: labels }, template, ...spec },
+    }),
+  );
+  const pods = await eventually(`the pods of ${name} are ready`, async () => {
+    const live = await here.get<{ status: { desiredNumberScheduled: number } }>('ds', name);
+    const all = await here.pods(name);
+    return all.length > 0 && all.length === live?.status.desiredNumberScheduled && all.every(isReady) && all;
+  });
+  return { set: { kind: 'DaemonSet', namespace, name } as const, pods };
+}
+
+test('Restart warns that a DaemonSet replaces all pods at once within minReadySeconds', async (t) => {
+  t.after(() => cluster.delete('ds', 'young', namespace));
+  const { set, pods } = await createAgent('young', { minReadySeconds: 300 });
+  assert.ok(pods.length > 1);
+  assert.deepEqual(codesOf(await perform(worker, { type: 'restart', sets: [set] })), ['no-ready-pod']);
+  // One at a time would take five minutes for each pod.
+  for (const { metadata } of pods) await here.gone('pod', metadata.name);
+});
+
+test("Restart warns that a surge can't start next to a pod with a host port", async (t) => {
+  t.after(() => cluster.delete('ds', 'surging', namespace));
+  const updateStrategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+  const { set } = await createAgent(
+    'surging',
+    { updateStrategy },
+    { ports: [{ containerPort: 80, hostPort: 54_323 }] },
+  );
+  const plan = await perform(worker, { type: 'restart', sets: [set] });
+  assert.deepEqual([codesOf(plan), plan.effects.map(({ kind }) => kind)], [['host-port'], ['DaemonSet']]);
+  await eventually('a new pod is stuck', async () =>
+    JSON.stringify(await here.pods('surging')).includes("didn't have free ports"),
+  );
+});
+
+test('Restart of several sets warns about a PodDisruptionBudget that they share', async (t) => {
+  const names = ['zone-a', 'zone-b'];
+  const sets = await Promise.all(names.map((name) => here.create(name, { replicas: 2, spec: noClaims })));
+  const selector = { matchExpressions: [{ key: 'app', operator: 'In', values: names }] };
+  await cluster.create(
+    namespace,
+    here.object('policy/v1', 'PodDisruptionBudget', 'zones', { spec: { selector, maxUnavailable: 1 } }),
+  );
+  t.after(() => cluster.delete('pdb', 'zones', namespace));
+  assert.deepEqual(codesOf(await planOf(worker, { type: 'restart', sets: sets.slice(1) })), []);
+  assert.deepEqual(codesOf(await planOf(worker, { type: 'restart', sets })), ['budget']);
+});
+
+test('says that a set is stuck while a relabeled pod has one of its names', async (t) => {
+  const set = await here.create('relabeled', { replicas: 2, spec: { ...noClaims, ...ordered } });
+  await cluster.patch('pod', 'relabeled-1', namespace, { metadata: { labels: { app: 'debug' } } });
+  t.after(() => cluster.delete('pod', 'relabeled-1', namespace));
+  await eventually(
+    'the pod is released',
+    async () => !(await here.get<Pod>('pod', 'relabeled-1'))?.metadata.ownerReferences,
+  );
+  assert.deepEqual(codesOf(await planOf(worker, { type: 'scale', set, replicas: 3 })), ['name-taken']);
+});

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
@@ -258,8 +257,6 @@ test('checks a claim again after waiting for earlier objects to be deleted', asy
     product.proxy.changes.some((c) => c.method === 'DELETE'),
   );
   await cluster.apply(pod('rescue', ns.name, mount('data-old-0')));
-  // A prediction counts as current for a second.
-  await sleep(1_000);
   await cluster.must(['-n', ns.name, 'patch', 'configmap', 'slow', '-p', '{"metadata":{"finalizers":null}}']);
   await refused;
   assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/slow`]);

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
+import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { claimsIn, expandableClass, type Claim } from '../../support/fakeResizer.ts';
@@ -21,11 +22,13 @@ import {
   assertWarnsOfLoss,
   claimSpec,
   file,
+  isReady,
   noClaims,
   ordered,
   Scenario,
   setRow,
   withImage,
+  type Pod,
 } from './scenarioSupport.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
@@ -395,4 +398,30 @@ test("neither a diff nor a plan shows the values that a tool has copied into a S
   assert.match(comparisons[0]?.live ?? '', /kapp.k14s.io\/original/);
   await answering(['Show Plan', 'Back to Dialog'], () => applyManifest(deps, file(secret('hunter3'))));
   assert.doesNotMatch(JSON.stringify([comparisons, fake.shown, shownPlan]), /hunter|aHVudGVy/);
+});
+
+test("lists the other claims of a set even if someone else's pod holds a terminating one", async (t) => {
+  await here.create('held', { replicas: 3 });
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-held-0' } }];
+  const spec = { containers: [{ name: 'main', image: 'backup:1' }], volumes };
+  await cluster.create(namespace, here.object('v1', 'Pod', 'holder', { spec }));
+  t.after(() => cluster.delete('pod', 'holder', namespace));
+  await eventually('the pod runs', async () => isReady(await here.get<Pod>('pod', 'holder')));
+  await cluster.delete('pvc', 'data-held-0', namespace);
+  const objects = [written(here.manifest('held'))];
+  const keeping = await planOf(worker, { type: 'delete', objects, namespace, keep: 'data' });
+  assert.deepEqual(
+    keeping.steps.map(({ object }) => object.name),
+    ['held'],
+  );
+  const { effects } = await planOf(worker, { type: 'delete', objects, namespace, keep: 'nothing' });
+  const lost = effects.flatMap(({ name, losesData }) => (losesData && name.startsWith('data-') ? name : []));
+  assert.deepEqual(lost.sort(), ['data-held-0', 'data-held-1', 'data-held-2']);
+});
+
+test("doesn't list Secrets if kubesets.readSecrets is off", async () => {
+  await here.create('discreet');
+  const operation = { type: 'deletePods', pods: [{ namespace, name: 'discreet-0' }] } as const;
+  const { risks } = await makePlan(await clientOf(cluster.kubeconfig), operation, undefined, false);
+  assert.ok(risks.some(({ message }) => message === "Couldn't check all secrets."));
 });

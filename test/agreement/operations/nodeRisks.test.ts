@@ -6,9 +6,9 @@ import { promisify } from 'node:util';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { TestWorker } from '../../support/worker.ts';
-import { commandDeps } from './commandSupport.ts';
-import { answering, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { commandDeps, perform, planOf } from './commandSupport.ts';
+import { answering, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
 
 const { previewDrain } = await import('../../../src/operations/nodes/cordon.ui.ts');
 const { forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
@@ -73,4 +73,32 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
   assert.match(second?.text ?? '', /The cluster has changed.*Node risky-1 is ready/s);
   assert.ok(second?.buttons.includes('Delete Normally…'));
   assert.equal((await here.get<Pod>('pod', 'lost-0'))?.metadata.uid, uid);
+});
+
+test("warns that a pod can't leave the node of its local volume", async (t) => {
+  const storage = { accessModes: ['ReadWriteOnce'], storageClassName: 'local' };
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [NODE] }];
+  const volume = {
+    ...{ ...storage, capacity: { storage: '1Mi' }, local: { path: '/mnt/disk' } },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+  };
+  await cluster.apply({
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: namespace },
+    spec: volume,
+  });
+  t.after(() => cluster.delete('pv', namespace));
+  const spec = { ...storage, resources: { requests: { storage: '1Mi' } } };
+  const set = await here.create('local', {
+    spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] },
+  });
+  const restart = { type: 'restart', sets: [set] } as const;
+  assert.ok(!codesOf(await planOf(worker, restart)).includes('local-volume'));
+  assert.ok(codesOf(await planOf(worker, { type: 'drain', node: NODE })).includes('local-volume'));
+  await cluster.patch('node', NODE, undefined, { spec: { unschedulable: true } });
+  assert.ok(codesOf(await perform(worker, restart)).includes('local-volume'));
+  await eventually("the new pod can't be scheduled", async () =>
+    JSON.stringify(await here.pods('local')).includes('Unschedulable'),
+  );
 });

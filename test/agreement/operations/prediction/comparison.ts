@@ -58,12 +58,13 @@ export class Comparison {
         effect.action === 'create' || effect.action === 'recreate' ? this.#newObjects(effect) : [],
       ),
     );
+    // These don't need a new confirmation if a colleague has added them: revisions, and the pods in a namespace that is deleted.
+    const deletesNamespace = effects.some(({ kind, action }) => kind === 'Namespace' && action === 'delete');
+    const isImplied = ({ kind }: Live): boolean =>
+      kind === 'ControllerRevision' || (kind === 'Pod' && deletesNamespace);
     return [
-      // A revision that a colleague has added doesn't need a new confirmation.
       ...gone.flatMap((object) =>
-        effectOn(object) || object.kind === 'ControllerRevision'
-          ? []
-          : `deleted, but not listed: ${label(object)}`,
+        effectOn(object) || isImplied(object) ? [] : `deleted, but not listed: ${label(object)}`,
       ),
       ...gone.flatMap((object) =>
         kept.some(({ uid }) => uid === object.metadata.uid)

@@ -43,7 +43,15 @@ after(async () => {
   await cluster.stop();
 });
 
-const isPossible = ({ steps, risks }: Plan): boolean => steps.length > 0 && risks[0]?.level !== 'refusal';
+/** A DaemonSet replaces its pods in random order, so no plan can say at which pod its rollout gets stuck. */
+function isRandom({ effects, risks }: Plan): boolean {
+  const isUpdate = effects.some(({ kind, action }) => kind === 'DaemonSet' && action === 'update');
+  return isUpdate && risks.some(({ code }) => code === 'claim-missing');
+}
+
+function isPossible(plan: Plan): boolean {
+  return plan.steps.length > 0 && plan.risks[0]?.level !== 'refusal' && !isRandom(plan);
+}
 
 async function firstPossible(world: World): Promise<{ operation: Operation; plan: Plan } | undefined> {
   const { changes, retainsVolumes } = world.scenario;
@@ -100,7 +108,9 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   const isRejected = (): boolean =>
     result !== undefined && (!('failures' in result) || result.failures.length > 0);
   const compare = async (includesDelayed: boolean): Promise<void> => {
-    const missing = () => comparison.missing({ includesDelayed });
+    // The steps after a deletion that never ends don't run.
+    const isStalled = operation.type === 'delete' && mayWait(plan, true);
+    const missing = () => comparison.missing({ includesDelayed: includesDelayed && !isStalled });
     const isDone = () =>
       isRejected() ||
       (missing().length === 0 && (result !== undefined || (isWaiting() && mayWait(plan, includesDelayed))));

@@ -33,7 +33,15 @@ const historyArbitrary = fc.record({
   retainedVolume: sometimes(25, index),
   foreignPod: sometimes(15, index),
   hasOwners: chance(35),
-  budget: sometimes(35, fc.constantFrom<object>({ minAvailable: 1 }, { minAvailable: 2 }, { maxUnavailable: 1 }, { minAvailable: '60%' })),
+  budget: sometimes(
+    35,
+    fc.constantFrom<object>(
+      { minAvailable: 1 },
+      { minAvailable: 2 },
+      { maxUnavailable: 1 },
+      { minAvailable: '60%' },
+    ),
+  ),
   unready: sometimes(35, fc.array(index, { minLength: 1, maxLength: 2 })),
   failedNode: sometimes(12, index),
   finalizer: sometimes(12, index),
@@ -47,13 +55,20 @@ const changeArbitrary = fc.oneof(
   { weight: 3, arbitrary: fc.record({ type: fc.constant('restart') }) },
   { weight: 3, arbitrary: fc.record({ type: fc.constant('rollBack') }) },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('hold') }) },
-  { weight: 3, arbitrary: fc.record({ type: fc.constant('continue'), pods: fc.constantFrom('next', 'all') }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({ type: fc.constant('continue'), pods: fc.constantFrom('next', 'all') }),
+  },
   { weight: 5, arbitrary: fc.record({ type: fc.constant('unblock') }) },
   { weight: 2, arbitrary: fc.record({ type: fc.constant('drill'), pod: sometimes(50, index) }) },
   { weight: 2, arbitrary: fc.record({ type: fc.constant('grow') }) },
   {
     weight: 3,
-    arbitrary: fc.record({ type: fc.constant('deletePods'), pods: fc.array(index, { minLength: 1, maxLength: 2 }), force: chance(30) }),
+    arbitrary: fc.record({
+      type: fc.constant('deletePods'),
+      pods: fc.array(index, { minLength: 1, maxLength: 2 }),
+      force: chance(30),
+    }),
   },
   {
     weight: 3,
@@ -85,7 +100,13 @@ export const scenarioArbitrary = fc.record({
   changes: fc.array(changeArbitrary, { minLength: 4, maxLength: 4 }),
   retainsVolumes: chance(15),
   /** What a second user does between the plan and the confirmation. */
-  colleague: sometimes(30, fc.record({ does: fc.constantFrom('scaleUp', 'deleteClaim', 'breakPod', 'setPolicy', 'useClaim', 'update'), index })),
+  colleague: sometimes(
+    30,
+    fc.record({
+      does: fc.constantFrom('scaleUp', 'deleteClaim', 'breakPod', 'setPolicy', 'useClaim', 'update'),
+      index,
+    }),
+  ),
 });
 
 export type Scenario = typeof scenarioArbitrary extends fc.Arbitrary<infer T> ? T : never;

@@ -222,7 +222,8 @@ export class World implements AsyncDisposable {
         ...(this.#isStateful ? stateful : {}),
         updateStrategy: {
           OnDelete: { type: 'OnDelete' },
-          bare: { type: 'RollingUpdate' },
+          // With Parallel, Kubernetes 1.37 would race to delete each pod that it creates from the old revision.
+          bare: { type: 'RollingUpdate', ...(podManagementPolicy === 'Parallel' && { rollingUpdate }) },
           rolling: { rollingUpdate },
         }[set.strategy],
         selector: { matchLabels: { app: 'db' } },
@@ -464,7 +465,8 @@ export class World implements AsyncDisposable {
         );
     if (
       kind === 'PersistentVolumeClaim' &&
-      (status?.phase === 'Pending' || (metadata.deletionTimestamp && !metadata.ownerReferences && !isUsed()))
+      (status?.phase === 'Pending' ||
+        (metadata.deletionTimestamp && !metadata.name.endsWith('-scratch') && !isUsed()))
     )
       return true;
     const isOrphan = metadata.ownerReferences?.every(({ uid }) => !view.objects.has(uid)) === true;

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { losesData, summaryOf } from '../../../../src/operations/plan/planText.ts';
 import {
   codesOf,
   item,
   patch,
+  pod,
   predicted,
   remove,
   restart,
@@ -88,4 +90,50 @@ test('warns of a lost majority only for systems that need a quorum', () => {
     warns({ image: 'bitnami/mongodb:8', env: [{ name: 'MONGODB_REPLICA_SET_NAME', value: 'rs0' }] }),
     true,
   );
+});
+
+test('warns of the loss of a released volume that gets the reclaim policy Delete', () => {
+  const released = { spec: { persistentVolumeReclaimPolicy: 'Retain' }, status: { phase: 'Released' } };
+  const plan = predicted(
+    [item('Volume', 'pv', {}, released)],
+    patch('apply', { persistentVolumeReclaimPolicy: 'Delete' }),
+  );
+  assert.deepEqual(summaryOf(plan)[0], ['Data loss: PersistentVolume pv will be deleted.']);
+});
+
+test("warns if a cluster-scoped object may own data that can't be listed", () => {
+  const definition = item('Definition', 'backups.example.com', { namespace: undefined });
+  assert.deepEqual(codesOf(predicted([definition], remove)), []);
+  for (const resource of ['backups', 'example.com/v1', 'namespaces', 'persistentvolumeclaims']) {
+    const unchecked = [{ resource, namespace: undefined }];
+    assert.ok(losesData(predicted([definition], remove, { unchecked })), resource);
+  }
+});
+
+test("warns if the nodes that a DaemonSet's new selector excludes can't be listed", () => {
+  const set = item('DaemonSet', 'agent', {}, { spec: { template: templateWith({ image: 'agent:1' }) } });
+  const unchecked = [{ resource: 'nodes', namespace: undefined, isForbidden: true }];
+  const change = patch('apply', { template: { spec: { nodeSelector: { gpu: 'yes' } } } });
+  assert.partialDeepStrictEqual(predicted([set], change, { unchecked }).risks, [
+    { code: 'unchecked', level: 'availability' },
+  ]);
+});
+
+test('warns about emptyDir volumes only if a StatefulSet has no other storage', () => {
+  const template = { spec: { containers: [], volumes: [{ name: 'data', emptyDir: {} }] } };
+  const [set] = statefulSet({ pods: 2, spec: { template, volumeClaimTemplates: [] } });
+  const pods = ['db-0', 'db-1'].map((name) => pod(set, name, { nodeName: 'n1' }));
+  assert.deepEqual(codesOf(predicted([set, ...pods], restart)), ['empty-dir']);
+  assert.deepEqual(codesOf(predicted(statefulSet({ spec: { template } }), restart)), []);
+});
+
+test('warns that a manager deletes the new claims when it reverts scaling up', () => {
+  const metadata = { annotations: { 'meta.helm.sh/release-name': 'store' } };
+  const spec = { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } };
+  assert.deepEqual(codesOf(predicted(statefulSet({ metadata, spec }), scale(4))), ['retention', 'managed']);
+});
+
+test("doesn't take the finalizers of other projects for those of Kubernetes", () => {
+  const finalizers = ['kueue.x-k8s.io/managed', 'kubernetes.io/pvc-protection', 'service.k8s.io/cleanup'];
+  assert.deepEqual(item('Pod', 'db-0', { finalizers }).finalizers, ['kueue.x-k8s.io/managed']);
 });

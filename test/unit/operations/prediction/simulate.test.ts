@@ -86,3 +86,9 @@ for (const { kind, resource } of [types.Claim, types.Pod, types.Volume]) {
     assert.ok(risks[1]?.message.includes(`${resource}: no permission`));
   });
 }
+
+test('ends although Kubernetes 1.37 creates a missing pod from the old revision, and deletes it again', () => {
+  const spec = { podManagementPolicy: 'Parallel', updateStrategy: { type: 'RollingUpdate' } };
+  const plan = predicted(statefulSet({ unready: [0], spec }), restart, { minorVersion: 37 });
+  assert.deepEqual(names(plan, 'recreate'), ['db-0', 'db-1', 'db-2']);
+});

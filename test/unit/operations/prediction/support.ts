@@ -97,6 +97,7 @@ export function predicted(
     hasAllNodes: false,
     unchecked: [],
     minorVersion: 36,
+    date: Date.now(),
     ...more,
   };
   const outcome = simulate(state, steps);

@@ -132,7 +132,8 @@ export function planText(
   more: readonly (readonly [title: string, lines: readonly string[]])[] = [],
 ): string {
   const sections = [
-    [l10n.t('Risks'), plan.risks.map(({ message }) => message)],
+    [l10n.t('Refused'), plan.risks.flatMap(({ level, message }) => (level === 'refusal' ? message : []))],
+    [l10n.t('Risks'), plan.risks.flatMap(({ level, message }) => (level === 'refusal' ? [] : message))],
     [l10n.t('Availability'), availabilityLines(plan)],
     [
       l10n.t('Effects'),

@@ -96,7 +96,8 @@ async function animate(window: JourneyWindow): Promise<void> {
     });
     await click(item, 1.2);
   };
-  const button = (name: string): Locator => page.locator('.monaco-dialog-box').getByRole('button', { name });
+  const button = (name: string): Locator =>
+    page.locator('.monaco-dialog-box').getByRole('button', { name, exact: true });
 
   await window.openView('Kube Sets');
   await window.view('Sets').locator('.welcome-view-content').waitFor();
@@ -188,6 +189,7 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
   await window.palette('View: Hide Panel');
   await window.palette('Delete Manifest Objects in Order');
   const dialog = page.locator('.monaco-dialog-box');
+  await window.dialog('Delete with Data…');
   await dialog.waitFor();
   await page.waitForTimeout(500);
   await dialog.screenshot({ path: join(images, 'delete.png') });

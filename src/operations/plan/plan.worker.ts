@@ -51,7 +51,9 @@ export async function makePlan(
     ...draft.steps,
   ];
   const prediction = await assess(snapshot, operation, steps);
-  const { effects, availability } = prediction;
+  const { effects } = prediction;
+  // A hold takes no pod away, but the rollout does until it is confirmed.
+  const availability = operation.type === 'hold' ? [] : prediction.availability;
   // A dry run has checked the permissions to apply.
   const checked = steps.filter(({ type }) => type !== 'apply' && type !== 'evictPod');
   const risks = risksOf(prediction, [

@@ -203,8 +203,10 @@ class Simulation implements Outcome {
         item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
         model.note(item, { successor: item });
         // A set doesn't adopt terminating pods.
-        for (const pod of model.dependentsOf(item).filter(isPod))
-          if (pod.isTerminating) model.setOwners(pod, []);
+        for (const pod of model.dependentsOf(item).filter((one) => isPod(one) && one.isTerminating)) {
+          model.setOwners(pod, []);
+          model.follow(pod);
+        }
       }
       model.update(item, definition, explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }));
     }

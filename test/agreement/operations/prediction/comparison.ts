@@ -45,13 +45,19 @@ export class Comparison {
       const now = objects.get(uid);
       return !now || (now.metadata.deletionTimestamp !== undefined && deletionTimestamp === undefined);
     });
-    const effectOn = ({ metadata }: Live): Effect | undefined =>
+    // The pods of a DaemonSet are identified by their nodes. A node without a pod has failed, and gets one when it is repaired.
+    const effectOn = (object: Live): Effect | undefined =>
       effects.find(
-        ({ uid, action }) => uid === metadata.uid && (action === 'delete' || action === 'recreate'),
+        ({ uid, node, action }) =>
+          (uid === object.metadata.uid || (node !== undefined && node === nodeOf(object))) &&
+          (action === 'delete' || action === 'recreate'),
       );
+    const nodes = new Set([undefined, ...[...this.#before.values()].map(nodeOf)]);
     const added = [...objects.values()].filter(
-      ({ kind, metadata }) =>
-        !this.#before.has(metadata.uid) && ['Pod', 'PersistentVolumeClaim', 'StatefulSet'].includes(kind),
+      (object) =>
+        !this.#before.has(object.metadata.uid) &&
+        ['Pod', 'PersistentVolumeClaim', 'StatefulSet'].includes(object.kind) &&
+        nodes.has(nodeOf(object)),
     );
     const announced = new Set(
       effects.flatMap((effect) =>

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
 import { poll } from '../../base/waiting.ts';
+import { MERGE_PATCH } from '../../kube/api/api.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types.ts';
@@ -10,9 +11,15 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { explainChange } from '../plan/explainChange.ts';
 import type { StepOf } from '../plan/protocol.ts';
-import { FIELD_MANAGER, readSame } from '../plan/requests.worker.ts';
+import { FIELD_MANAGER, readSame, retryOnConflict } from '../plan/requests.worker.ts';
+import {
+  CLIENT_SIDE_MANAGER,
+  equivalentPatch,
+  hasClientSideFields,
+  migratedEntries,
+} from './clientSideFields.ts';
 import type { ApplyOutcome } from './protocol.ts';
-import { isDefinition, Provided } from './provided.ts';
+import { isDefinition, Provided, written } from './provided.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
@@ -201,29 +208,69 @@ async function send(
     const { core } = await typedClients(client, { signal });
     if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { is: 'deferred' } };
   }
-  const { body: after, warnings } = await client.request<RawObject>({
-    method: 'PATCH',
-    path,
-    query: {
-      fieldManager: FIELD_MANAGER,
+  const patch = (contentType: string, body: unknown, query: object) =>
+    client.request<RawObject>({
+      method: 'PATCH',
+      path,
+      query: { fieldManager: FIELD_MANAGER, dryRun: dryRun ? 'All' : undefined, ...query },
+      contentType,
+      body,
+      ...(signal ? { signal } : {}),
+    });
+  const apply = (query: object = {}) =>
+    patch('application/apply-patch+yaml', object.text, {
       fieldValidation: 'Strict',
       force: force || undefined,
-      dryRun: dryRun ? 'All' : undefined,
-    },
-    contentType: 'application/apply-patch+yaml',
-    body: object.text,
-    ...(signal ? { signal } : {}),
-  });
+      ...query,
+    });
+  const isMigrated = before !== undefined && hasClientSideFields(before);
+  if (isMigrated && !dryRun) {
+    await retryOnConflict(async () => {
+      const live = (await getObject(client, path, signal)) ?? before;
+      const { body: applied } = await apply({ dryRun: 'All', force: true });
+      const managedFields = migratedEntries(live, applied, FIELD_MANAGER);
+      await patch(
+        MERGE_PATCH,
+        { metadata: { managedFields, resourceVersion: live.metadata?.resourceVersion } },
+        {},
+      );
+    });
+  }
+  if (isMigrated && dryRun && !force) {
+    // The real apply has no conflict with the client-side apply, because it takes over these fields first.
+    const causes = await apply().then(
+      () => [],
+      (error: unknown) => {
+        if (!isConflict(error)) throw error;
+        return applyCauses(error as ApiError).filter(
+          ({ message }) => !message.includes(`"${CLIENT_SIDE_MANAGER}"`),
+        );
+      },
+    );
+    if (causes.length > 0) return { outcome: conflict(causes) };
+  }
+  const { body: applied, warnings } = await apply(isMigrated && dryRun ? { force: true } : {});
+  // The server stores the `stringData` of a Secret in `data`, where it looks like a leftover.
+  const { body: after } =
+    isMigrated && dryRun
+      ? await patch(
+          MERGE_PATCH,
+          { ...equivalentPatch(before, applied), stringData: written(object)['stringData'] },
+          {},
+        )
+      : { body: applied };
   if (!before) return { outcome: { is: 'created', warnings }, after };
   if (sameContent(before, after)) return { outcome: { is: 'unchanged', warnings }, before, after };
   return { outcome: { is: 'configured', warnings, changes: explainChange(before, after) }, before, after };
 }
 
+function isConflict(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 409 && error.body?.reason === 'Conflict';
+}
+
 function failure(error: UserError): ApplyOutcome {
   const causes = applyCauses(error);
-  if (error instanceof ApiError && error.status === 409 && error.body?.reason === 'Conflict') {
-    return { is: 'conflict', error: conflict(causes.length, error), causes };
-  }
+  if (isConflict(error)) return conflict(causes);
   const data = error.toData();
   // The server returns 500 for a document that it can't decode.
   if (error instanceof ApiError && isDecodingFailure(error)) {
@@ -245,16 +292,13 @@ function sameContent(a: RawObject, b: RawObject): boolean {
   return isDeepStrictEqual(strip(a), strip(b));
 }
 
-function conflict(count: number, error: UserError): ReturnType<UserError['toData']> {
-  return {
-    code: 'conflict',
-    message:
-      count === 1
-        ? l10n.t('Another tool manages a field that this manifest sets.')
-        : l10n.t('Other tools manage {0} fields that this manifest sets.', count),
-    remedy: l10n.t('Remove these fields from the manifest, or take them over when you apply it.'),
-    ...(error.reason === undefined ? {} : { reason: error.reason }),
-  };
+function conflict(causes: readonly FieldCause[]): ApplyOutcome {
+  const message =
+    causes.length === 1
+      ? l10n.t('Another tool manages a field that this manifest sets.')
+      : l10n.t('Other tools manage {0} fields that this manifest sets.', causes.length);
+  const remedy = l10n.t('Remove these fields from the manifest, or take them over when you apply it.');
+  return { is: 'conflict', error: { code: 'conflict', reason: 'Conflict', message, remedy }, causes };
 }
 
 function nameless(): UserError {

@@ -5,6 +5,7 @@ import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { tryAll, type ApplyOptions, type Attempt } from './apply.worker.ts';
+import { LAST_APPLIED } from './clientSideFields.ts';
 import type { ApplyOutcome, Comparison } from './protocol.ts';
 
 /**
@@ -76,9 +77,6 @@ const SERVER_MANAGED = [
   'generation',
   'creationTimestamp',
 ] as const;
-
-/** This annotation contains a copy of the whole object, including a Secret's values. */
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** Formats an object as YAML for a comparison. Omits the status and server-managed fields, and masks Secret values. */
 export function diffText(object: RawObject, mask: Mask): string {

@@ -18,6 +18,7 @@ import { definitionOf, REPLACEABLE } from '../volumes/protocol.ts';
 import { tryCreation } from '../volumes/recreateSet.worker.ts';
 import { tryAll, type Trial } from './apply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
+import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.ts';
 import { Provided, written } from './provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
@@ -64,7 +65,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
       message: l10n.t('Warning from the server: {0}', one),
     })),
   ];
-  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps) };
+  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps, all) };
 }
 
 async function stepsOf(
@@ -141,6 +142,7 @@ function recreationRisk({ object }: StepOf<'recreateSet'>): Risk {
 function applyCommand(
   { objects, namespace, files }: OperationOf<'apply'>,
   steps: readonly Step[],
+  trials: readonly Trial[],
 ): KubectlCommand | undefined {
   const applied = steps.filter((step) => step.type === 'apply');
   const others = objects.some((object) => object.namespace !== undefined && object.namespace !== namespace);
@@ -149,8 +151,10 @@ function applyCommand(
   );
   // With `-n`, kubectl rejects objects in other namespaces.
   if (!files || (others && unnamed)) return undefined;
-  // After a re-creation with kubectl, kubectl manages all fields.
-  const force = steps.some((step) => step.type === 'recreateSet' || (step.type === 'apply' && step.force));
+  // After a re-creation with kubectl, kubectl manages all fields. It takes over those of a client-side apply only afterward.
+  const force =
+    trials.some(({ before }) => hasClientSideFields(before)) ||
+    steps.some((step) => step.type === 'recreateSet' || (step.type === 'apply' && step.force));
   const options = [
     '--server-side',
     `--field-manager=${FIELD_MANAGER}`,
@@ -215,11 +219,12 @@ async function withRecreation(
 }
 
 /** Server-side apply removes an omitted field only if no other manager owns it. */
-function isOnlyOurs({ metadata }: AnySet, field: string): boolean {
-  const owners = (metadata?.managedFields ?? []).filter(
+function isOnlyOurs(set: AnySet, field: string): boolean {
+  const ours = [FIELD_MANAGER, ...(hasClientSideFields(set) ? [CLIENT_SIDE_MANAGER] : [])];
+  const owners = (set.metadata?.managedFields ?? []).filter(
     ({ fieldsV1 }) => `f:${field}` in ((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {}),
   );
-  return owners.length === 1 && owners[0]?.manager === FIELD_MANAGER;
+  return owners.length > 0 && owners.every(({ manager = '' }) => ours.includes(manager));
 }
 
 /** Returns the replaceable fields, with the server's defaults filled in. */

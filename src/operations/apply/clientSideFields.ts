@@ -1,0 +1,110 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { RawObject } from '../../kube/api/types.ts';
+import { merged } from '../prediction/simulate.ts';
+
+// Server-side apply removes only the fields of its own manager. So we take over those of a client-side `kubectl apply`, like
+// `kubectl apply --server-side`. A dry run can't change managers first, so these functions work out what the server will remove.
+
+export const CLIENT_SIDE_MANAGER = 'kubectl-client-side-apply';
+
+/** This annotation contains a copy of the whole object, including a Secret's values. */
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** A set of fields in the format FieldsV1. The key `.` stands for the parent itself. */
+interface Fields {
+  readonly [key: string]: Fields;
+}
+
+type Entry = NonNullable<NonNullable<RawObject['metadata']>['managedFields']>[number];
+
+/** The annotation stays, because a later client-side apply needs it to remove fields. */
+const KEPT: Fields = { 'f:metadata': { 'f:annotations': { [`f:${LAST_APPLIED}`]: {} } } };
+
+const entriesOf = (object: RawObject): readonly Entry[] => object.metadata?.managedFields ?? [];
+const fieldsOf = (entry: Entry | undefined): Fields => (entry?.fieldsV1 ?? {}) as Fields;
+const isClientSide = ({ manager, operation }: Entry): boolean =>
+  manager === CLIENT_SIDE_MANAGER && operation === 'Update';
+
+/** Returns whether an object has fields to take over. Only the server can compare the fields of different API versions. */
+export function hasClientSideFields(object: RawObject = {}): boolean {
+  const entries = entriesOf(object).filter(({ subresource }) => subresource !== 'status');
+  return (
+    entries.some((entry) => isClientSide(entry) && !isDeepStrictEqual(fieldsOf(entry), KEPT)) &&
+    entries.every(({ apiVersion }) => apiVersion === object.apiVersion)
+  );
+}
+
+/** Returns the fields in the result of an apply that only the client-side apply manages. They include defaults. */
+function leftovers(applied: RawObject): Fields {
+  const entries = entriesOf(applied);
+  const others = entries.filter((entry) => !isClientSide(entry)).map(fieldsOf);
+  return unshared(fieldsOf(entries.find(isClientSide)), [...others, KEPT]);
+}
+
+/** A list item is removed even if another manager has changed a field in it. */
+function unshared(own: Fields, others: readonly Fields[]): Fields {
+  const isMember = (fields: Fields): boolean => '.' in fields || Object.keys(fields).length === 0;
+  return Object.fromEntries(
+    Object.entries(own).flatMap(([key, fields]): [string, Fields][] => {
+      if (key === '.') return [];
+      const shared = others.flatMap((other) => other[key] ?? []);
+      if (key.startsWith('f:') ? shared.length === 0 : isMember(fields) && !shared.some(isMember))
+        return [[key, {}]];
+      const inner = unshared(fields, shared);
+      return Object.keys(inner).length > 0 ? [[key, inner]] : [];
+    }),
+  );
+}
+
+/** Returns the `managedFields` with which the next apply of `manager` removes the leftovers in `applied`, its dry run. */
+export function migratedEntries(live: RawObject, applied: RawObject, manager: string): readonly unknown[] {
+  const isOurs = (entry: Entry): boolean => entry.manager === manager && entry.operation === 'Apply';
+  const entries = entriesOf(live);
+  const ours = entries.find(isOurs) ?? { ...entriesOf(applied).find(isOurs), fieldsV1: {} };
+  return [
+    merged(ours, { fieldsV1: leftovers(applied) }),
+    ...entries
+      .filter((entry) => !isOurs(entry))
+      .map((entry) => (isClientSide(entry) ? { ...entry, fieldsV1: KEPT } : entry)),
+  ];
+}
+
+/** Returns the merge patch that has the same result as the apply after {@link migratedEntries}. */
+export function equivalentPatch(live: RawObject, applied: RawObject): object {
+  const content = ({ status: _status, ...object }: RawObject): unknown =>
+    merged(object, { metadata: { managedFields: null, resourceVersion: null, generation: null } });
+  return difference(content(live), without(content(applied), leftovers(applied))) as object;
+}
+
+function isMap(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function without(value: unknown, fields: Fields): unknown {
+  const rest = (child: unknown, inner: Fields | undefined): readonly unknown[] => {
+    if (!inner) return [child];
+    return Object.keys(inner).length > 0 ? [without(child, inner)] : [];
+  };
+  if (Array.isArray(value))
+    return value.flatMap((item) =>
+      rest(item, Object.entries(fields).find(([key]) => selects(key, item))?.[1]),
+    );
+  if (!isMap(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, child]) => rest(child, fields[`f:${key}`]).map((one) => [key, one])),
+  );
+}
+
+/** Returns whether a key such as `k:{"name":"db"}` or `v:"text"` identifies a list item. */
+function selects(key: string, item: unknown): boolean {
+  const wanted: unknown = JSON.parse(key.slice(2));
+  return isMap(wanted) && isMap(item)
+    ? Object.entries(wanted).every(([name, value]) => item[name] === value)
+    : wanted === item;
+}
+
+function difference(from: unknown, to: unknown): unknown {
+  if (!isMap(from) || !isMap(to)) return to ?? null;
+  const changed = Object.keys({ ...from, ...to }).filter((key) => !isDeepStrictEqual(from[key], to[key]));
+  return Object.fromEntries(changed.map((key) => [key, difference(from[key], to[key])]));
+}

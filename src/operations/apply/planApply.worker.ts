@@ -8,9 +8,12 @@ import { managerOf } from '../../state/objects/managers.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { namesText, objectLabel } from '../plan/changeText.ts';
 import type { Draft } from '../plan/draft.worker.ts';
+import { explainChange } from '../plan/explainChange.ts';
 import type { KubectlCommand, OperationOf, Risk, Step, StepObject, StepOf } from '../plan/protocol.ts';
 import { FIELD_MANAGER } from '../plan/requests.worker.ts';
 import { hasType, stepObject, types, type AnySet } from '../prediction/item.ts';
+import type { Template } from '../prediction/revisions.ts';
+import { merged } from '../prediction/simulate.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { bytes } from '../volumes/growClaim.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
@@ -202,20 +205,85 @@ async function withRecreation(
   if (fields.length === 0) return undefined;
   const valuesIn = (spec: object): object =>
     Object.fromEntries(fields.map((field) => [field, (spec as RawObject)[field]]));
-  const first = recreation(snapshot, set, valuesIn(next));
+  const [oldNames, names] = [claimNames(old), claimNames({ ...old, ...valuesIn(next) })];
+  const rest = await tryMutable(
+    snapshot,
+    { ...object, namespace: object.namespace ?? defaultNamespace },
+    { ...manifest, spec: { ...next, ...valuesIn(old) } },
+    // A copy of an existing volume can't clash with it.
+    names
+      .filter((name) => !oldNames.includes(name))
+      .map(
+        (name) =>
+          old.template?.spec?.volumes?.find((volume) => volume.name === name) ?? {
+            name,
+            persistentVolumeClaim: { claimName: name },
+          },
+      ),
+  );
+  if (!rest.after || !('warnings' in rest.outcome)) return { ...rest, object };
+  const { template, updateStrategy } = (rest.after as AnySet).spec ?? {};
+  const removed = oldNames.filter((name) => !names.includes(name));
+  const { heldTemplate } = recreation(snapshot, set, {}).saved;
+  const hasNewTemplate = [old.template, heldTemplate].some((one) => needsClaims(one, removed));
+  if (hasNewTemplate && updateStrategy?.rollingUpdate?.partition) {
+    throw new UserError({
+      code: 'invalid',
+      message: l10n.t(
+        "The partition of StatefulSet {0} can't hold pods that mount a removed claim template.",
+        object.name,
+      ),
+      remedy: l10n.t('Continue the rollout or set the partition to 0, or keep the claim template.'),
+    });
+  }
+  const stepWith = (values: object): StepOf<'recreateSet'> =>
+    recreation(snapshot, set, hasNewTemplate ? { ...values, template, updateStrategy } : values);
+  const first = stepWith(valuesIn(next));
   // Use the server's version, with its defaults.
   const changed = valuesIn((await tryCreation(client, first.object, first.saved, signal)).spec ?? {});
-  const step = recreation(snapshot, set, changed);
-  const unchanged: ManifestObject = {
-    ...object,
-    text: JSON.stringify({ ...manifest, spec: { ...next, ...valuesIn(old) } }),
+  const step = stepWith(changed);
+  const after = { ...rest.after, spec: { ...(rest.after['spec'] as object), ...changed } };
+  const changes = explainChange({ ...rest.before, spec: definitionOf(step.saved).spec }, after);
+  return {
+    ...{ ...rest, object, after, conflict: trial.conflict, recreation: step },
+    outcome: rest.outcome.is === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
   };
-  const [rest = trial] = await tryAll(client, [unchanged], { defaultNamespace, signal });
-  const after = rest.after && {
-    ...rest.after,
-    spec: { ...(rest.after['spec'] as object), ...valuesIn(definitionOf(step.saved).spec ?? {}) },
-  };
-  return { ...rest, object, after, conflict: trial.conflict, recreation: step };
+}
+
+/** Tries a manifest that has the old immutable fields. `standIns` are volumes for its new claim templates, which the result omits. */
+async function tryMutable(
+  { client, signal }: Snapshot,
+  object: ManifestObject & { readonly namespace: string },
+  manifest: AnySet,
+  standIns: readonly { readonly name?: string }[],
+): Promise<Trial> {
+  const volumesOf = ({ spec }: AnySet) => spec?.template?.spec?.volumes ?? [];
+  const added = standIns.filter(({ name }) => !volumesOf(manifest).some((one) => one.name === name));
+  const withVolumes = (set: AnySet, volumes: readonly object[]): RawObject =>
+    added.length === 0
+      ? set
+      : (merged(set, {
+          spec: { template: { spec: { volumes: volumes.length > 0 ? volumes : null } } },
+        }) as RawObject);
+  const text = JSON.stringify(withVolumes(manifest, [...volumesOf(manifest), ...added]));
+  const [trial] = (await tryAll(client, [{ ...object, text }], {
+    defaultNamespace: object.namespace,
+    signal,
+  })) as [Trial];
+  if (!trial.after) return trial;
+  const kept = volumesOf(trial.after).filter(({ name }) => !added.some((one) => one.name === name));
+  return { ...trial, after: withVolumes(trial.after, kept) };
+}
+
+function claimNames({ volumeClaimTemplates }: Json<V1StatefulSetSpec>): readonly string[] {
+  return (volumeClaimTemplates ?? []).flatMap(({ metadata }) => metadata?.name ?? []);
+}
+
+/** Returns whether a pod template is invalid without these claim templates. */
+function needsClaims({ spec = {} }: Template = {}, names: readonly string[]): boolean {
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? [])]
+    .flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices])
+    .some(({ name = '' }) => names.includes(name) && !spec.volumes?.some((volume) => volume.name === name));
 }
 
 /** Server-side apply removes an omitted field only if no other manager owns it. */

@@ -144,7 +144,7 @@ function recreationCommands(
   { object, saved, isResumed }: StepOf<'recreateSet'>,
   path: string,
 ): readonly KubectlCommand[] | undefined {
-  if (isResumed || saved.heldTemplate) return undefined;
+  if (isResumed || saved.heldTemplate || saved.hasNewTemplate) return undefined;
   const { uid = '', generation = 0 } = object;
   const { spec = {} } = definitionOf(saved);
   const file = `${object.name}-${uid.slice(0, 8)}.yaml`;

@@ -98,8 +98,8 @@ export function recreation(snapshot: Snapshot, set: Set, fields: object): StepOf
   const { client } = snapshot;
   const { kind, namespace = '', name, uid, raw } = set;
   const rollout = rolloutOf(snapshot, set);
-  const isHeld =
-    Boolean(raw.spec?.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
+  const spec = { ...raw.spec, ...fields };
+  const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
   const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
   if (isHeld && !heldTemplate) {
     throw new UserError({
@@ -114,8 +114,9 @@ export function recreation(snapshot: Snapshot, set: Set, fields: object): StepOf
   }
   const saved = {
     set: { kind, context: client.target.context.name, namespace, name, uid },
-    manifest: JSON.stringify({ ...raw, spec: { ...raw.spec, ...fields } }),
+    manifest: JSON.stringify({ ...raw, spec }),
     heldTemplate,
+    ...('template' in fields ? { hasNewTemplate: true } : {}),
     savedAt: client.clock.date(),
   };
   return { type: 'recreateSet', object: stepObject(set), saved };
@@ -149,7 +150,8 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
     // Keep what others have changed since.
     const fields = {
       ...Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field]])),
-      ...ownPolicyChange(live, definition),
+      ...(saved.hasNewTemplate ? { template: spec.template, updateStrategy: spec.updateStrategy } : {}),
+      ...ownPolicyChange(live, saved),
     };
     return { steps: [{ ...recreation(snapshot, live, fields), isResumed: true }] };
   }
@@ -173,7 +175,7 @@ export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<
     );
     return { steps: [], risks: [{ code: 'only-copy', level: 'data', message } satisfies Risk] };
   }
-  const spec = live.uid === saved.set.uid ? ownPolicyChange(live, definitionOf(saved)) : undefined;
+  const spec = live.uid === saved.set.uid ? ownPolicyChange(live, saved) : undefined;
   return combined(spec ? [await patchSet(snapshot, live, { patch: { spec } })] : []);
 }
 
@@ -184,8 +186,10 @@ async function liveSet(snapshot: Snapshot, { set: { namespace, name } }: SavedSe
 }
 
 /** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
-function ownPolicyChange({ raw }: Set, definition: AnySet): object | undefined {
-  const ignored = [...REPLACEABLE, 'persistentVolumeClaimRetentionPolicy'].map(
+function ownPolicyChange({ raw }: Set, saved: SavedSet): object | undefined {
+  const definition = definitionOf(saved);
+  const replaced = [...REPLACEABLE, ...(saved.hasNewTemplate ? ['template', 'updateStrategy'] : [])];
+  const ignored = [...replaced, 'persistentVolumeClaimRetentionPolicy'].map(
     (field) => [field, undefined] as const,
   );
   const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });

@@ -22,6 +22,7 @@ import { tryCreation } from '../volumes/recreateSet.worker.ts';
 import { tryAll, type Trial } from './apply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
 import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.ts';
+import { ownerRisks } from './ownerRisks.worker.ts';
 import { Provided, written } from './provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
@@ -59,6 +60,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     steps.push(...(await stepsOf(snapshot, planned, namespace, provided)));
   const warnings = new Set(outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : [])));
   const risks = [
+    ...(await ownerRisks(snapshot, steps)),
     ...all.flatMap(conflictRisks),
     ...problems.map((message): Risk => ({ code: 'lint', level: 'availability', message })),
     ...all.flatMap(({ recreation }) => (recreation ? recreationRisk(recreation) : [])),

@@ -3,6 +3,7 @@ import { ExpiringCache } from '../../base/cache.ts';
 import { abortable } from '../../base/waiting.ts';
 import { accessReview } from '../../kube/api/typedClients.ts';
 import type { Permission } from '../../kube/api/types.ts';
+import { managerOf } from '../../state/objects/managers.ts';
 import type { ApplyOutcome } from '../apply/protocol.ts';
 import { stepObject, type Item, type SetItem } from '../prediction/item.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
@@ -43,7 +44,12 @@ export async function patchSet(
 ): Promise<Draft> {
   const object = stepObject(set);
   const patch: Step = { type: 'patch', object, group: set.uid, ...change };
-  if (!set.raw.metadata?.managedFields?.some(({ operation }) => operation === 'Apply'))
+  const { metadata } = set.raw;
+  // A manager that uses client-side apply now may switch to server-side apply.
+  if (
+    !metadata?.managedFields?.some(({ operation }) => operation === 'Apply') &&
+    !managerOf(set.kind, metadata)
+  )
     return { steps: [patch] };
   if (await isAllowed(snapshot, permissionOn(object, 'patch')))
     return {

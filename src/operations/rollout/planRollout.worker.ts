@@ -1,13 +1,16 @@
 import * as l10n from '@vscode/l10n';
+import { managerOf } from '../../state/objects/managers.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
+import { LAST_APPLIED } from '../apply/clientSideFields.ts';
 import { namesText } from '../plan/changeText.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Step, StepOf } from '../plan/protocol.ts';
+import type { OperationOf, Risk, Step, StepOf } from '../plan/protocol.ts';
 import { kubectlPath } from '../plan/steps.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
 import { revisionOf, stepObject, types, type Item, type PodItem, type SetItem } from '../prediction/item.ts';
 import { isUnchecked, Model } from '../prediction/model.ts';
+import type { Template } from '../prediction/revisions.ts';
 import { isAvailable, Rollout } from '../prediction/rollout.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 
@@ -74,7 +77,40 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
   const patch = { spec: { template: { ...revision.template, $patch: 'replace' } } };
   const kubectl = ['rollout', 'undo', kubectlPath(set), `--to-revision=${revision.number}`];
   const draft = await patchSet(snapshot, set, { patch, kubectl }, { handsOver: true });
-  return combined([draft, { steps: unblocking(snapshot, set, revision.label) }]);
+  return combined([
+    draft,
+    { steps: unblocking(snapshot, set, revision.label), risks: leftBehind(set, revision.template) },
+  ]);
+}
+
+/** A client-side apply removes only what its previous manifest had (kubernetes/kubernetes#94698). */
+function leftBehind({ kind, raw: { metadata, spec } }: Set, restored: Template): readonly Risk[] {
+  const isHelm =
+    managerOf(kind, metadata)?.type === 'helm' &&
+    metadata?.managedFields?.some(({ manager, operation }) => manager === 'helm' && operation === 'Update') &&
+    !metadata.managedFields.some(({ manager, operation }) => manager === 'helm' && operation === 'Apply');
+  if (!isHelm && !metadata?.annotations?.[LAST_APPLIED]) return [];
+  const current = listItems(spec?.template);
+  const added = listItems(restored).filter((path) => !current.includes(path));
+  const outermost = added.filter((path) => !added.some((parent) => path.startsWith(`${parent}.`)));
+  if (outermost.length === 0) return [];
+  const message = l10n.t(
+    "The next {0} won't remove what this rollback restores: {1}.",
+    isHelm ? 'helm upgrade' : 'kubectl apply',
+    namesText(outermost),
+  );
+  return [{ code: 'left-behind', level: 'other', message }];
+}
+
+/** Returns the paths of the containers, environment variables and volumes of a template. */
+function listItems({ spec = {} }: Template = {}): readonly string[] {
+  const containers = (['initContainers', 'containers'] as const).flatMap((list) =>
+    (spec[list] ?? []).flatMap(({ name, env = [] }) => [
+      `${list}[${name}]`,
+      ...env.map((variable) => `${list}[${name}].env[${variable.name}]`),
+    ]),
+  );
+  return [...containers, ...(spec.volumes ?? []).map(({ name }) => `volumes[${name}]`)];
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   equivalentPatch,
   hasClientSideFields,
   migratedEntries,
-} from './clientSideFields.ts';
+} from './clientSideFields.worker.ts';
 import type { ApplyOutcome } from './protocol.ts';
 import { isDefinition, Provided, written } from './provided.ts';
 
@@ -208,7 +208,7 @@ async function send(
     const { core } = await typedClients(client, { signal });
     if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { is: 'deferred' } };
   }
-  const patch = (contentType: string, body: unknown, query: object) =>
+  const patch: Patch = (contentType, body, query) =>
     client.request<RawObject>({
       method: 'PATCH',
       path,
@@ -217,54 +217,58 @@ async function send(
       body,
       ...(signal ? { signal } : {}),
     });
-  const apply = (query: object = {}) =>
-    patch('application/apply-patch+yaml', object.text, {
-      fieldValidation: 'Strict',
-      force: force || undefined,
-      ...query,
-    });
-  const isMigrated = before !== undefined && hasClientSideFields(before);
-  if (isMigrated && !dryRun) {
+  if (before && hasClientSideFields(before)) {
+    if (dryRun) return tryWithMigration(patch, object, before, force);
     await retryOnConflict(async () => {
       const live = (await getObject(client, path, signal)) ?? before;
-      const { body: applied } = await apply({ dryRun: 'All', force: true });
+      const { body: applied } = await apply(patch, object, { dryRun: 'All', force: true });
       const managedFields = migratedEntries(live, applied, FIELD_MANAGER);
-      await patch(
-        MERGE_PATCH,
-        { metadata: { managedFields, resourceVersion: live.metadata?.resourceVersion } },
-        {},
-      );
+      await patch(MERGE_PATCH, {
+        metadata: { managedFields, resourceVersion: live.metadata?.resourceVersion },
+      });
     });
   }
-  if (isMigrated && dryRun && !force) {
-    // The real apply has no conflict with the client-side apply, because it takes over these fields first.
-    const causes = await apply().then(
-      () => [],
-      (error: unknown) => {
-        if (!isConflict(error)) throw error;
-        return applyCauses(error as ApiError).filter(
-          ({ message }) => !message.includes(`"${CLIENT_SIDE_MANAGER}"`),
-        );
-      },
-    );
-    if (causes.length > 0) return { outcome: conflict(causes) };
-  }
-  const { body: applied, warnings } = await apply(isMigrated && dryRun ? { force: true } : {});
+  const { body: after, warnings } = await apply(patch, object, { force: force || undefined });
+  return resultOf(before, after, warnings);
+}
+
+/** Sends a patch for one object. */
+type Patch = (
+  contentType: string,
+  body: unknown,
+  query?: object,
+) => Promise<{ readonly body: RawObject; readonly warnings: readonly string[] }>;
+
+function apply(patch: Patch, { text }: ManifestObject, query: object = {}): ReturnType<Patch> {
+  return patch('application/apply-patch+yaml', text, { fieldValidation: 'Strict', ...query });
+}
+
+/** Tries an apply as if the fields of the client-side apply had been taken over. `patch` must be a dry run. */
+async function tryWithMigration(
+  patch: Patch,
+  object: ManifestObject,
+  before: RawObject,
+  force: boolean,
+): Promise<Attempt> {
+  const tried = await apply(patch, object, { force: force || undefined }).catch(async (error: unknown) => {
+    if (!(error instanceof ApiError) || !isConflict(error)) throw error;
+    const causes = applyCauses(error).filter(({ message }) => !message.includes(`"${CLIENT_SIDE_MANAGER}"`));
+    return causes.length > 0 ? conflict(causes) : apply(patch, object, { force: true });
+  });
+  if ('is' in tried) return { outcome: tried };
   // The server stores the `stringData` of a Secret in `data`, where it looks like a leftover.
-  const { body: after } =
-    isMigrated && dryRun
-      ? await patch(
-          MERGE_PATCH,
-          { ...equivalentPatch(before, applied), stringData: written(object)['stringData'] },
-          {},
-        )
-      : { body: applied };
+  const { stringData } = written(object);
+  const { body: after } = await patch(MERGE_PATCH, { ...equivalentPatch(before, tried.body), stringData });
+  return resultOf(before, after, tried.warnings);
+}
+
+function resultOf(before: RawObject | undefined, after: RawObject, warnings: readonly string[]): Attempt {
   if (!before) return { outcome: { is: 'created', warnings }, after };
   if (sameContent(before, after)) return { outcome: { is: 'unchanged', warnings }, before, after };
   return { outcome: { is: 'configured', warnings, changes: explainChange(before, after) }, before, after };
 }
 
-function isConflict(error: unknown): boolean {
+function isConflict(error: UserError): boolean {
   return error instanceof ApiError && error.status === 409 && error.body?.reason === 'Conflict';
 }
 

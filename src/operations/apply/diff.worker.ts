@@ -5,7 +5,7 @@ import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { tryAll, type ApplyOptions, type Attempt } from './apply.worker.ts';
-import { LAST_APPLIED } from './clientSideFields.ts';
+import { LAST_APPLIED } from './clientSideFields.worker.ts';
 import type { ApplyOutcome, Comparison } from './protocol.ts';
 
 /**

@@ -54,7 +54,7 @@ async function exists(
   namespace: string | undefined,
 ): Promise<boolean | undefined> {
   try {
-    const found = await objectPath(client, owner, namespace ?? 'default', signal);
+    const found = await objectPath(client, { ...owner, namespace }, 'default', signal);
     // The garbage collector ignores a cluster-scoped object that names a namespaced owner.
     if (namespace === undefined && found.namespace !== undefined) return true;
     const { metadata } = (await getObject(client, found.path, signal, METADATA)) ?? {};

@@ -17,11 +17,11 @@ import { merged } from '../prediction/simulate.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { bytes } from '../volumes/growClaim.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
-import { definitionOf, REPLACEABLE } from '../volumes/protocol.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../volumes/protocol.ts';
 import { tryCreation } from '../volumes/recreateSet.worker.ts';
 import { tryAll, type Trial } from './apply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
-import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.ts';
+import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.worker.ts';
 import { ownerRisks } from './ownerRisks.worker.ts';
 import { Provided, written } from './provided.ts';
 
@@ -224,22 +224,10 @@ async function withRecreation(
       ),
   );
   if (!rest.after || !('warnings' in rest.outcome)) return { ...rest, object };
-  const { template, updateStrategy } = (rest.after as AnySet).spec ?? {};
   const removed = oldNames.filter((name) => !names.includes(name));
-  const { heldTemplate } = recreation(snapshot, set, {}).saved;
-  const hasNewTemplate = [old.template, heldTemplate].some((one) => needsClaims(one, removed));
-  if (hasNewTemplate && updateStrategy?.rollingUpdate?.partition) {
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t(
-        "The partition of StatefulSet {0} can't hold pods that mount a removed claim template.",
-        object.name,
-      ),
-      remedy: l10n.t('Continue the rollout or set the partition to 0, or keep the claim template.'),
-    });
-  }
+  const podFields = podFieldsAtCreation(recreation(snapshot, set, {}).saved, rest.after, removed);
   const stepWith = (values: object): StepOf<'recreateSet'> =>
-    recreation(snapshot, set, hasNewTemplate ? { ...values, template, updateStrategy } : values);
+    recreation(snapshot, set, { ...values, ...podFields });
   const first = stepWith(valuesIn(next));
   // Use the server's version, with its defaults.
   const changed = valuesIn((await tryCreation(client, first.object, first.saved, signal)).spec ?? {});
@@ -250,6 +238,25 @@ async function withRecreation(
     ...{ ...rest, object, after, conflict: trial.conflict, recreation: step },
     outcome: rest.outcome.is === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
   };
+}
+
+/**
+ * Returns the fields that a new set must start with, if an old pod template mounts one of the `removed` claim templates.
+ * @throws UserError if the new set has a partition, because it can't keep the old template for the pods below it
+ */
+function podFieldsAtCreation(old: SavedSet, { spec = {} }: AnySet, removed: readonly string[]): object {
+  if (![definitionOf(old).spec?.template, old.heldTemplate].some((one) => needsClaims(one, removed)))
+    return {};
+  const { template, updateStrategy } = spec;
+  if (!updateStrategy?.rollingUpdate?.partition) return { template, updateStrategy };
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t(
+      "The partition of StatefulSet {0} can't hold pods that mount a removed claim template.",
+      old.set.name,
+    ),
+    remedy: l10n.t('Set the partition to 0, or keep the claim template.'),
+  });
 }
 
 /** Tries a manifest that has the old immutable fields. `standIns` are volumes for its new claim templates, which the result omits. */

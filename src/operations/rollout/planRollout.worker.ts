@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { managerOf } from '../../state/objects/managers.ts';
 import { parseOrdinal } from '../../state/objects/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { LAST_APPLIED } from '../apply/clientSideFields.ts';
+import { LAST_APPLIED } from '../apply/clientSideFields.worker.ts';
 import { namesText } from '../plan/changeText.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, Risk, Step, StepOf } from '../plan/protocol.ts';

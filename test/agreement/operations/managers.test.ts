@@ -112,10 +112,10 @@ class Release implements AsyncDisposable {
   readonly agent: NamedSet = { kind: 'DaemonSet', namespace, name: `${this.name}-agent` };
 
   /** Installs a release with two revisions. */
-  static async install(): Promise<Release> {
+  static async install(...flags: readonly string[]): Promise<Release> {
     const release = new Release();
     for (const values of [FIRST, SECOND]) {
-      await release.upgrade(values, '--install');
+      await release.upgrade(values, '--install', ...flags);
       await release.assertDeployed(values);
     }
     return release;
@@ -273,6 +273,25 @@ suite('Helm', { concurrency: 4 }, () => {
         assert.equal(await here.uid('pvc', `data-${release.name}-0`), claim);
       });
     }
+
+    for (const flag of ['--server-side=false', '--server-side=true']) {
+      test(`${command} ${flag} works after Scale of a client-side release`, async () => {
+        await using release = await Release.install('--server-side=false');
+        await perform(worker, { type: 'scale', set: release.set, replicas: 4 });
+        await deploy(release, flag);
+        await release.assertDeployed(values);
+      });
+    }
+
+    test(`${command} keeps what Roll Back has restored in a client-side release, as the plan says`, async () => {
+      await using release = await Release.install('--server-side=false');
+      const plan = await perform(worker, { type: 'rollBack', set: release.set });
+      await perform(worker, { type: 'rollBack', set: release.agent });
+      await here.runs(release.name, ['db:1', 'db:1']);
+      await deploy(release, '--server-side=false');
+      await release.assertDeployed({ ...values, extra: true });
+      assert.match(messageOf(plan, 'left-behind'), /helm upgrade.*env\[EXTRA\]/);
+    });
 
     test(`${command} needs --force-conflicts after Scale by a user who may only scale, as the plan says`, async (t) => {
       await using release = await Release.install();

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../base/errors.ts';
 import { poll } from '../../base/waiting.ts';
+import { MERGE_PATCH } from '../../kube/api/api.ts';
 import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types.ts';
@@ -10,9 +11,15 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { explainChange } from '../plan/explainChange.ts';
 import type { StepOf } from '../plan/protocol.ts';
-import { FIELD_MANAGER, readSame } from '../plan/requests.worker.ts';
+import { FIELD_MANAGER, readSame, retryOnConflict } from '../plan/requests.worker.ts';
+import {
+  CLIENT_SIDE_MANAGER,
+  equivalentPatch,
+  hasClientSideFields,
+  migratedEntries,
+} from './clientSideFields.worker.ts';
 import type { ApplyOutcome } from './protocol.ts';
-import { isDefinition, Provided } from './provided.ts';
+import { isDefinition, Provided, written } from './provided.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
@@ -201,29 +208,73 @@ async function send(
     const { core } = await typedClients(client, { signal });
     if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { is: 'deferred' } };
   }
-  const { body: after, warnings } = await client.request<RawObject>({
-    method: 'PATCH',
-    path,
-    query: {
-      fieldManager: FIELD_MANAGER,
-      fieldValidation: 'Strict',
-      force: force || undefined,
-      dryRun: dryRun ? 'All' : undefined,
-    },
-    contentType: 'application/apply-patch+yaml',
-    body: object.text,
-    ...(signal ? { signal } : {}),
+  const patch: Patch = (contentType, body, query) =>
+    client.request<RawObject>({
+      method: 'PATCH',
+      path,
+      query: { fieldManager: FIELD_MANAGER, dryRun: dryRun ? 'All' : undefined, ...query },
+      contentType,
+      body,
+      ...(signal ? { signal } : {}),
+    });
+  if (before && hasClientSideFields(before)) {
+    if (dryRun) return tryWithMigration(patch, object, before, force);
+    await retryOnConflict(async () => {
+      const live = (await getObject(client, path, signal)) ?? before;
+      const { body: applied } = await apply(patch, object, { dryRun: 'All', force: true });
+      const managedFields = migratedEntries(live, applied, FIELD_MANAGER);
+      await patch(MERGE_PATCH, {
+        metadata: { managedFields, resourceVersion: live.metadata?.resourceVersion },
+      });
+    });
+  }
+  const { body: after, warnings } = await apply(patch, object, { force: force || undefined });
+  return resultOf(before, after, warnings);
+}
+
+/** Sends a patch for one object. */
+type Patch = (
+  contentType: string,
+  body: unknown,
+  query?: object,
+) => Promise<{ readonly body: RawObject; readonly warnings: readonly string[] }>;
+
+function apply(patch: Patch, { text }: ManifestObject, query: object = {}): ReturnType<Patch> {
+  return patch('application/apply-patch+yaml', text, { fieldValidation: 'Strict', ...query });
+}
+
+/** Tries an apply as if the fields of the client-side apply had been taken over. `patch` must be a dry run. */
+async function tryWithMigration(
+  patch: Patch,
+  object: ManifestObject,
+  before: RawObject,
+  force: boolean,
+): Promise<Attempt> {
+  const tried = await apply(patch, object, { force: force || undefined }).catch(async (error: unknown) => {
+    if (!(error instanceof ApiError) || !isConflict(error)) throw error;
+    const causes = applyCauses(error).filter(({ message }) => !message.includes(`"${CLIENT_SIDE_MANAGER}"`));
+    return causes.length > 0 ? conflict(causes) : apply(patch, object, { force: true });
   });
+  if ('is' in tried) return { outcome: tried };
+  // The server stores the `stringData` of a Secret in `data`, where it looks like a leftover.
+  const { stringData } = written(object);
+  const { body: after } = await patch(MERGE_PATCH, { ...equivalentPatch(before, tried.body), stringData });
+  return resultOf(before, after, tried.warnings);
+}
+
+function resultOf(before: RawObject | undefined, after: RawObject, warnings: readonly string[]): Attempt {
   if (!before) return { outcome: { is: 'created', warnings }, after };
   if (sameContent(before, after)) return { outcome: { is: 'unchanged', warnings }, before, after };
   return { outcome: { is: 'configured', warnings, changes: explainChange(before, after) }, before, after };
 }
 
+function isConflict(error: UserError): boolean {
+  return error instanceof ApiError && error.status === 409 && error.body?.reason === 'Conflict';
+}
+
 function failure(error: UserError): ApplyOutcome {
   const causes = applyCauses(error);
-  if (error instanceof ApiError && error.status === 409 && error.body?.reason === 'Conflict') {
-    return { is: 'conflict', error: conflict(causes.length, error), causes };
-  }
+  if (isConflict(error)) return conflict(causes);
   const data = error.toData();
   // The server returns 500 for a document that it can't decode.
   if (error instanceof ApiError && isDecodingFailure(error)) {
@@ -245,16 +296,13 @@ function sameContent(a: RawObject, b: RawObject): boolean {
   return isDeepStrictEqual(strip(a), strip(b));
 }
 
-function conflict(count: number, error: UserError): ReturnType<UserError['toData']> {
-  return {
-    code: 'conflict',
-    message:
-      count === 1
-        ? l10n.t('Another tool manages a field that this manifest sets.')
-        : l10n.t('Other tools manage {0} fields that this manifest sets.', count),
-    remedy: l10n.t('Remove these fields from the manifest, or take them over when you apply it.'),
-    ...(error.reason === undefined ? {} : { reason: error.reason }),
-  };
+function conflict(causes: readonly FieldCause[]): ApplyOutcome {
+  const message =
+    causes.length === 1
+      ? l10n.t('Another tool manages a field that this manifest sets.')
+      : l10n.t('Other tools manage {0} fields that this manifest sets.', causes.length);
+  const remedy = l10n.t('Remove these fields from the manifest, or take them over when you apply it.');
+  return { is: 'conflict', error: { code: 'conflict', reason: 'Conflict', message, remedy }, causes };
 }
 
 function nameless(): UserError {

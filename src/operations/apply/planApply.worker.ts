@@ -8,16 +8,21 @@ import { managerOf } from '../../state/objects/managers.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { namesText, objectLabel } from '../plan/changeText.ts';
 import type { Draft } from '../plan/draft.worker.ts';
+import { explainChange } from '../plan/explainChange.ts';
 import type { KubectlCommand, OperationOf, Risk, Step, StepObject, StepOf } from '../plan/protocol.ts';
 import { FIELD_MANAGER } from '../plan/requests.worker.ts';
 import { hasType, stepObject, types, type AnySet } from '../prediction/item.ts';
+import type { Template } from '../prediction/revisions.ts';
+import { merged } from '../prediction/simulate.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { bytes } from '../volumes/growClaim.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
-import { definitionOf, REPLACEABLE } from '../volumes/protocol.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../volumes/protocol.ts';
 import { tryCreation } from '../volumes/recreateSet.worker.ts';
 import { tryAll, type Trial } from './apply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
+import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.worker.ts';
+import { ownerRisks } from './ownerRisks.worker.ts';
 import { Provided, written } from './provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
@@ -55,6 +60,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     steps.push(...(await stepsOf(snapshot, planned, namespace, provided)));
   const warnings = new Set(outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : [])));
   const risks = [
+    ...(await ownerRisks(snapshot, steps)),
     ...all.flatMap(conflictRisks),
     ...problems.map((message): Risk => ({ code: 'lint', level: 'availability', message })),
     ...all.flatMap(({ recreation }) => (recreation ? recreationRisk(recreation) : [])),
@@ -64,7 +70,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
       message: l10n.t('Warning from the server: {0}', one),
     })),
   ];
-  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps) };
+  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps, all) };
 }
 
 async function stepsOf(
@@ -141,6 +147,7 @@ function recreationRisk({ object }: StepOf<'recreateSet'>): Risk {
 function applyCommand(
   { objects, namespace, files }: OperationOf<'apply'>,
   steps: readonly Step[],
+  trials: readonly Trial[],
 ): KubectlCommand | undefined {
   const applied = steps.filter((step) => step.type === 'apply');
   const others = objects.some((object) => object.namespace !== undefined && object.namespace !== namespace);
@@ -149,8 +156,10 @@ function applyCommand(
   );
   // With `-n`, kubectl rejects objects in other namespaces.
   if (!files || (others && unnamed)) return undefined;
-  // After a re-creation with kubectl, kubectl manages all fields.
-  const force = steps.some((step) => step.type === 'recreateSet' || (step.type === 'apply' && step.force));
+  // After a re-creation with kubectl, kubectl manages all fields. It takes over those of a client-side apply only afterward.
+  const force =
+    trials.some(({ before }) => hasClientSideFields(before)) ||
+    steps.some((step) => step.type === 'recreateSet' || (step.type === 'apply' && step.force));
   const options = [
     '--server-side',
     `--field-manager=${FIELD_MANAGER}`,
@@ -198,28 +207,101 @@ async function withRecreation(
   if (fields.length === 0) return undefined;
   const valuesIn = (spec: object): object =>
     Object.fromEntries(fields.map((field) => [field, (spec as RawObject)[field]]));
-  const first = recreation(snapshot, set, valuesIn(next));
+  const [oldNames, names] = [claimNames(old), claimNames({ ...old, ...valuesIn(next) })];
+  const rest = await tryMutable(
+    snapshot,
+    { ...object, namespace: object.namespace ?? defaultNamespace },
+    { ...manifest, spec: { ...next, ...valuesIn(old) } },
+    // A copy of an existing volume can't clash with it.
+    names
+      .filter((name) => !oldNames.includes(name))
+      .map(
+        (name) =>
+          old.template?.spec?.volumes?.find((volume) => volume.name === name) ?? {
+            name,
+            persistentVolumeClaim: { claimName: name },
+          },
+      ),
+  );
+  if (!rest.after || !('warnings' in rest.outcome)) return { ...rest, object };
+  const removed = oldNames.filter((name) => !names.includes(name));
+  const podFields = podFieldsAtCreation(recreation(snapshot, set, {}).saved, rest.after, removed);
+  const stepWith = (values: object): StepOf<'recreateSet'> =>
+    recreation(snapshot, set, { ...values, ...podFields });
+  const first = stepWith(valuesIn(next));
   // Use the server's version, with its defaults.
   const changed = valuesIn((await tryCreation(client, first.object, first.saved, signal)).spec ?? {});
-  const step = recreation(snapshot, set, changed);
-  const unchanged: ManifestObject = {
-    ...object,
-    text: JSON.stringify({ ...manifest, spec: { ...next, ...valuesIn(old) } }),
+  const step = stepWith(changed);
+  const after = { ...rest.after, spec: { ...(rest.after['spec'] as object), ...changed } };
+  const changes = explainChange({ ...rest.before, spec: definitionOf(step.saved).spec }, after);
+  return {
+    ...{ ...rest, object, after, conflict: trial.conflict, recreation: step },
+    outcome: rest.outcome.is === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
   };
-  const [rest = trial] = await tryAll(client, [unchanged], { defaultNamespace, signal });
-  const after = rest.after && {
-    ...rest.after,
-    spec: { ...(rest.after['spec'] as object), ...valuesIn(definitionOf(step.saved).spec ?? {}) },
-  };
-  return { ...rest, object, after, conflict: trial.conflict, recreation: step };
+}
+
+/**
+ * Returns the fields that a new set must start with, if an old pod template mounts one of the `removed` claim templates.
+ * @throws UserError if the new set has a partition, because it can't keep the old template for the pods below it
+ */
+function podFieldsAtCreation(old: SavedSet, { spec = {} }: AnySet, removed: readonly string[]): object {
+  if (![definitionOf(old).spec?.template, old.heldTemplate].some((one) => needsClaims(one, removed)))
+    return {};
+  const { template, updateStrategy } = spec;
+  if (!updateStrategy?.rollingUpdate?.partition) return { template, updateStrategy };
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t(
+      "The partition of StatefulSet {0} can't hold pods that mount a removed claim template.",
+      old.set.name,
+    ),
+    remedy: l10n.t('Set the partition to 0, or keep the claim template.'),
+  });
+}
+
+/** Tries a manifest that has the old immutable fields. `standIns` are volumes for its new claim templates, which the result omits. */
+async function tryMutable(
+  { client, signal }: Snapshot,
+  object: ManifestObject & { readonly namespace: string },
+  manifest: AnySet,
+  standIns: readonly { readonly name?: string }[],
+): Promise<Trial> {
+  const volumesOf = ({ spec }: AnySet) => spec?.template?.spec?.volumes ?? [];
+  const added = standIns.filter(({ name }) => !volumesOf(manifest).some((one) => one.name === name));
+  const withVolumes = (set: AnySet, volumes: readonly object[]): RawObject =>
+    added.length === 0
+      ? set
+      : (merged(set, {
+          spec: { template: { spec: { volumes: volumes.length > 0 ? volumes : null } } },
+        }) as RawObject);
+  const text = JSON.stringify(withVolumes(manifest, [...volumesOf(manifest), ...added]));
+  const [trial] = (await tryAll(client, [{ ...object, text }], {
+    defaultNamespace: object.namespace,
+    signal,
+  })) as [Trial];
+  if (!trial.after) return trial;
+  const kept = volumesOf(trial.after).filter(({ name }) => !added.some((one) => one.name === name));
+  return { ...trial, after: withVolumes(trial.after, kept) };
+}
+
+function claimNames({ volumeClaimTemplates }: Json<V1StatefulSetSpec>): readonly string[] {
+  return (volumeClaimTemplates ?? []).flatMap(({ metadata }) => metadata?.name ?? []);
+}
+
+/** Returns whether a pod template is invalid without these claim templates. */
+function needsClaims({ spec = {} }: Template = {}, names: readonly string[]): boolean {
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? [])]
+    .flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices])
+    .some(({ name = '' }) => names.includes(name) && !spec.volumes?.some((volume) => volume.name === name));
 }
 
 /** Server-side apply removes an omitted field only if no other manager owns it. */
-function isOnlyOurs({ metadata }: AnySet, field: string): boolean {
-  const owners = (metadata?.managedFields ?? []).filter(
+function isOnlyOurs(set: AnySet, field: string): boolean {
+  const ours = [FIELD_MANAGER, ...(hasClientSideFields(set) ? [CLIENT_SIDE_MANAGER] : [])];
+  const owners = (set.metadata?.managedFields ?? []).filter(
     ({ fieldsV1 }) => `f:${field}` in ((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {}),
   );
-  return owners.length === 1 && owners[0]?.manager === FIELD_MANAGER;
+  return owners.length > 0 && owners.every(({ manager = '' }) => ours.includes(manager));
 }
 
 /** Returns the replaceable fields, with the server's defaults filled in. */

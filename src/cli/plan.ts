@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { UserError } from '../base/errors.ts';
+import { hasCode, UserError } from '../base/errors.ts';
 import { kubeconfigPaths, loadKubeconfig } from '../kube/auth/kubeconfig.ts';
 import { Client } from '../kube/client.ts';
 import { makePlan } from '../operations/plan/plan.worker.ts';
@@ -28,18 +28,26 @@ export async function printPlan(options: Options): Promise<boolean> {
     homedir(),
   );
   const operationIn = parseOperation(options);
-  const kubeconfig = await loadKubeconfig(paths, { readFile: (path) => readFile(path, 'utf8') });
-  const target = kubeconfig.target(options.context);
+  const target = await loadKubeconfig(paths, { readFile: (path) => readFile(path, 'utf8') })
+    .then((kubeconfig) => kubeconfig.target(options.context))
+    .catch((error: unknown) => {
+      // The usual remedies name settings and commands of VS Code.
+      throw error instanceof UserError
+        ? new UsageError(`${error.message} Check --kubeconfig and --context.`)
+        : error;
+    });
+  const namespace = options.namespace ?? target.context.namespace;
   const client = new Client(target, { env: process.env, log: () => undefined, isReadOnly: () => true });
   try {
     client.allowSignIn();
-    const operation = operationIn(options.namespace ?? target.context.namespace);
-    const plan = await makePlan(client, operation);
-    if (operation.type === 'delete' && plan.steps.length + plan.kept.length === 0)
-      throw new UserError({
-        code: 'not-found',
-        message: `${options.paths[2]} doesn't exist in namespace ${operation.namespace}.`,
-      });
+    const operation = operationIn(namespace);
+    const missing = new UsageError(
+      `${options.paths[2]} doesn't exist in namespace ${namespace} of context ${target.context.name}.`,
+    );
+    const plan = await makePlan(client, operation).catch((error: unknown) => {
+      throw hasCode(error, 'not-found') ? missing : error;
+    });
+    if (operation.type === 'delete' && plan.steps.length + plan.kept.length === 0) throw missing;
     process.stdout.write(
       options.format === 'json' ? `${JSON.stringify(toJson(plan))}\n` : planText(plan) || 'No changes.\n',
     );
@@ -55,7 +63,7 @@ function parseOperation({ paths, replicas, format }: Options): (namespace: strin
   const type = kinds.find(([, pattern]) => pattern.test(kindName))?.[0];
   if (!type || name === '' || rest.length + more.length > 0 || format === 'sarif')
     throw new UsageError(
-      'Usage: plan <restart|scale|rollback|delete> <kind>/<name>, for example: plan restart statefulset/db',
+      'Usage: plan <restart|scale|rollback|delete> <kind>/<name>, for example: plan restart statefulset/db\nKinds: statefulset, daemonset, pod, pvc. Formats: text, json.',
     );
   const { apiVersion, kind } = type;
   if ((verb === 'scale') !== (replicas !== undefined))
@@ -99,6 +107,10 @@ function toJson({ effects, risks }: Plan): object {
       ...{ action, kind, namespace, name, losesData },
       ...{ revision, node, delayed: isDelayed },
     })),
-    risks: risks.map(({ code, message }) => ({ code, message })),
+    risks: risks.map(({ code, message, level }) => ({
+      code,
+      message,
+      refused: level === 'refusal' || undefined,
+    })),
   };
 }

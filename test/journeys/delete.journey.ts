@@ -66,12 +66,11 @@ journey(
     );
     await window.milestone('plan');
     assert.deepEqual(await left(), data);
-    await window.toast('with all data?', 'Back to Dialog');
+    await window.command('workbench.action.closeActiveEditor');
     assert.match((await window.dialog('Delete and Lose Data')).detail, /^Data loss: 2 volume claims/);
     await eventually(async () => assert.deepEqual(await left(), []));
     await window.row(namespace).waitFor({ state: 'detached' });
 
-    await window.openFile('shop.yaml');
     await window.palette('Delete Manifest Objects in Order');
     await window.toast(/Nothing to delete/);
   },

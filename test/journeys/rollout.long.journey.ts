@@ -140,7 +140,7 @@ journey(
     await window.menu('db', 'Delete');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete');
-    await window.dialog('Keep Pods…');
+    await window.dialog('Delete Without Pods…');
     await window.dialog('Delete, Keep Pods');
     await eventually(async () => {
       assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');

@@ -72,6 +72,7 @@ const token = {
 
 export const window = {
   activeTextEditor: undefined,
+  tabGroups: { onDidChangeTabs: () => ({ dispose: () => undefined }) },
   showInformationMessage: message('information'),
   showWarningMessage: message('warning'),
   showErrorMessage: message('error'),

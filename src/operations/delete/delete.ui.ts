@@ -76,7 +76,7 @@ async function deleteObjects(
     onPlan: (plan) => (plan.steps.length === 0 && plan.kept.length > 0 ? all : undefined),
     alternatives: ({ kept }) => [
       ...(kept.length > 0 ? [[vscode.l10n.t('Delete with Data…'), all] as const] : []),
-      ...(canKeepPods ? [[vscode.l10n.t('Keep Pods…'), keepPods] as const] : []),
+      ...(canKeepPods ? [[vscode.l10n.t('Delete Without Pods…'), keepPods] as const] : []),
     ],
   });
   if (steps.length > 0) return;

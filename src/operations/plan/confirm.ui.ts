@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
+import { diffScheme } from '../../host/contributions.ts';
 import { notify, showDialog, showStatus, withProgress, withStatus } from '../../host/notify.ts';
 import { askText } from '../../host/quickInput.ts';
 import type { Settings } from '../../host/settings.ts';
@@ -159,7 +160,7 @@ function buttonsOf(deps: ConfirmDeps, asked: Asked): readonly Button[] {
   // A dialog would cover the editor and prevent scrolling.
   const review = (open: () => Promise<unknown> | undefined) => async (): Promise<undefined> => {
     await open();
-    if (!(await notify('information', message, vscode.l10n.t('Back to Dialog')))) throw cancelled();
+    if (!(await wantsBack(message))) throw cancelled();
   };
   const changing = [
     ...actionOf(asked).map((label): Button => [label, agree]),
@@ -181,10 +182,28 @@ function buttonsOf(deps: ConfirmDeps, asked: Asked): readonly Button[] {
     : [...changing, ...harmless];
 }
 
-function actionOf({ question: { action }, plan }: Asked): readonly string[] {
+/** The notification hides after a few seconds, so closing the editor also returns to the dialog. */
+async function wantsBack(message: string): Promise<boolean> {
+  const closing = Promise.withResolvers<true>();
+  const subscription = vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
+    const inputs = closed.map(
+      ({ input }) => input as { uri?: vscode.Uri; modified?: vscode.Uri } | undefined,
+    );
+    if (inputs.some((input) => (input?.uri ?? input?.modified)?.scheme === diffScheme)) closing.resolve(true);
+  });
+  try {
+    const answer = notify('information', message, vscode.l10n.t('Back to Dialog'));
+    return Boolean(await Promise.race([answer, closing.promise]));
+  } finally {
+    subscription.dispose();
+  }
+}
+
+function actionOf({ question: { action, operation }, plan }: Asked): readonly string[] {
   if (action === undefined) return [];
   const label = typeof action === 'string' ? action : action(plan);
-  return [losesData(plan) ? vscode.l10n.t('{0} and Lose Data', label) : label];
+  if (losesData(plan)) return [vscode.l10n.t('{0} and Lose Data', label)];
+  return [operation.retainVolumes ? vscode.l10n.t('Retain and {0}', label) : label];
 }
 
 /** Offers to keep the volumes of claims that disappear although the user didn't ask to delete them. */
@@ -222,9 +241,10 @@ async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): P
     ],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
+  const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
   await differences.showText(
     vscode.l10n.t('Plan'),
-    `${visible(message)}\n${visible(location(asked))}\n\n${text}`,
+    `${visible(message)}\n${visible(location(asked))}\n${hint}\n\n${text}`,
   );
 }
 

@@ -167,6 +167,8 @@ function effectText(effect: Effect): readonly string[] {
   ].filter(Boolean);
   return [
     `${verbs[action]} ${objectLabel(effect)}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`,
-    ...changes.map((change) => `    ${changeText([change])}`),
+    ...changes
+      .filter(({ path }) => effect.kind !== 'Pod' || !path.endsWith('/restartedAt'))
+      .map((change) => `    ${changeText([change])}`),
   ];
 }

@@ -59,7 +59,7 @@ export function stepText(step: Step): string {
     case 'patch':
       return l10n.t('Patch {0}', label);
     case 'releaseFields':
-      return l10n.t('Remove kube-sets from the field managers of {0}', label);
+      return l10n.t('Give up the changed fields of {0}, so that the next apply has no conflict', label);
     case 'deletePod':
       return step.force ? l10n.t('Force delete {0}', label) : l10n.t('Delete {0}', label);
     case 'evictPod':

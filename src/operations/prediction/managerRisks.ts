@@ -26,7 +26,7 @@ export function* managerRisks(
     if (manager.type === 'operator' && (!isSet(item) || isDeleted(model, manager))) continue;
     const change = changeOf(operation, fate);
     const message =
-      `${l10n.t('Managed by {0}.', managerText(manager))} ${consequence(manager, change)}`.trim();
+      `${l10n.t('Managed by {0}.', managerText(manager))} ${consequence(manager, change, item)}`.trim();
     if (said.has(message)) continue;
     said.add(message);
     yield { ...classify(manager, change, operation), message, objects: [refOf(item)] };
@@ -66,10 +66,11 @@ function classify({ type }: Manager, change: Change, operation: Operation): Omit
   return { code: change === 'immutable' ? 'breaks-deploy' : 'managed', level: 'other' };
 }
 
-function consequence(manager: Manager, change: Change): string {
+function consequence(manager: Manager, change: Change, { raw }: Item): string {
   if (manager.type === 'operator') return operatorText(manager, change);
   if (change === 'pods') return '';
-  if (manager.type === 'helm') return helmText(manager, change);
+  const namespace = raw.metadata?.annotations?.['meta.helm.sh/release-namespace'] ?? raw.metadata?.namespace;
+  if (manager.type === 'helm') return helmText(`${manager.name} -n ${namespace}`, change);
   if (change === 'immutable')
     return l10n.t('It fails to update the StatefulSet until you make the same change in its source.');
   if (change === 'partition')
@@ -97,12 +98,13 @@ function operatorText({ kind, replicasField }: Manager, change: Change): string 
     : l10n.t('Its operator would revert this change. Change the {0} instead.', kind);
 }
 
-function helmText({ name }: Manager, change: Change): string {
+/** `release` is the arguments that name the release. */
+function helmText(release: string, change: Change): string {
   switch (change) {
     case 'delete':
       return l10n.t(
         'The next helm upgrade creates it again. To remove the release, run helm uninstall {0}.',
-        name,
+        release,
       );
     case 'immutable':
       return l10n.t(
@@ -115,7 +117,7 @@ function helmText({ name }: Manager, change: Change): string {
     case 'rollBack':
       return l10n.t(
         'The next helm upgrade reverts this change. To roll back ConfigMaps and Secrets, too, run helm rollback {0} instead.',
-        name,
+        release,
       );
     default:
       return l10n.t(

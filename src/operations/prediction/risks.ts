@@ -147,9 +147,12 @@ function lossText(group: string, count: number, names: string): string {
   switch (group) {
     case 'terminating':
       return isOne
-        ? l10n.t('Data loss: volume claim {0} is being deleted, and only its pod keeps it.', names)
+        ? l10n.t(
+            'Data loss: volume claim {0} is being deleted, and its data goes with its pod. A new pod starts with an empty volume.',
+            names,
+          )
         : l10n.t(
-            'Data loss: {0} volume claims are being deleted, and only their pods keep them: {1}.',
+            'Data loss: {0} volume claims are being deleted, and their data goes with their pods: {1}. New pods start with empty volumes.',
             count,
             names,
           );
@@ -178,8 +181,12 @@ function* releasedVolumes({ effects, model }: Prediction): Iterable<Risk> {
   );
   if (claims.length === 0) return;
   const message = l10n.t(
-    "Volume claims will be deleted: {0}. Their data stays in released PersistentVolumes (reclaim policy Retain), which new pods won't use.",
+    "Volume claims will be deleted: {0}. Their data stays in released PersistentVolumes (reclaim policy Retain), which new pods won't use: {1}.",
     objectsText(claims),
+    namesText(
+      claims.flatMap(({ uid = '' }) => volumeOf(model.state.items.get(uid)) ?? []),
+      3,
+    ),
   );
   yield risk('data', 'volume-released', message);
 }

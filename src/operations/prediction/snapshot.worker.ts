@@ -81,8 +81,8 @@ const NAMESPACED = [
 
 /** The maximum number of objects of one kind that are searched for dependents. */
 const MAX_DEPENDENTS = 10_000;
-/** The time limit (ms) for each kind. An aggregated API or a conversion webhook may never answer. */
-const DEPENDENTS_TIMEOUT = 5_000;
+/** The time limit (ms) for listing a kind that may depend on an aggregated API or a conversion webhook, which may never answer. */
+const EXTENSION_TIMEOUT = 8_000;
 /** Up to this number of nodes are read one by one instead of listing all. */
 const FEW_NODES = 20;
 const PARALLEL_REQUESTS = 16;
@@ -180,7 +180,11 @@ export class Snapshot implements ClusterState {
         if (type.kind === 'Secret' && !this.#readSecrets)
           return void this.unchecked.push({ resource: type.resource, namespace });
         const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
-        const options = { trim, accept: METADATA_LIST, timeout: DEPENDENTS_TIMEOUT };
+        const options = {
+          trim,
+          accept: METADATA_LIST,
+          ...(isExtension(type) && { timeout: EXTENSION_TIMEOUT }),
+        };
         for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
       });
     });
@@ -260,14 +264,18 @@ export class Snapshot implements ClusterState {
       return await read();
     } catch (error) {
       const status = error instanceof ApiError ? error.status : undefined;
-      // The core API always answers, unless the connection is lost.
-      const isSilent = hasCode(error, 'timeout') && type.apiVersion.includes('.');
+      const isSilent = hasCode(error, 'timeout') && isExtension(type);
       if ((status === undefined && !isSilent) || hasCode(error, 'unauthorized')) throw error;
       if (status !== 404)
         this.unchecked.push({ resource: type.resource, namespace, isForbidden: status === 403 });
       return undefined;
     }
   }
+}
+
+/** Only the oldest built-in groups, such as `apps`, have no dot. They answer unless the connection is lost. */
+function isExtension({ apiVersion }: Type): boolean {
+  return apiVersion.includes('.');
 }
 
 export async function inParallel<T>(all: readonly T[], run: (one: T) => Promise<unknown>): Promise<void> {

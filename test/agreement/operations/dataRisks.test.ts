@@ -76,9 +76,11 @@ test('Delete Pod offers to retain a volume that only the pod keeps', async (t) =
   t.after(() => cluster.delete('pv', volume));
   await cluster.delete('pvc', 'data-last-0', namespace);
   const row = await here.podRow('last-0');
-  const [first, second] = await answering(['Retain Volumes First…', 'Delete'], () => deletePod(deps, row));
-  assertWarnsOfLoss(first, /data-last-0 is being deleted, and only its pod keeps it/);
-  assert.match(second?.text ?? '', /data-last-0\. Their data stays in released PersistentVolumes/);
+  const [first, second] = await answering(['Retain Volumes First…', 'Retain and Delete'], () =>
+    deletePod(deps, row),
+  );
+  assertWarnsOfLoss(first, /data-last-0 is being deleted, and its data goes with its pod/);
+  assert.match(second?.text ?? '', /data-last-0\. Their data stays in released PersistentVolumes.*: pvc-/);
   await here.gone('pvc', 'data-last-0', claim);
   const released = await eventually('the volume is released', async () => {
     const live = await here.get<{

@@ -184,7 +184,7 @@ const cases: Readonly<Record<string, Case>> = {
       await here.runs(name, ['db:1', 'db:1']);
       return plan;
     },
-    advice: /run helm rollback shop\d+ instead/,
+    advice: /run helm rollback shop\d+ -n \S+ instead/,
   },
   'Hold Rollout': {
     run: ({ set }) => perform(worker, { type: 'hold', set }),

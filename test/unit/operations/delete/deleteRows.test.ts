@@ -27,7 +27,7 @@ async function run(keeping: Partial<Plan>, ...answers: readonly string[]): Promi
 test('keeps claims by default, and deletes them only after a second dialog', async () => {
   assert.deepEqual(await run({ kept }, 'Delete, Keep Claims'), ['data']);
   assert.deepEqual(await run({ kept }, 'Delete with Data…', 'Delete and Lose Data'), ['nothing']);
-  assert.deepEqual(await run({ kept }, 'Keep Pods…', 'Delete, Keep Pods'), ['pods']);
+  assert.deepEqual(await run({ kept }, 'Delete Without Pods…', 'Delete, Keep Pods'), ['pods']);
 });
 
 test('offers a choice about data only if there is one', async () => {

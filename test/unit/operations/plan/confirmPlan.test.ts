@@ -169,7 +169,7 @@ test('plans and confirms an alternative before running it', async () => {
 test('offers to retain volumes that would be deleted as a side effect', async () => {
   const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv' };
   const effects: Effect[] = [{ ...volume, action: 'delete', cause: 'reclaim', losesData: true }];
-  const { result, runs } = confirm(['Retain Volumes First…', 'Delete'], {
+  const { result, runs } = confirm(['Retain Volumes First…', 'Retain and Delete'], {
     plan: ({ retainVolumes }) => (retainVolumes ? planWith() : { ...losing, effects }),
   });
   await result;

@@ -23,7 +23,7 @@ import { addPool, PATIENCE, poolNodes, World } from './world.ts';
 // Builds random worlds, runs a random operation in each, and compares what the real controllers then do with the plan. If the plan says that
 // effects wait for something that is broken, the test repairs it and compares again.
 
-const WORLDS = Number(process.env['KUBESETS_WORLDS'] ?? rounds(24, 500));
+const WORLDS = Number(process.env['KUBESETS_WORLDS'] ?? rounds(40, 500));
 const POOL = 'prediction';
 
 const cluster = await exclusiveCluster();

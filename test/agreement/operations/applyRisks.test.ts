@@ -140,6 +140,13 @@ const withEmptyDir = (spec: object = noClaims): SetOptions => ({
 
 const podUids = async (name: string) => (await here.pods(name)).map(({ metadata }) => metadata.uid);
 
+/** `kubectl delete` can wait forever for a pod whose successor has the same name. */
+async function replacePods(name: string): Promise<void> {
+  const pods = await here.pods(name);
+  for (const { metadata } of pods) await cluster.delete('pod', metadata.name, namespace);
+  for (const { metadata } of pods) await here.gone('pod', metadata.name, metadata.uid);
+}
+
 for (const [name, first, claims] of [
   ['add', mounting(['data']), ['data', 'wal']],
   ['rename', mounting(['data']), ['wal']],
@@ -162,7 +169,7 @@ for (const [name, first, claims] of [
     assert.deepEqual(await podUids(name), uids);
     assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
 
-    await kubectl('delete', 'pod', `${name}-0`, `${name}-1`);
+    await replacePods(name);
     await here.runs(name, ['db:1', 'db:1']);
     for (const { spec } of await here.pods(name))
       assert.deepEqual(
@@ -221,7 +228,7 @@ test('Apply keeps a rollout on hold when claim templates change, or is refused',
   await assert.rejects(plan(here.manifest('held', mounting(['wal'], held))), /partition/);
   await apply(here.manifest('held', { ...mounting(['data', 'wal'], held), image: 'db:3' }));
   await here.ready('held');
-  await kubectl('delete', 'pod', 'held-0', 'held-1');
+  await replacePods('held');
   await here.runs('held', ['db:1', 'db:3']);
 });
 

@@ -74,7 +74,9 @@ test('lists only claims that no pod uses as retained, and follows pods that come
       `the retained claims are ${expected.join(', ')}`,
       async () => {
         const rows = await worker.all('sets');
-        const retained = rows.flatMap((row) => (row.kind === 'claim' && row.retained ? [row.name] : []));
+        const retained = rows.flatMap((row) =>
+          row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
+        );
         for (const one of retained) seen.add(one);
         return retained.join() === expected.join();
       },
@@ -169,7 +171,11 @@ test('neither lists nor deletes the claim of a workload that has no pods now, un
   await eventually('only the unused claim is retained', async () => {
     const rows = await product.worker.all('sets');
     return (
-      rows.flatMap((row) => (row.kind === 'claim' && row.retained ? [row.name] : [])).join() === 'data-old-0'
+      rows
+        .flatMap((row) =>
+          row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
+        )
+        .join() === 'data-old-0'
     );
   });
 

@@ -7,12 +7,6 @@ import { type Counts, type Outcome, sum } from './outcome.ts';
 import type { Output } from './output.ts';
 import { root } from './paths.ts';
 
-/** The time limit for a test, in ms. */
-const testLimit = (process.env['KUBESETS_LONG'] ? 12 : 6) * 60_000;
-
-/** The time limit for a process, in ms. A process that exceeds it counts as failed. */
-const limit = testLimit + 2 * 60_000;
-
 export interface NodeTestOptions {
   readonly grep?: string | undefined;
   /** One function for each process that may run in parallel. It is called once, before the first file, and returns the environment. */
@@ -74,6 +68,9 @@ async function runProcess(
 ): Promise<Counts> {
   const temp = await mkdtemp(join(tmpdir(), 'kube-sets-counts-'));
   const counts = join(temp, 'counts');
+  // The limits for a test and for its process, in ms. A process that exceeds its limit counts as failed.
+  const testLimit = (env['KUBESETS_LONG'] ? 12 : 6) * 60_000;
+  const limit = testLimit + 2 * 60_000;
   const code = await runNode(
     [
       `--test-timeout=${testLimit}`,

@@ -249,6 +249,9 @@ test('a partition puts a rollout on hold, and lowering the partition updates the
   await perform(it.worker, { type: 'hold', set });
   await it.apply({ version: '2', partition: 3 });
   await eventually('on hold', async () => (await it.row())?.held);
+  await eventually('the new revision exists', async () =>
+    (await it.worker.all('sets')).some((row) => row.kind === 'ordinal' && row.pod?.updated === false),
+  );
   const next = { type: 'continue', set, pods: 'next' } as const;
   const plan = await perform(it.worker, next);
   assert.deepEqual(effectsOn('Pod', plan), ['recreate db-2']);

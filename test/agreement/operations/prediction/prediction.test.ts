@@ -99,10 +99,10 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   );
   const isWaiting = (): boolean => {
     const step = plan.steps[finishedSteps.get(request.id) ?? -1];
-    // The request of the step has been sent if its object is terminating.
+    const metadata = view.objects.get(step?.object.uid ?? '')?.metadata;
+    // The request of the step has been sent if its object is terminating or gone.
     return (
-      step?.type === 'replacePod' ||
-      (step?.type === 'delete' && !!view.objects.get(step.object.uid ?? '')?.metadata.deletionTimestamp)
+      step?.type === 'replacePod' || (step?.type === 'delete' && (!metadata || !!metadata.deletionTimestamp))
     );
   };
   const isRejected = (): boolean =>
@@ -118,7 +118,7 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
     if (isRejected()) return;
     if (isDone()) await world.settle();
     assert.deepEqual([...missing(), ...comparison.surprises()], []);
-    assert.ok(isDone(), "the steps didn't end");
+    await eventually('the steps have ended', isDone);
   };
   try {
     await compare(false);

@@ -78,7 +78,11 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
     return pod ? [{ node, pod }] : [];
   });
   for (const { pod } of outdated) if (rollout.isUnproven(pod)) model.delete(pod, 'controller');
-  const budget = maxUnavailable - nodes.filter(({ pods }) => !pods.some(isAvailable)).length;
+  // An excluded node, such as one that has failed, stops counting as unavailable when its pod is gone.
+  const isVacated = ({ shouldRun, pods }: NodeState): boolean =>
+    !shouldRun && pods.every(({ isTerminating }) => isTerminating) && model.endNow(pods);
+  const budget =
+    maxUnavailable - nodes.filter((node) => !node.pods.some(isAvailable) && !isVacated(node)).length;
   // The controller's order is random. Assume the worst: it begins with the pods that can't terminate.
   const canEnd = ({ pod }: { pod: PodItem }): number =>
     Number(pod.finalizers.length === 0 && !model.hasFailed(pod.node));

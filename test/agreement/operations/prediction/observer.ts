@@ -63,6 +63,7 @@ export class View {
   readonly objects = new Map<string, Live>();
   changedAt = Date.now();
   onPod: (pod: Live) => void = () => undefined;
+  onClaimGone: () => void = () => undefined;
   onChange: (object: Live) => void = () => undefined;
 
   all(kind: string): readonly Live[] {
@@ -100,6 +101,7 @@ export class Observer implements Disposable {
     else view.objects.set(uid, object);
     view.changedAt = Date.now();
     if (object.kind === 'Pod' && type !== 'DELETED') view.onPod(object);
+    if (object.kind === 'PersistentVolumeClaim' && type === 'DELETED') view.onClaimGone();
     view.onChange(object);
   }
 

@@ -62,6 +62,7 @@ export class World implements AsyncDisposable {
     this.scenario = scenario;
     this.#pool = scenario.history.failedNode === undefined ? sharedPool : this.namespace;
     this.view.onPod = (pod) => this.#end(pod);
+    this.view.onClaimGone = () => this.#wakeController();
     observer.views.set(this.namespace, this.view);
   }
 
@@ -131,6 +132,20 @@ export class World implements AsyncDisposable {
     void sleep(100)
       .then(() => this.#cluster.api.delete(`/api/v1/namespaces/${this.namespace}/pods/${name}`, options))
       .catch(ignoreReplaced);
+  }
+
+  /** The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it (see docs/plans.md). */
+  #wakeController(): void {
+    const { set, history } = this.scenario;
+    if (
+      !this.#isStateful ||
+      set.whenScaled !== 'Delete' ||
+      !history.wasScaledDown ||
+      history.finalizer === undefined
+    )
+      return;
+    const metadata = { annotations: { 'kubesets.test/woken': String(Date.now()) } };
+    void this.#cluster.patch('statefulset', 'db', this.namespace, { metadata }).catch(ignoreReplaced);
   }
 
   /** Repairs everything that controllers can wait for. Returns whether anything was broken. */

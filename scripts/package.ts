@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createVSIX, listFiles, PackageManager } from '@vscode/vsce';
 import manifest from '../package.json' with { type: 'json' };
 import { runNode } from './lib/child.ts';
-import { root } from './lib/paths.ts';
+import { packagePath, root } from './lib/paths.ts';
 
 /** The maximum size of the VSIX, in bytes. */
 const budget = 1.5 * 1024 * 1024;
@@ -51,7 +51,6 @@ if (unexpected.length > 0)
 const missing = required.filter((file) => !files.includes(file));
 if (missing.length > 0) fail(`Missing files in the package: ${missing.join(', ')}`);
 
-const packagePath = join(root, `${manifest.name}-${manifest.version}.vsix`);
 await createVSIX({
   cwd: root,
   dependencies: false,

@@ -30,20 +30,11 @@ export default tseslint.config(
   { ignores: ['dist/**', '.cache/**', '**/node_modules/**', 'test/artifacts/**', '.vscode-test/**'] },
   {
     files: ['**/*.{ts,tsx}'],
-    extends: [...tseslint.configs.recommendedTypeChecked],
-    languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
+    // Oxlint has the rules that need types (.oxlintrc.json), because it runs them about ten times faster.
+    extends: [...tseslint.configs.recommended],
     rules: {
-      '@typescript-eslint/no-floating-promises': ['error', { checkThenables: true }],
-      '@typescript-eslint/switch-exhaustiveness-check': [
-        'error',
-        { considerDefaultExhaustiveForUnions: true },
-      ],
       '@typescript-eslint/consistent-type-imports': 'error',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      '@typescript-eslint/restrict-template-expressions': [
-        'error',
-        { allowNumber: true, allowBoolean: true },
-      ],
       'no-restricted-syntax': ['error', ...restrictedSyntax],
       eqeqeq: ['error', 'always', { null: 'ignore' }],
     },
@@ -68,10 +59,6 @@ export default tseslint.config(
     },
   },
   { files: shown.files, rules: { 'no-restricted-properties': 'off' } },
-  {
-    files: ['{test,dev,scripts}/**/*.ts'],
-    rules: { '@typescript-eslint/no-floating-promises': 'off', '@typescript-eslint/require-await': 'off' },
-  },
   {
     files: ['test/**/*.ts'],
     ignores: ['test/support/fastCheck.ts'],

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The entry point of most npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It finds or installs a newer Node.js,
-// which runs the TypeScript.
+// The entry point of most npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It installs Node.js 24, which
+// runs the TypeScript.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -8,7 +8,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const needed = [22, 18];
+const neededMajor = 24;
 
 const targets = {
   animation: 'dev/demo/animation.ts',
@@ -54,13 +54,18 @@ function install() {
   if (status !== 0) fail('npm ci failed. Check the output above and your connection to the npm registry.');
 }
 
-function newerNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > needed[0] || (major === needed[0] && minor >= needed[1])) return process.execPath;
-  const bundled = join(root, `node_modules/node-${process.platform}-${process.arch}/bin/node`);
-  if (existsSync(bundled)) return bundled;
+/** Returns the Node.js that package.json pins for this platform. Without one, as on Alpine Linux, returns this one if it is new enough. */
+function pinnedNode() {
+  const { optionalDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const program = process.platform === 'win32' ? 'node.exe' : 'node';
+  // npm installs only the package for this platform.
+  for (const name of Object.keys(optionalDependencies)) {
+    const path = join(root, 'node_modules', name, 'bin', program);
+    if (existsSync(path) && spawnSync(path, ['--version']).status === 0) return path;
+  }
+  if (Number.parseInt(process.versions.node) >= neededMajor) return process.execPath;
   return fail(
-    `Node.js ${needed.join('.')} or newer is required, but this is ${process.version}. Install it from https://nodejs.org.`,
+    `Node.js ${neededMajor} or newer is required, but this is ${process.version}. Install it from https://nodejs.org.`,
   );
 }
 
@@ -70,7 +75,7 @@ if (!target) fail(`Unknown script. Use one of: ${Object.keys(targets).join(', ')
 if (!existsSync(target)) fail(`Missing file: ${targets[name]}`);
 if (!installed()) install();
 
-const node = newerNode();
+const node = pinnedNode();
 const child = spawn(node, ['--disable-warning=ExperimentalWarning', target, ...args], {
   stdio: 'inherit',
   env: { ...process.env, PATH: dirname(node) + delimiter + (process.env.PATH ?? '') },

@@ -11,7 +11,6 @@ import { loggingPods, openLog } from '../../test/support/logs.ts';
 import { eventually, TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
-import type { SetRef } from '../../src/state/objects/refs.ts';
 import { logRequests, logData } from '../../src/features/logs/protocol.ts';
 
 const PODS = 50;
@@ -172,7 +171,7 @@ async function readOurs(worker: TestWorker, folder: string): Promise<Reader> {
   await worker.client.show('sets', true);
   const set = await eventually('the set has a row', async () => {
     const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
-    return row && 'set' in row ? (row.set as SetRef) : undefined;
+    return row && 'set' in row ? row.set : undefined;
   });
   const delays: number[] = [];
   const lastLines: string[] = [];

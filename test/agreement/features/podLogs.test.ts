@@ -8,7 +8,6 @@ import { SleepyWorker } from '../../chaos/sleepyWorker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
 import { rounds } from '../../support/seed.ts';
 
@@ -38,7 +37,7 @@ async function openSet(replicas: number, quota?: number) {
   await worker.client.show('sets', true);
   const ref = await eventually('the set has a row', async () => {
     const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
-    return row && 'set' in row ? (row.set as SetRef) : undefined;
+    return row && 'set' in row ? row.set : undefined;
   });
   await worker.client.request(logRequests.openLog, openLog({ set: ref, containers: [] }));
   return {

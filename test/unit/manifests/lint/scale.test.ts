@@ -6,7 +6,7 @@ import { fileOf, fixesOf } from './support.ts';
 
 /** Counts the calls of `Map.get` during `work`. */
 function lookUps(work: () => void): number {
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- called with a map as `this`
+  // oxlint-disable-next-line typescript/unbound-method -- called with a map as `this`
   const { get } = Map.prototype;
   let count = 0;
   Map.prototype.get = function (this: Map<unknown, unknown>, key: unknown): unknown {

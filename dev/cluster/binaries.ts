@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { UserError } from '../../src/base/errors.ts';
 import releases from '../../src/manifests/schema/releases.json' with { type: 'json' };
-import { condaForge, findInstaller } from './condaForge.ts';
+import { condaForge, findInstaller, micromambaGuide } from './condaForge.ts';
 import { buildKey, cacheFolder, clusterSource } from './paths.ts';
 import { removeOnExit } from './unfinished.ts';
 
@@ -89,22 +89,34 @@ async function installed(name: keyof Binaries): Promise<string | undefined> {
   return undefined;
 }
 
-/** Returns the Go command. Throws an error with instructions if it is missing or too old. */
-export async function requireGo(why: string): Promise<string> {
+/** The oldest version of Go that builds the programs in go.mod. */
+const goVersion = '1.26';
+
+/** Returns whether the `go` on the PATH is new enough. */
+async function hasGo(): Promise<boolean> {
   const found = await run('go', ['env', 'GOVERSION'], {
     cwd: '/',
     env: { ...process.env, GOTOOLCHAIN: 'local' },
   }).catch(() => undefined);
-  const version = /^go(\d+)\.(\d+)/.exec(found?.stdout ?? '');
-  if (version && (Number(version[1]) > 1 || Number(version[2]) >= 26)) return 'go';
+  const version = /^go(\d+\.\d+)/.exec(found?.stdout ?? '')?.[1];
+  return version !== undefined && version.localeCompare(goVersion, 'en', { numeric: true }) >= 0;
+}
+
+/** Returns whether {@link requireGo} has a way to get Go. */
+export async function canGetGo(): Promise<boolean> {
+  return (await hasGo()) || (await findInstaller()) !== undefined;
+}
+
+export const installGoOrMicromamba = `Install micromamba (${micromambaGuide}), or Go ${goVersion} or newer (https://go.dev/dl/).`;
+
+/** Returns the Go command: that on the PATH, or else one from conda-forge. Throws an error with instructions if there is neither. */
+export async function requireGo(why: string, log: Log = console.error): Promise<string> {
+  if (await hasGo()) return 'go';
+  if (await findInstaller()) return join(await condaForge('go-nocgo', goVersion, log), 'bin/go');
   throw new UserError({
     code: 'not-found',
-    message: found
-      ? `${why} requires Go 1.26 or newer, but this machine has ${found.stdout.trim()}.`
-      : `${why} requires Go 1.26 or newer.`,
-    remedy:
-      'Install Go from https://go.dev/dl/, or set KUBEBUILDER_ASSETS to a folder with etcd 3.6, kwok 0.8 and the ' +
-      `Kubernetes ${major}.${minor} binaries (${Object.values(files).slice(1, 5).join(', ')}).`,
+    message: `${why} requires Go or micromamba.`,
+    remedy: installGoOrMicromamba,
   });
 }
 
@@ -129,7 +141,7 @@ export async function goBuild(options: {
   readonly minutes?: string;
   readonly log: Log;
 }): Promise<void> {
-  const go = await requireGo(`Building ${options.what}`);
+  const go = await requireGo(`Building ${options.what}`, options.log);
   const begin = Date.now();
   const temp = await mkdtemp(join(tmpdir(), 'kubesets-build-'));
   // With fewer garbage collections, the compiler takes about 15 % less time.
@@ -192,6 +204,7 @@ async function build(folder: string, missing: readonly (keyof Binaries)[], log: 
   const [what, minutes] = controlPlane.some((name) => missing.includes(name))
     ? [`Kubernetes ${ownRelease}`, '6 to 10']
     : [missing.map((name) => files[name]).join(' and '), '1 to 3'];
+  await requireGo(`Building ${what}`, log);
   log(`Building ${what} once. This takes ${minutes} minutes on two cores.`);
   const partial = `${folder}.partial-${process.pid}`;
   removeOnExit(partial);
@@ -260,6 +273,7 @@ async function otherRelease(
   const folder = join(cacheFolder, 'cluster', `v${release}`);
   const paths = needed.map((name) => join(folder, files[name] + executable));
   if (!(await Promise.all(paths.map(isExecutable))).every(Boolean)) {
+    await requireGo(`Building Kubernetes ${release}`, log);
     log(`Building Kubernetes ${release} (6 to 10 minutes on two cores)…`);
     await mkdir(folder, { recursive: true });
     await writeFile(join(folder, 'go.mod'), await moduleOf(release));

@@ -1,4 +1,5 @@
-import { readdir, readFile, rm, rmdir, stat } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { runPrefix, runsFolder } from './paths.ts';
 import { belongsTo, signal, until } from './processes.ts';
@@ -6,11 +7,11 @@ import { layout } from './realNode/layout.ts';
 import { pidsFile, readJson, volumesFile } from './state.ts';
 
 /** The folder in which the controller manager's host-path provisioner creates volumes. The path is hard-coded in Kubernetes. */
-const volumes = '/tmp/hostpath_pv/';
+export const volumesFolder = '/tmp/hostpath_pv/';
 
 /** Returns whether the cluster created this folder for a volume. All other folders belong to the user. */
 export function isProvisioned(path: string): boolean {
-  return normalize(path).startsWith(volumes) && normalize(path) !== volumes;
+  return normalize(path).startsWith(volumesFolder) && normalize(path) !== volumesFolder;
 }
 
 /** Removes a run's data folder and its provisioned volumes. */
@@ -20,7 +21,7 @@ export async function removeRun(dir: string): Promise<void> {
     if (isProvisioned(path)) await rm(path, { recursive: true, force: true });
   }
   // This fails if other clusters still have volumes there.
-  await rmdir(volumes).catch(() => undefined);
+  await rmdir(volumesFolder).catch(() => undefined);
   await removeTraces(dir);
   await rm(dir, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
 }
@@ -40,20 +41,19 @@ async function endProcesses(dir: string, pids: readonly number[]): Promise<void>
   });
 }
 
-/** Cleans up the processes and folders left behind by killed supervisors. Doesn't affect active runs. Returns the removed folders. */
+/** Cleans up the processes and folders left behind by killed supervisors. Doesn't affect active runs or those of other users. Returns the removed folders. */
 export async function cleanUp(): Promise<readonly string[]> {
   const removed: string[] = [];
   for (const name of await readdir(runsFolder)) {
     if (!name.startsWith(runPrefix)) continue;
     const dir = join(runsFolder, name);
+    // The folder may have been removed in the meantime, or belong to another user.
+    const folder = statSync(dir, { throwIfNoEntry: false });
+    if (folder === undefined || folder.uid !== process.getuid?.()) continue;
     const pids = await readJson<readonly number[]>(pidsFile(dir));
     if (pids === undefined) {
       // A run that is just starting doesn't have this file yet.
-      const age = await stat(dir).then(
-        ({ mtimeMs }) => Date.now() - mtimeMs,
-        () => 0,
-      );
-      if (age < 60_000) continue;
+      if (Date.now() - folder.mtimeMs < 60_000) continue;
     } else if (pids[0] !== undefined && (await belongsTo(pids[0], dir))) continue;
     await endProcesses(dir, pids ?? []);
     await removeRun(dir);

@@ -10,6 +10,9 @@ import { removeOnExit } from './unfinished.ts';
 
 const run = promisify(execFile);
 
+export const micromambaGuide =
+  'https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html';
+
 const installers = ['micromamba', 'mamba', 'conda'] as const;
 
 /** Returns the command that installs packages from conda-forge, if there is one. */
@@ -43,8 +46,7 @@ async function install(folder: string, name: string, version: string, log: Log):
     throw new UserError({
       code: 'not-found',
       message: `${name} ${version} can't be installed, because micromamba is missing.`,
-      remedy:
-        'Install micromamba: https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html',
+      remedy: `Install micromamba: ${micromambaGuide}`,
     });
   }
   log(`Installing ${name} ${version} from conda-forge (less than a minute)…`);

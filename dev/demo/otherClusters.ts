@@ -12,7 +12,7 @@ export function fasterCluster(): readonly string[] {
   for (const [tool, command] of Object.entries(commands)) {
     if (spawnSync(tool, ['version']).status !== 0) continue;
     return [
-      `${tool} is installed. To use it instead of building Kubernetes, press Ctrl-C and run:`,
+      `${tool} is installed. To use it instead of the demo cluster, run:`,
       `  ${command}`,
       '  npm start -- --kubeconfig kube-sets.kubeconfig',
     ];

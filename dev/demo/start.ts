@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { UserError } from '../../src/base/errors.ts';
 import { needsBuild } from '../cluster/binaries.ts';
-import { realNodePackages } from '../cluster/realNode/support.ts';
-import { hostSupport, installHost, linkExtension, profile, startServer } from '../vscode/host.ts';
+import { installHost, linkExtension, profile, startServer } from '../vscode/host.ts';
 import { endChildren, runChild, runNode } from '../../scripts/lib/child.ts';
 import { startDemoCluster, type DemoCluster } from './demoCluster.ts';
 import { atEnd, end, endOnSignals, isEnding } from '../../scripts/lib/endings.ts';
@@ -15,7 +14,7 @@ import { fasterCluster } from './otherClusters.ts';
 import { BufferedOutput, screen } from '../../scripts/lib/output.ts';
 import { root } from '../../scripts/lib/paths.ts';
 import { step } from '../../scripts/lib/steps.ts';
-import { ensurePackages } from '../../scripts/lib/systemPackages.ts';
+import { checkRequirements } from './requirements.ts';
 import { thingsToTry, tutorialFolder } from './tutorial.ts';
 
 // `npm start`: opens VS Code with the extension and a local cluster, until Ctrl-C.
@@ -34,9 +33,7 @@ const { values } = parseArgs({
 const say = (line: string): void => console.error(`  ${line}`);
 
 async function startDemo(temp: string, opened: Promise<unknown>): Promise<DemoCluster> {
-  const realNode = values['real-node'];
-  if (realNode && process.platform === 'linux') await ensurePackages(realNodePackages);
-  const options = { nodes: Number(values.nodes), realNode };
+  const options = { nodes: Number(values.nodes), realNode: values['real-node'] };
   if (!(await needsBuild())) return startDemoCluster(temp, options);
   fasterCluster().forEach(say);
   // Open the window first, because a build would delay it.
@@ -79,16 +76,11 @@ async function start(): Promise<void> {
   const temp = await mkdtemp(join(tmpdir(), 'kube-sets-start-'));
   atEnd(() => rm(temp, { recursive: true, force: true, maxRetries: 5 }));
   const desktop = hasDesktop();
-  const support = hostSupport();
-  if (!desktop && !support.ok) {
-    const remedy =
-      'Install VS Code and its `code` command (in VS Code: "Shell Command: Install code command").';
-    throw new UserError({
-      code: 'not-found',
-      message: `The \`code\` command isn't on the PATH. ${support.why}`,
-      remedy,
-    });
-  }
+  const own =
+    values.kubeconfig === undefined
+      ? undefined
+      : await ownKubeconfig(values.kubeconfig, values.context, temp);
+  await checkRequirements({ desktop, demoCluster: own === undefined, realNode: values['real-node'] });
   await step('Extension built', async () => {
     const output = new BufferedOutput();
     if ((await runNode([join(root, 'scripts/build.ts')], { cwd: root, output })) === 0) return;
@@ -96,8 +88,8 @@ async function start(): Promise<void> {
     throw new Error('The build failed.');
   });
   const opened = Promise.withResolvers<void>();
-  const demo = values.kubeconfig === undefined ? await startDemo(temp, opened.promise) : undefined;
-  const kubeconfig = demo?.kubeconfig ?? (await ownKubeconfig(values.kubeconfig ?? '', values.context, temp));
+  const demo = own === undefined ? await startDemo(temp, opened.promise) : undefined;
+  const kubeconfig = own ?? demo?.kubeconfig;
   const folder = await tutorialFolder();
   const env = { KUBECONFIG: kubeconfig };
   const where = await step('VS Code', () =>

@@ -1,61 +1,74 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { globSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { UserError } from '../src/base/errors.ts';
 import releases from '../src/manifests/schema/releases.json' with { type: 'json' };
 import {
   type Cluster,
   type ClusterOptions,
   exclusiveOptions,
+  prepareRealNode,
   realNodeOptions,
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
 import { testsFor, uncommittedFiles } from './lib/changedTests.ts';
 import { endChildren, runNode } from './lib/child.ts';
-import { atEnd, end, endOnSignals } from './lib/endings.ts';
+import { end, endOnSignals } from './lib/endings.ts';
 import { Jobs } from './lib/jobs.ts';
 import { nodeTests, type NodeTestOptions } from './lib/nodeTests.ts';
-import { check, type LayerResult, type Outcome, skip, sum, summary } from './lib/outcome.ts';
-import { BufferedOutput, screen } from './lib/output.ts';
+import {
+  check,
+  type Counts,
+  countsText,
+  type LayerResult,
+  type Outcome,
+  sum,
+  summary,
+} from './lib/outcome.ts';
+import { screen } from './lib/output.ts';
 import { cache, root } from './lib/paths.ts';
 import {
-  begin,
+  prepareAgreement,
   prepareBinaries,
-  prepareDatabases,
   prepareHost,
+  prepareKubelet,
   prepareWindow,
+  prepareWine,
   startTestCluster,
 } from './lib/prepare.ts';
 import { ensurePackages } from './lib/systemPackages.ts';
 
-// Runs all or some layers of tests, and prepares what they need. See docs/contributing.md for the options.
+// Runs layers of tests one after the other, and installs what they need. Each layer runs at most one process per core. See
+// docs/contributing.md for the options.
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    suite: { type: 'string', default: 'default' },
     grep: { type: 'string' },
-    long: { type: 'boolean', default: false },
     changed: { type: 'boolean', default: false },
     coverage: { type: 'boolean', default: false },
-    // The journeys run in addition to the jobs.
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 });
-const { grep, long, changed, coverage } = values;
+const { grep, changed, coverage } = values;
+const long = values.suite === 'long';
 
-const usualLayers = [
-  ...(['lint', 'types', 'package', 'unit', 'agreement', 'real-node', 'integration', 'journeys'] as const),
-];
-const longLayers = ['expressions', 'unit', 'agreement', 'real-node', 'journeys', 'systems'] as const;
-type LayerName = (typeof usualLayers | typeof longLayers)[number];
-const names: readonly LayerName[] = long ? longLayers : usualLayers;
+/** The layers of `npm test`, `npm run test:cluster` and `npm run test:long`. The cheapest come first. */
+const suites = {
+  default: ['types', 'package', 'lint', 'unit', 'integration'],
+  cluster: ['agreement', 'real-node', 'journeys'],
+  long: ['expressions', 'unit', 'windows', 'agreement', 'real-node', 'journeys', 'systems'],
+} as const;
+type LayerName = (typeof suites)[keyof typeof suites][number] | 'desktop';
 
-/** The order in which layers get a job. The slowest come first, so that the run ends sooner. */
-const priority: readonly LayerName[] = ['real-node', 'integration', 'agreement', 'unit'];
+/** The layers that can be named. `desktop` needs a display and downloads VS Code, so it runs only if it is named. */
+const names: readonly LayerName[] = long ? suites.long : [...suites.default, ...suites.cluster, 'desktop'];
 
 function usage(message: string): never {
   console.error(message);
@@ -65,9 +78,13 @@ function usage(message: string): never {
 const unknown = positionals.filter((name) => !names.includes(name as LayerName));
 if (unknown.length > 0) usage(`Unknown layer: ${unknown.join(', ')}. Use ${names.join(', ')}.`);
 if (!/^[1-9]\d*$/.test(values.jobs)) usage('--jobs must be a positive integer.');
-const wanted = names.filter((name) => positionals.length === 0 || positionals.includes(name));
-const wants = (...some: readonly LayerName[]): boolean => some.some((name) => wanted.includes(name));
-const jobs = new Jobs(Number(values.jobs));
+if (!Object.hasOwn(suites, values.suite)) usage(`--suite must be one of ${Object.keys(suites).join(', ')}.`);
+const wanted: readonly LayerName[] =
+  positionals.length > 0
+    ? names.filter((name) => positionals.includes(name))
+    : suites[values.suite as keyof typeof suites];
+const lanes = Number(values.jobs);
+const jobs = new Jobs(lanes);
 
 endOnSignals(endChildren);
 
@@ -91,50 +108,38 @@ const variables = ['KUBESETS_LONG', 'KUBESETS_SEED', 'KUBERNETES_VERSION'].filte
 const repeat = `To repeat this run, set ${variables.map((name) => `${name}=${env[name]}`).join(' ')}`;
 if (long) console.error(repeat);
 
-// All preparations start now. Each layer waits only for those that it needs.
-const log = (line: string): void => console.error(`[setup] ${line}`);
-const prepareFor = <T>(layers: readonly LayerName[], make: () => Promise<T>): (() => Promise<T>) =>
-  wants(...layers) ? begin(make) : make;
-
-const binaries = prepareFor(['agreement', 'real-node', 'journeys'], () =>
-  prepareBinaries(log, { kubelet: wants('real-node', 'journeys'), metricsServer: long }),
-);
-const databases = prepareFor(['real-node', 'journeys'], async () => {
-  if (process.platform === 'linux') await ensurePackages(realNodePackages);
-  return prepareDatabases(log);
-});
-const host = prepareFor(['integration'], () => prepareHost(log));
-const window = prepareFor(['journeys'], () => prepareWindow(log));
-// The other layers reuse the production build of the package layer.
-const build = prepareFor(['package', 'agreement', 'real-node', 'integration', 'journeys'], async () => {
-  const output = new BufferedOutput();
-  const script = join(root, wants('package') ? 'scripts/package.ts' : 'scripts/build.ts');
-  return { passed: (await runNode([script], { cwd: root, output })) === 0, output };
-});
-
-/** What the runner provides to a layer. */
-type Stage = Pick<NodeTestOptions, 'grep' | 'output' | 'progress' | 'job'>;
-
 const begun = performance.now();
 function report(line: string): void {
   const seconds = Math.round((performance.now() - begun) / 1000);
-  console.error(`[${String(seconds).padStart(3)} s] ${line}`);
+  console.error(`[${String(seconds).padStart(4)} s] ${line}`);
 }
 
-/** Runs tools from node_modules, one after the other. They need no job, because they have a low priority and fill the pauses of tests. */
-async function tools({ output }: Stage, ...commands: readonly (readonly string[])[]): Promise<Outcome> {
-  let passed = true;
-  for (const [file = '', ...args] of commands) {
-    const options = { cwd: root, output, patient: true };
-    if ((await runNode([join(root, 'node_modules', file), ...args], options)) !== 0) passed = false;
-  }
-  return check(passed);
+let packaging: Promise<boolean> | undefined;
+
+/** Builds `dist` and the packages, once. Returns whether that succeeded. */
+function buildPackage(): Promise<boolean> {
+  packaging ??= runNode([join(root, 'scripts/package.ts')], { cwd: root }).then((code) => code === 0);
+  return packaging;
+}
+
+/** Tests run what users get, so they can't run without it. */
+async function requirePackage(): Promise<void> {
+  if (!(await buildPackage())) throw new Error("The package couldn't be built.");
+}
+
+/** Runs tools from node_modules. Each command counts as one test. */
+async function tools(...commands: readonly (readonly string[])[]): Promise<Counts> {
+  const run = async ([file = '', ...args]: readonly string[]): Promise<Counts> => {
+    const code = await runNode([join(root, 'node_modules', file), ...args], { cwd: root, output: screen });
+    return check(`${file} ${args.join(' ')}`, code === 0);
+  };
+  return sum(await Promise.all(commands.map((command) => jobs.run(0, () => run(command)))));
 }
 
 /** Returns the path of a cache, with which a tool skips unchanged files. */
 const cacheOf = (name: string): string => join(cache, 'checks', `${name.replaceAll('/', '-')}.json`);
 
-// ESLint's cache misses findings that result from a change in another file, so CI doesn't use it.
+// ESLint's cache misses findings that result from a change in another file, such as circular imports, so CI doesn't use it.
 const eslint = (name: string, ...args: readonly string[]): readonly string[] => [
   ...['eslint/bin/eslint.js', ...args],
   ...(env['CI'] === 'true'
@@ -151,15 +156,6 @@ const tsc = (project: string): readonly string[] => [
   ...['typescript-7/bin/tsc', '-p', project],
   ...['--incremental', '--tsBuildInfoFile', cacheOf(`types-${project}`)],
 ];
-
-/** Returns whether a build exists. A build that exceeds the size budget still counts. */
-async function built(stage: Stage): Promise<boolean> {
-  const { output } = await build();
-  if (existsSync(join(root, 'dist/extension.js'))) return true;
-  output.moveTo(stage.output);
-  stage.output.write('The build failed.\n');
-  return false;
-}
 
 const isLong = (file: string): boolean => file.includes('.long.');
 const isRandom = (file: string): boolean =>
@@ -186,164 +182,168 @@ function unitFiles(): readonly string[] {
   const all = testFiles('test/unit/**/*.test.ts', isRandom);
   if (!changed) return all;
   const selected = testsFor(uncommittedFiles(), all);
-  log(`Running ${selected.length} of ${all.length} unit test files. To run all of them: npm test -- unit`);
+  report(`Running ${selected.length} of ${all.length} unit test files. To run all of them: npm test -- unit`);
   return selected;
 }
 
 const noCluster = (): Promise<NodeJS.ProcessEnv> => Promise.resolve({});
 
-/** Runs test files in parallel lanes on one cluster. Starts the cluster when it is first needed, and stops it afterwards. */
+/** Runs test files. If several calls wait for a core, the one with the lowest `rank` gets it. */
+function runFiles(
+  files: readonly string[],
+  options: Pick<NodeTestOptions, 'lanes' | 'shareProcess' | 'limit' | 'testLimit' | 'live'>,
+  rank = 0,
+): Promise<Counts> {
+  return nodeTests(files, {
+    ...options,
+    grep,
+    output: screen,
+    progress: report,
+    job: (run) => jobs.run(rank, run),
+  });
+}
+
+/** Runs up to `parallel` test files at once on one cluster. Starts the cluster when it is first needed, and stops it afterwards. */
 async function onCluster(
   files: readonly string[],
-  lanes: number,
+  parallel: number,
   options: ClusterOptions,
-  stage: Stage,
-): Promise<Outcome> {
-  if (!(await built(stage))) return check(false);
+): Promise<Counts> {
   // Coverage is measured on the sources.
   const worker = coverage ? {} : { KUBESETS_WORKER: pathToFileURL(join(root, 'dist/worker.js')).href };
   let starting: Promise<Cluster> | undefined;
   let cluster: Cluster | undefined;
   const lane = async (): Promise<NodeJS.ProcessEnv> => {
-    cluster = await (starting ??= startTestCluster(log, options));
+    cluster = await (starting ??= startTestCluster(report, options));
     return { KUBESETS_CLUSTER: cluster.stateFile, ...worker };
   };
   try {
-    return await nodeTests(files, { lanes: Array.from({ length: lanes }, () => lane), ...stage });
+    // Files that can't run in parallel go first, so that no core is idle at the end.
+    return await runFiles(files, { lanes: Array.from({ length: parallel }, () => lane) }, parallel);
   } finally {
     await cluster?.stop();
   }
 }
 
-async function agreement(stage: Stage): Promise<Outcome> {
-  const found = await binaries();
-  if (found.is === 'missing') return skip(found.why, found.remedy);
-  const files = agreementFiles.filter((file) => !needsRealNode(file));
-  const outcomes = await Promise.all([
-    onCluster(files.filter(isExclusive), 1, { ...exclusiveOptions, databases: true }, stage),
-    onCluster(
-      files.filter((file) => !isExclusive(file)),
-      4,
-      { keepsNamespaces: true },
-      stage,
-    ),
-  ]);
-  return { is: 'ran', counts: sum(outcomes.flatMap((one) => (one.is === 'ran' ? [one.counts] : []))) };
+async function checkPackage(): Promise<Counts> {
+  const built = check('npm run package', await buildPackage());
+  if (built.failed > 0) return built;
+  const files = testFiles('test/package/*.test.ts', () => false);
+  return sum([built, await runFiles(files, { lanes: Array.from({ length: lanes }, () => noCluster) })]);
 }
 
-/** Runs tests with a real kubelet. They mostly wait for containers, so together they count as one job. */
-async function realNode(stage: Stage): Promise<Outcome> {
-  const prepared = await databases();
-  const support = await realNodeSupport();
-  if (!support.ok) return skip(`${support.why}.`, support.remedy);
-  for (const need of [prepared, await binaries()])
-    if (need.is === 'missing') return skip(need.why, need.remedy);
-  const files = agreementFiles.filter(needsRealNode);
-  return stage.job(() => onCluster(files, 4, realNodeOptions, { ...stage, job: (run) => run() }));
-}
-
-/** Runs the scaffolds with the real programs. A system that can't be installed is skipped. */
-async function systems(stage: Stage): Promise<Outcome> {
-  if (!env['KUBESETS_KUBECONFIG'] && process.platform === 'linux') {
-    const hasMaven = spawnSync('mvn', ['--version']).status === 0;
-    await ensurePackages([...realNodePackages, ...(hasMaven ? [] : ['maven'])]);
-    const found = await prepareBinaries(log, { kubelet: true, metricsServer: false });
-    if (found.is === 'missing') return skip(found.why, found.remedy);
-  }
-  return nodeTests([systemsFile], {
-    ...stage,
-    lanes: [noCluster],
-    limit: 90 * 60_000,
-    testLimit: 20 * 60_000,
+async function unit(): Promise<Counts> {
+  await requirePackage();
+  return runFiles(unitFiles(), {
+    lanes: Array.from({ length: lanes }, () => noCluster),
+    // Node filters a suite by name before its file has loaded, so --grep needs a process for each file.
+    shareProcess: grep === undefined,
   });
 }
 
-async function integration(stage: Stage): Promise<Outcome> {
-  const found = await host();
-  if (found.is === 'missing') return skip(found.why, found.remedy);
-  if (!(await built(stage))) return check(false);
-  const say = (text: string): void => stage.output.write(text);
-  return { is: 'ran', counts: await stage.job(() => runIntegration({ executable: found.value, grep, say })) };
+async function integration(): Promise<Counts> {
+  const executable = await prepareHost(report);
+  await requirePackage();
+  return runIntegration({ executable, grep });
 }
 
-async function journeys(stage: Stage): Promise<Outcome> {
-  for (const need of [await binaries(), await window()])
-    if (need.is === 'missing') return skip(need.why, need.remedy);
-  await databases();
-  if (!(await built(stage))) return check(false);
-  // One process runs all journeys, and starts their window and their cluster. It takes longest, so it doesn't wait for a job.
-  const options = { ...stage, lanes: [noCluster], limit: 32 * 60_000 };
-  return nodeTests(['test/journeys/main.ts'], { ...options, job: (run) => run() });
+async function agreement(): Promise<Counts> {
+  await prepareAgreement(report, { metricsServer: long });
+  await requirePackage();
+  const files = agreementFiles.filter((file) => !needsRealNode(file));
+  const sharing = files.filter((file) => !isExclusive(file));
+  return sum(
+    await Promise.all([
+      onCluster(files.filter(isExclusive), 1, { ...exclusiveOptions, databases: true }),
+      onCluster(sharing, lanes, { keepsNamespaces: true }),
+    ]),
+  );
 }
 
-const layers: Readonly<Record<LayerName, (stage: Stage) => Promise<Outcome>>> = {
-  lint: (stage) => tools(stage, eslint('eslint', '.'), prettier, ['knip/bin/knip.js']),
-  expressions: (stage) =>
-    tools(stage, eslint('redos', '--config=scripts/redos.config.mjs', '--no-inline-config', 'src')),
-  types: (stage) =>
-    tools(stage, tsc('.'), tsc('src/features/details/webview'), tsc('test/unit/features/details/webview')),
-  package: async (stage) => {
-    const { passed, output } = await build();
-    output.moveTo(stage.output);
-    return check(passed);
-  },
-  unit: (stage) =>
-    nodeTests(unitFiles(), {
-      lanes: [noCluster, noCluster, noCluster],
-      // Node filters a suite by name before its file has loaded, so --grep needs a process for each file.
-      shareProcess: grep === undefined,
-      ...stage,
-    }),
+async function realNode(): Promise<Counts> {
+  await prepareKubelet(report);
+  await prepareRealNode(report);
+  await requirePackage();
+  return onCluster(agreementFiles.filter(needsRealNode), lanes, realNodeOptions);
+}
+
+async function journeys(): Promise<Counts> {
+  await prepareWindow(report);
+  await prepareAgreement(report, { metricsServer: long });
+  // With root, the tutorial runs on the real node.
+  if (process.platform === 'linux') await ensurePackages(realNodePackages);
+  if ((await realNodeSupport()).ok) await prepareRealNode(report);
+  await requirePackage();
+  // One process runs all journeys, and starts their window and their cluster.
+  return runFiles(['test/journeys/main.ts'], { lanes: [noCluster], limit: 32 * 60_000, live: true });
+}
+
+/** Runs the built command line and worker with Node.js for Windows. */
+async function windows(): Promise<Counts> {
+  await prepareWine();
+  await prepareBinaries(report);
+  await requirePackage();
+  return onCluster(globSync('test/windows/*.test.ts', { cwd: root }).sort(), 1, {});
+}
+
+/** Runs the scaffolds with the real programs. A system that can't be installed is skipped. */
+async function systems(): Promise<Counts> {
+  if (!env['KUBESETS_KUBECONFIG']) {
+    await prepareKubelet(report);
+    if (spawnSync('mvn', ['--version']).status !== 0) await ensurePackages(['maven']);
+  }
+  await requirePackage();
+  return runFiles([systemsFile], {
+    lanes: [noCluster],
+    limit: 90 * 60_000,
+    testLimit: 20 * 60_000,
+    live: true,
+  });
+}
+
+/** A layer that throws a {@link UserError} can't run on this machine, and is skipped. */
+const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
+  types: () =>
+    tools(tsc('.'), tsc('src/features/details/webview'), tsc('test/unit/features/details/webview')),
+  package: checkPackage,
+  lint: () =>
+    tools(eslint('eslint', '.'), prettier, ['oxlint/bin/oxlint', '--threads=1'], ['knip/bin/knip.js']),
+  expressions: () => tools(eslint('redos', '--config=scripts/redos.config.mjs', '--no-inline-config', 'src')),
+  unit,
+  integration,
   agreement,
   'real-node': realNode,
-  integration,
   journeys,
+  desktop: () => Promise.reject(new Error('TODO')),
+  windows,
   systems,
 };
 
-const results = new Map<LayerName, LayerResult>();
-const alone = wanted.length === 1;
-
-/** Functions that print the output of an unfinished layer if the run is interrupted. */
-const unseen = new Set<() => void>();
-atEnd(() => {
-  for (const show of unseen) show();
-});
-
-async function runLayer(name: LayerName): Promise<void> {
-  const title = `\n── ${name} ${'─'.repeat(76 - name.length)}\n`;
-  const kept = new BufferedOutput();
-  const output = alone ? screen : kept;
-  const show = (): void => {
-    unseen.delete(show);
-    screen.write(title);
-    kept.moveTo(screen);
-  };
-  if (alone) screen.write(title);
-  else unseen.add(show);
-  let outcome: Outcome;
+async function outcomeOf(name: LayerName): Promise<Outcome> {
   try {
-    outcome = await layers[name]({
-      grep,
-      output,
-      progress: (line) => report(`${name}: ${line}`),
-      job: (run) => jobs.run(priority.indexOf(name), run),
-    });
+    return { is: 'ran', counts: await layers[name]() };
   } catch (error) {
-    output.write(`${error instanceof Error ? error.stack : String(error)}\n`);
-    outcome = check(false);
+    if (error instanceof UserError) return { is: 'skipped', why: error.message, remedy: error.remedy ?? '' };
+    console.error(error);
+    return { is: 'ran', counts: check(String(error), false) };
   }
-  if (outcome.is === 'skipped') output.write(`skipped: ${outcome.why} ${outcome.remedy}\n`);
-  const seconds = (performance.now() - begun) / 1000;
-  results.set(name, { name, outcome, seconds });
-  if (alone) return;
-  show();
-  report(`${name} finished`);
 }
 
-await Promise.all(wanted.filter((name) => name !== 'systems').map(runLayer));
-// The systems need the whole machine.
-if (wants('systems')) await runLayer('systems');
+/** Returns how long the machine's cores have been busy, in seconds. Unlike the usage of child processes, it includes clusters and browsers. */
+function processorSeconds(): number {
+  const milliseconds = cpus().map(({ times }) => times.user + times.nice + times.sys + times.irq);
+  return milliseconds.reduce((total, one) => total + one, 0) / 1000;
+}
+
+const results: LayerResult[] = [];
+for (const name of wanted) {
+  console.log(`\n── ${name} ${'─'.repeat(76 - name.length)}`);
+  const before = { time: performance.now(), processor: processorSeconds() };
+  const outcome = await outcomeOf(name);
+  const seconds = (performance.now() - before.time) / 1000;
+  results.push({ name, outcome, seconds, processorSeconds: processorSeconds() - before.processor });
+  report(`${name}: ${outcome.is === 'ran' ? countsText(outcome.counts) : `skipped. ${outcome.why}`}`);
+}
 
 if (coverage) {
   delete env['NODE_V8_COVERAGE'];
@@ -355,8 +355,7 @@ if (coverage) {
   console.log('Coverage report: test/artifacts/coverage/index.html');
 }
 
-const inOrder = wanted.flatMap((name) => results.get(name) ?? []);
-const { text, code } = summary(inOrder, env['CI'] === 'true');
+const { text, code } = summary(results, env['CI'] === 'true');
 if (long) console.log(`\n${repeat}`);
 console.log(`\n${text}`);
 await end(code);

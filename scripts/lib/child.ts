@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
-import { constants, setPriority, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Output } from './output.ts';
 
@@ -15,8 +15,6 @@ export interface ChildOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** The time limit in ms. A child that exceeds it is stopped, and its exit code is undefined. */
   readonly limit?: number;
-  /** Runs the child at a lower priority, so that it doesn't disturb timing-sensitive tests. */
-  readonly patient?: boolean;
   /**
    * Receives the whole output after the child has exited. If this is set, the child can't read any input. By default, the child inherits
    * all streams.
@@ -67,8 +65,6 @@ async function run(
     stdio: [...stdio],
   });
   running.add(child);
-  if (options.patient && child.pid !== undefined)
-    setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
   const timers =
     options.limit === undefined
       ? []

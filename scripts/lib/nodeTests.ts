@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { runNode } from './child.ts';
 import type { Counted } from './countReporter.ts';
-import { type Counts, type Outcome, sum } from './outcome.ts';
+import { type Counts, sum } from './outcome.ts';
 import type { Output } from './output.ts';
 import { root } from './paths.ts';
 
@@ -19,13 +19,16 @@ export interface NodeTestOptions {
   readonly testLimit?: number;
   /** Runs a process when the machine has room for it. */
   readonly job: <T>(run: () => Promise<T>) => Promise<T>;
+  /** Receives the output of each process when it has ended. */
   readonly output: Output;
+  /** Prints the output as it arrives instead. Use it for a single process that takes long. */
+  readonly live?: boolean;
   /** Receives a line for each completed process. */
   readonly progress: (line: string) => void;
 }
 
 /** Runs test files in the given order. Paths are relative to the repository root. */
-export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Outcome> {
+export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Counts> {
   const { lanes, job, progress } = options;
   const waiting = options.shareProcess
     ? lanes.map((_, lane) => ({
@@ -50,15 +53,13 @@ export async function nodeTests(files: readonly string[], options: NodeTestOptio
       const seconds = ((performance.now() - began) / 1000).toFixed(1);
       const result = made.failed > 0 ? `${made.failed} FAILED` : `${made.passed} passed`;
       progress(`${next.name}: ${result}, ${seconds} s (${counts.length} of ${total})`);
-      // The complete output appears only when the layer has ended.
-      for (const failure of made.failures ?? []) progress(`✖ ${failure}`);
     };
     while (waiting.length > 0) await job(runNext);
   };
   // Wait for all lanes, even if one of them can't be prepared.
   for (const lane of await Promise.allSettled(lanes.map(work)))
     if (lane.status === 'rejected') throw lane.reason as Error;
-  return { is: 'ran', counts: sum(counts) };
+  return sum(counts);
 }
 
 /** Runs a script with tests. Omits `--test`, so that the output is complete when the process exits. */
@@ -84,7 +85,7 @@ async function runProcess(
       ...(options.grep ? [`--test-name-pattern=${options.grep}`] : []),
       ...what,
     ],
-    { cwd: root, env, limit: options.limit ?? limit, output: options.output },
+    { cwd: root, env, limit: options.limit ?? limit, output: options.live ? undefined : options.output },
   );
   const text = await readFile(counts, 'utf8').catch(() => '');
   await rm(temp, { recursive: true, force: true });

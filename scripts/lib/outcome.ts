@@ -27,22 +27,26 @@ export type Outcome =
 export interface LayerResult {
   readonly name: string;
   readonly outcome: Outcome;
-  /** The time from the start of the run to the end of the layer. */
   readonly seconds: number;
+  /** The processor time that the whole machine used during the layer. */
+  readonly processorSeconds: number;
 }
 
-export const check = (passed: boolean): Outcome => ({
-  is: 'ran',
-  counts: { passed: passed ? 1 : 0, failed: passed ? 0 : 1, skipped: 0 },
-});
+/** Counts a check as one test. */
+export function check(name: string, passed: boolean): Counts {
+  return passed
+    ? { passed: 1, failed: 0, skipped: 0 }
+    : { passed: 0, failed: 1, skipped: 0, failures: [name] };
+}
 
-export const skip = (why: string, remedy: string): Outcome => ({ is: 'skipped', why, remedy });
+export const countsText = ({ passed, failed, skipped }: Counts): string =>
+  `${passed} passed, ${failed} failed, ${skipped} skipped`;
 
-function cells({ name, outcome, seconds }: LayerResult): string[] {
-  const time = `${seconds.toFixed(1)} s`;
-  if (outcome.is === 'skipped') return [name, '-', '-', 'SKIPPED', time];
+function cells({ name, outcome, seconds, processorSeconds }: LayerResult): string[] {
+  const times = [`${seconds.toFixed(0)} s`, `${processorSeconds.toFixed(0)} s`];
+  if (outcome.is === 'skipped') return [name, '-', '-', 'SKIPPED', ...times];
   const { passed, failed, skipped } = outcome.counts;
-  return [name, String(passed), String(failed), String(skipped), time];
+  return [name, String(passed), String(failed), String(skipped), ...times];
 }
 
 /**
@@ -53,7 +57,7 @@ export function summary(
   results: readonly LayerResult[],
   mandatory: boolean,
 ): { readonly text: string; readonly code: number } {
-  const rows = [['layer', 'passed', 'failed', 'skipped', 'done after'], ...results.map(cells)];
+  const rows = [['layer', 'passed', 'failed', 'skipped', 'time', 'processor'], ...results.map(cells)];
   const widths = rows[0]?.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0))) ?? [];
   const table = rows.map((row) =>
     row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0))).join('  '),
@@ -74,10 +78,9 @@ export function summary(
         failures.push(`✖ ${name}: ${head(failure).replaceAll('\n', '\n    ')}`, '');
     }
   }
-  const closing = `${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`;
   const nothing = total.passed + total.failed === 0 ? ['No tests ran.'] : [];
   return {
-    text: [...failures, ...table, '', ...loud, ...nothing, closing].join('\n'),
+    text: [...failures, ...table, '', ...loud, ...nothing, countsText(total)].join('\n'),
     code: total.failed > 0 || nothing.length > 0 ? 1 : 0,
   };
 }

@@ -4,7 +4,7 @@ export interface Output {
 
 export const screen: Output = { write: (text) => void process.stdout.write(text) };
 
-/** Keeps the output until the layer ends, because layers run in parallel. */
+/** Keeps output that may have to be shown later. */
 export class BufferedOutput implements Output {
   #text = '';
 

@@ -1,104 +1,94 @@
 import { UserError } from '../../src/base/errors.ts';
-import {
-  type Cluster,
-  type ClusterOptions,
-  prepareRealNode,
-  startCluster,
-} from '../../dev/cluster/cluster.ts';
-import { ensureBinaries } from '../../dev/cluster/binaries.ts';
+import { type Cluster, type ClusterOptions, startCluster } from '../../dev/cluster/cluster.ts';
+import { ensureBinaries, type Log } from '../../dev/cluster/binaries.ts';
+import { findInstaller, micromambaGuide } from '../../dev/cluster/condaForge.ts';
 import { ensureMetricsServer } from '../../dev/cluster/metricsServer.ts';
-import { hasMongo } from '../../dev/cluster/mongo.ts';
-import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
+import { ensureMongo } from '../../dev/cluster/mongo.ts';
+import { realNodePackages, realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { findHost } from '../../test/integration/run.ts';
+import { helmFolder } from '../../test/support/helm.ts';
 import { hostSupport, installHost } from '../../dev/vscode/host.ts';
 import { browserPath } from '../../dev/vscode/window.ts';
 import { atEnd } from './endings.ts';
 import { aptCommand, ensurePackages } from './systemPackages.ts';
 
-/** A prerequisite of a layer, or the reason why it's missing. */
-export type Need<T> =
-  | { readonly is: 'there'; readonly value: T }
-  | { readonly is: 'missing'; readonly why: string; readonly remedy: string };
+// Installs what the layers of tests need in advance, because tests would time out while they wait for it. Each function throws a UserError
+// if this machine can't have it.
 
-async function need<T>(make: () => Promise<T>): Promise<Need<T>> {
-  try {
-    return { is: 'there', value: await make() };
-  } catch (error) {
-    if (error instanceof UserError) {
-      return { is: 'missing', why: error.message, remedy: error.remedy ?? '' };
-    }
-    throw error;
-  }
+const missing = (message: string, remedy: string): UserError =>
+  new UserError({ code: 'not-found', message, remedy });
+
+/** Installs or builds the control plane. */
+export async function prepareBinaries(log: Log): Promise<void> {
+  if (process.platform === 'win32')
+    throw missing("The Kubernetes API server doesn't run on Windows.", 'Use Linux, macOS or WSL.');
+  await ensureBinaries(log);
 }
 
-/** Starts an operation immediately. Returns a function that waits for its result or throws its error. */
-export function begin<T>(make: () => Promise<T>): () => Promise<T> {
-  const settled = Promise.allSettled([make()]);
-  return async () => {
-    const [result] = await settled;
-    if (result.status === 'rejected') throw result.reason as Error;
-    return result.value;
-  };
+/** Checks for micromamba before anything is built. */
+async function requireInstaller(): Promise<void> {
+  if ((await findInstaller()) !== undefined) return;
+  throw missing(
+    'Helm, nginx and the databases are installed with micromamba.',
+    `Install it: ${micromambaGuide}`,
+  );
 }
 
-/** Installs or builds Kubernetes in advance. Otherwise, tests would time out while they wait for it. */
-export function prepareBinaries(
-  log: (line: string) => void,
-  extras: { readonly kubelet: boolean; readonly metricsServer: boolean },
-): Promise<Need<void>> {
-  if (process.platform === 'win32') {
-    const why = "The Kubernetes API server doesn't run on Windows.";
-    return Promise.resolve({ is: 'missing', why, remedy: 'Run this layer on Linux or macOS, or in WSL.' });
-  }
-  return need(async () => {
-    await ensureBinaries(log, extras.kubelet);
-    if (extras.metricsServer) await ensureMetricsServer(log);
-  });
+/** Installs the control plane, and the programs that many of its tests use. */
+export async function prepareAgreement(log: Log, extras: { readonly metricsServer: boolean }): Promise<void> {
+  await requireInstaller();
+  await Promise.all([prepareBinaries(log), helmFolder(), ensureMongo(log)]);
+  if (extras.metricsServer) await ensureMetricsServer(log);
 }
 
-/** Builds the database images for the real node. If this machine can't run a real node, installs MongoDB instead. */
-export function prepareDatabases(log: (line: string) => void): Promise<Need<unknown>> {
-  return need(async () => ((await realNodeSupport()).ok ? prepareRealNode(log) : hasMongo(log)));
+/** Installs the programs of the real node. */
+export async function prepareKubelet(log: Log): Promise<void> {
+  if (process.platform === 'linux') await ensurePackages(realNodePackages);
+  const support = await realNodeSupport();
+  if (!support.ok) throw missing(`Can't start a real node: ${support.why}.`, support.remedy);
+  await requireInstaller();
+  await ensureBinaries(log, true);
+}
+
+export async function prepareWine(): Promise<void> {
+  if (process.platform !== 'linux' || process.arch !== 'x64')
+    throw missing('Wine is used only on Linux for x64.', 'Run this layer there.');
+  const packages = await ensurePackages(['wine', 'wine64']);
+  if (packages.length > 0) throw missing('Wine is required.', `On Debian: ${aptCommand(packages)}`);
 }
 
 /** Starts a cluster that stops with this process at the latest. */
-export async function startTestCluster(
-  log: (line: string) => void,
-  options: ClusterOptions,
-): Promise<Cluster> {
-  const databases = options.databases === true && (await hasMongo(log));
-  const cluster = await startCluster({ ...options, databases, log });
+export async function startTestCluster(log: Log, options: ClusterOptions): Promise<Cluster> {
+  const cluster = await startCluster({ ...options, log });
   atEnd(() => cluster.stop());
   return cluster;
 }
 
-/** Finds a browser, or tries to install Chromium. The installation works only as root on Debian or Ubuntu. */
-async function ensureBrowser(): Promise<Need<string>> {
+/** Tries to install Chromium if there is no browser. That works only as root on Debian or Ubuntu. */
+async function installBrowser(): Promise<void> {
   // The headless shell is smaller and faster, but not every distribution has it.
   for (const name of ['chromium-headless-shell', 'chromium'])
-    if (!browserPath() && process.platform === 'linux') await ensurePackages([name]);
-  const value = browserPath();
-  if (value) return { is: 'there', value };
-  const remedy = `Install Chromium or Chrome (on Debian: ${aptCommand(['chromium'])}), or set CHROMIUM to one.`;
-  return { is: 'missing', why: 'Chromium is required.', remedy };
+    if (!browserPath()) await ensurePackages([name]);
 }
 
-/** Prepares the VS Code server and the browser in which journeys run. */
-export async function prepareWindow(log: (line: string) => void): Promise<Need<'window'>> {
+/** Installs the VS Code server and the browser in which it is shown. */
+export async function prepareWindow(log: Log): Promise<void> {
   const support = hostSupport();
-  if (!support.ok) return { is: 'missing', why: support.why, remedy: support.remedy };
-  const browser = await ensureBrowser();
-  if (browser.is === 'missing') return browser;
+  if (!support.ok) throw missing(support.why, support.remedy);
+  await installBrowser();
+  if (!browserPath()) {
+    const remedy = `Install Chromium or Chrome (on Debian: ${aptCommand(['chromium'])}), or set CHROMIUM to one.`;
+    throw missing('Chromium is required.', remedy);
+  }
   await installHost(log);
-  return { is: 'there', value: 'window' };
 }
 
 /** Returns the executable of VS Code for the integration tests. */
-export async function prepareHost(log: (line: string) => void): Promise<Need<string>> {
-  if (hostSupport().ok) await ensureBrowser();
+export async function prepareHost(log: Log): Promise<string> {
+  if (hostSupport().ok) await installBrowser();
   const host = await findHost();
-  if (host.is === 'none') return { is: 'missing', why: host.why, remedy: host.remedy };
+  if (host.is === 'none') throw missing(host.why, host.remedy);
   log(`Using ${host.what}.`);
   if (host.executable.endsWith('launcher.js')) await installHost(log);
-  return { is: 'there', value: host.executable };
+  return host.executable;
 }

@@ -30,23 +30,46 @@ jobs:
           node-version: 24
       - run: npm audit --omit=dev
 
-  test:
-    name: ${{ matrix.os }}
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          # Runs all layers. A skipped layer fails.
-          - os: ubuntu-24.04
-            layers: ''
-          # Journeys only run on Linux.
-          - os: macos-15
-            layers: lint types package unit agreement integration
-          # The API server doesn't run on Windows, so tests that need it are skipped.
-          - os: windows-2025
-            layers: lint types package unit integration
+  linux:
+    name: All layers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+          cache: npm
+          cache-dependency-path: |
+            package-lock.json
+            dev/vscode/package-lock.json
+      # There is no display, so this shows VS Code as a server in the runner's Chrome.
+      - run: npm test
+      - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
+        with:
+          go-version: '1.26'
+          cache-dependency-path: dev/cluster/**/go.sum
+      # Installs Kubernetes, Helm, nginx and the databases.
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
+        with:
+          init-shell: none
+      # The runner's Docker brings a containerd that conflicts with Ubuntu's packages for the real node.
+      - run: sudo apt-get remove --yes containerd.io
+      # Runs as root to create the real node's namespaces and mounts, and to install packages.
+      - run: sudo --preserve-env=CI env "PATH=$PATH" npm run test:cluster
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure()
+        with:
+          name: artifacts-linux
+          path: test/artifacts
+          if-no-files-found: ignore
+
+  desktop:
+    name: Desktop VS Code with a cluster
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -59,33 +82,46 @@ jobs:
             package-lock.json
             dev/vscode/package-lock.json
       - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
-        if: runner.os != 'Windows'
         with:
-          go-version-file: dev/cluster/metrics-server/go.mod
+          go-version: '1.26'
           cache-dependency-path: dev/cluster/**/go.sum
-      # Installs Kubernetes and the databases for tests.
+      # Installs Kubernetes, Helm, nginx and the databases.
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
-        if: runner.os != 'Windows'
         with:
           init-shell: none
-      # Caches the binaries, because linking them takes long even if Go has cached all packages.
-      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
-        if: runner.os != 'Windows'
-        with:
-          path: .cache/cluster
-          key: cluster-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('dev/cluster/**/go.sum', 'dev/cluster/**/go.mod', 'dev/cluster/**/*.go', 'src/manifests/schema/releases.json') }}
-      # Runs as root to create the real node's namespaces and mounts, and to install packages.
-      - name: npm test
-        if: runner.os == 'Linux'
-        run: sudo --preserve-env=CI,GOCACHE,GOMODCACHE env "PATH=$PATH" npm test
-      - name: npm test
-        if: runner.os != 'Linux'
-        run: npm test -- ${{ matrix.layers }}
+      - run: xvfb-run --auto-servernum npm run test:cluster -- integration desktop
+        env:
+          VSCODE_TEST_HOST: desktop
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
-        if: always()
+        if: failure()
+        with:
+          name: artifacts-desktop
+          path: test/artifacts
+          if-no-files-found: ignore
+
+  others:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+          cache: npm
+          cache-dependency-path: |
+            package-lock.json
+            dev/vscode/package-lock.json
+      - run: npm test
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure()
         with:
           name: artifacts-${{ matrix.os }}
-          path: |
-            test/artifacts
-            *.vsix
+          path: test/artifacts
           if-no-files-found: ignore

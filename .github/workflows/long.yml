@@ -20,7 +20,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -34,7 +34,7 @@ jobs:
             dev/vscode/package-lock.json
       - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
         with:
-          go-version-file: dev/cluster/metrics-server/go.mod
+          go-version: '1.26'
           cache-dependency-path: dev/cluster/**/go.sum
       # Installs the databases for tests.
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
@@ -45,9 +45,11 @@ jobs:
         with:
           path: .cache/cluster
           key: cluster-long-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('dev/cluster/**/go.sum', 'dev/cluster/**/go.mod', 'dev/cluster/**/*.go', 'src/manifests/schema/releases.json') }}
+      # The runner's Docker brings a containerd that conflicts with Ubuntu's packages for the real node.
+      - run: sudo apt-get remove --yes containerd.io
       # Runs as root to create the real node's namespaces and mounts, and to install packages.
       - name: npm run test:long
-        run: sudo --preserve-env=CI,KUBESETS_SEED,GOCACHE,GOMODCACHE env "PATH=$PATH" npm run test:long
+        run: sudo --preserve-env=CI,KUBESETS_SEED env "PATH=$PATH" npm run test:long
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: failure()
         with:

@@ -35,11 +35,15 @@ jobs:
       - run: npm run package
       - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
-          subject-path: '*.vsix'
+          subject-path: |
+            *.vsix
+            *.tgz
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: package
-          path: '*.vsix'
+          path: |
+            *.vsix
+            *.tgz
           if-no-files-found: error
 
   publish:
@@ -55,9 +59,13 @@ jobs:
       matrix:
         include:
           - registry: Visual Studio Marketplace
-            command: vsce publish --oidc
+            command: vsce publish
+            token: VSCE_PAT
+            withoutToken: --oidc
           - registry: Open VSX
-            command: ovsx publish --trusted-publishing
+            command: ovsx publish
+            token: OVSX_PAT
+            withoutToken: --trusted-publishing
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -71,7 +79,12 @@ jobs:
       - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
         with:
           name: package
-      - run: .github/publish/node_modules/.bin/${{ matrix.command }} --skip-duplicate --packagePath *.vsix
+      # Uses the registry's token if the environment has one, and otherwise the identity of this workflow.
+      - run: |
+          if [ -n "$TOKEN" ]; then export ${{ matrix.token }}="$TOKEN"; else set -- ${{ matrix.withoutToken }}; fi
+          .github/publish/node_modules/.bin/${{ matrix.command }} "$@" --skip-duplicate --packagePath *.vsix
+        env:
+          TOKEN: ${{ secrets[matrix.token] }}
 
   release:
     name: GitHub release
@@ -83,7 +96,7 @@ jobs:
       - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
         with:
           name: package
-      - run: gh release create "$GITHUB_REF_NAME" *.vsix --verify-tag --generate-notes
+      - run: gh release create "$GITHUB_REF_NAME" *.vsix *.tgz --verify-tag --generate-notes
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

@@ -1,9 +1,11 @@
-import { stat } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createVSIX, listFiles, PackageManager } from '@vscode/vsce';
 import manifest from '../package.json' with { type: 'json' };
 import { runNode } from './lib/child.ts';
-import { packagePath, root } from './lib/paths.ts';
+import { packCommandLine } from './lib/commandLinePackage.ts';
+import { extensionPage } from './lib/extensionPage.ts';
+import { commandLinePackagePath, packagePath, root } from './lib/paths.ts';
 
 /** The maximum size of the VSIX, in bytes. */
 const budget = 1.5 * 1024 * 1024;
@@ -12,7 +14,7 @@ const allowed = [
   /^docs\/rules\/\w+\.md$/,
   /^package\.json$/,
   /^package\.nls(\.[\w-]+)?\.json$/,
-  /^(README|CHANGELOG)\.md$/,
+  /^(dist\/README|CHANGELOG)\.md$/,
   /^LICENSE$/,
   /^dist\/(extension|worker)(-[\w.-]+)?\.js$/,
   /^dist\/page\.(js|css|ttf)$/,
@@ -25,7 +27,7 @@ const allowed = [
 ];
 const required = [
   'package.json',
-  'README.md',
+  'dist/README.md',
   'LICENSE',
   'dist/extension.js',
   'dist/worker.js',
@@ -42,9 +44,15 @@ function fail(message: string): never {
 
 if ((await runNode([join(root, 'scripts/build.ts'), '--production'], { cwd: root })) !== 0) process.exit(1);
 
-const files = (await listFiles({ cwd: root, packageManager: PackageManager.None })).map((file) =>
-  file.replaceAll('\\', '/'),
+const hasRepository = 'repository' in manifest;
+const readmePath = 'dist/README.md';
+await writeFile(
+  join(root, readmePath),
+  extensionPage(await readFile(join(root, 'README.md'), 'utf8'), hasRepository),
 );
+
+const contents = { cwd: root, packageManager: PackageManager.None, readmePath };
+const files = (await listFiles(contents)).map((file) => file.replaceAll('\\', '/'));
 const unexpected = files.filter((file) => !allowed.some((pattern) => pattern.test(file)));
 if (unexpected.length > 0)
   fail(`Unexpected files in the package (see .vscodeignore):\n  ${unexpected.join('\n  ')}`);
@@ -55,11 +63,15 @@ await createVSIX({
   cwd: root,
   dependencies: false,
   packagePath,
+  readmePath,
   allowMissingRepository: true,
   // This makes the README's links absolute. It requires a repository in package.json.
-  rewriteRelativeLinks: 'repository' in manifest,
+  rewriteRelativeLinks: hasRepository,
 });
 const { size } = await stat(packagePath);
 const kilobytes = (bytes: number): string => `${Math.round(bytes / 1024)} KB`;
 console.error(`${packagePath}: ${kilobytes(size)}, ${files.length} files`);
 if (size > budget) fail(`The package is larger than ${kilobytes(budget)}.`);
+
+await packCommandLine();
+console.error(`${commandLinePackagePath}: ${kilobytes((await stat(commandLinePackagePath)).size)}`);

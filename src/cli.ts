@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 // The command line: `status`, `plan`, and the linter.
 import { existsSync } from 'node:fs';
 import packageJson from '../package.json' with { type: 'json' };

@@ -18,16 +18,23 @@ async function notice(folder: string): Promise<string> {
     string,
     string
   >;
-  const texts = (await readdir(at)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file)).sort();
-  if (texts.length === 0)
-    return `${name} ${version} (${license}), which doesn't include the text of its license`;
-  const bodies = await Promise.all(texts.map((file) => readFile(join(at, file), 'utf8')));
+  const own = (await readdir(at)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file)).sort();
+  // For a package that omits its license, the build fails until scripts/licenses has it.
+  const added = join(root, 'scripts/licenses', `${name?.replace('@', '').replace('/', '-')}.txt`);
+  const files = own.length > 0 ? own.map((file) => join(at, file)) : [added];
+  const bodies = await Promise.all(files.map((file) => readFile(file, 'utf8')));
   return [`${name} ${version} (${license})`, ...bodies.map((body) => body.trim())].join('\n\n');
+}
+
+/** The descriptions and types of fields come from Kubernetes, which has the same license as Kube Sets. */
+async function kubernetesNotice(): Promise<string> {
+  const title = 'Kubernetes API definitions (Apache-2.0), Copyright The Kubernetes Authors';
+  return `${title}\n\n${(await readFile(join(root, 'LICENSE'), 'utf8')).trim()}`;
 }
 
 /** Writes the licenses of the bundled packages. Most licenses require this. */
 export async function writeNotices(metas: readonly Metafile[], file: string): Promise<void> {
-  const all = await Promise.all(packages(metas).map(notice));
+  const all = await Promise.all([...packages(metas).map(notice), kubernetesNotice()]);
   const rule = `\n\n${'-'.repeat(80)}\n\n`;
   await writeFile(file, ['Kube Sets contains code from these packages.', ...all].join(rule) + '\n');
 }

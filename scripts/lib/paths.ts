@@ -8,3 +8,6 @@ export const cache = join(root, '.cache');
 
 /** The VSIX that `npm run package` builds. */
 export const packagePath = join(root, `${manifest.name}-${manifest.version}.vsix`);
+
+/** The npm package with the command line, which `npm run package` builds, too. */
+export const commandLinePackagePath = join(root, `${manifest.name}-${manifest.version}.tgz`);

@@ -27,7 +27,7 @@ export interface Options {
 
 export const help = `Checks Kubernetes manifests, explains the state of StatefulSets and DaemonSets, and predicts changes to them.
 
-Usage: node dist/cli.js [options] <file, folder or chart>…
+Usage: kube-sets [options] <file, folder or chart>…
 
   -                             read a manifest from standard input
   --stdin-filename <path>       report standard input under this name
@@ -39,12 +39,12 @@ Usage: node dist/cli.js [options] <file, folder or chart>…
   --help                        show this help
   --version                     show the version of Kube Sets
 
-Usage: node dist/cli.js status [options]
+Usage: kube-sets status [options]
 
   Prints the state of each StatefulSet and DaemonSet, with the cause of a problem and its remedy.
   Without -n, covers all namespaces that you may read.
 
-Usage: node dist/cli.js plan <restart|scale|rollback|delete> <kind>/<name> [options]
+Usage: kube-sets plan <restart|scale|rollback|delete> <kind>/<name> [options]
 
   Prints what the change would do, without making it.
 

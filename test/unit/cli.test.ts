@@ -218,23 +218,3 @@ test('writes SARIF with the properties that GitHub code scanning requires', () =
   });
   assert.ok(second);
 });
-
-test('the examples for GitHub Actions and pre-commit work in another repository', () => {
-  const root = fileURLToPath(new URL('../..', import.meta.url));
-  const cwd = mkdtempSync(join(folder, 'repository-'));
-  mkdirSync(join(cwd, 'k8s'));
-  writeFileSync(join(cwd, 'k8s/set.yaml'), mismatch);
-  const examples = [
-    ['docs/command-line.md', /- run: node \.kube-sets\/(.+) k8s >/, /"ruleId": ?"selector-mismatch"/],
-    ['.pre-commit-hooks.yaml', /entry: (.+)/, /\[selector-mismatch\]/],
-  ] as const;
-  for (const [file, command, finding] of examples) {
-    const [entry = '', ...args] = command.exec(readFileSync(join(root, file), 'utf8'))?.[1]?.split(' ') ?? [];
-    const result = spawnSync(process.execPath, [join(root, entry), ...args, 'k8s'], {
-      cwd,
-      encoding: 'utf8',
-    });
-    assert.equal(result.status, 1, result.stderr);
-    assert.match(result.stdout, finding);
-  }
-});

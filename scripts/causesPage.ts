@@ -52,7 +52,10 @@ The row of a workload starts with the reason why a pod is missing or not ready. 
 [\`status\`](command-line.md#status) prints the same. A message that Kube Sets doesn't know is shown as it is.
 
 Only the evidence of the stage that a pod is stuck in counts. For visible rows, Kube Sets reads the pod's events, its PersistentVolumes and
-VolumeAttachments, and the last 80 lines of a crashed container's log. What you may not read is left out, without an error.
+VolumeAttachments, and the last 80 lines of a crashed container's log. It does this for up to 50 pods at a time. What you may not read is left out, without an error.
+
+If Kubernetes doesn't report why a program fails, the cause is a guess from its exit code, events and log, and can be wrong. For example, the quoted
+log line may be harmless, and a failed liveness probe can look like a normal exit. Check the evidence before you act.
 
 ${sections.join('\n\n')}
 

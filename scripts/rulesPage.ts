@@ -24,7 +24,8 @@ To ignore a finding, add \`# kubesets-ignore: code\` to its line or to the line 
 comment before the first field. Separate several codes with commas. The setting \`kubesets.lint.severity\` changes the severity of a rule or turns it
 off.
 
-The linter also runs on the [command line](command-line.md) and in CI.
+The linter also runs on the [command line](command-line.md) and in CI. Its [limits](manifests.md#limits) say which kinds it checks, and when
+an error can be false.
 
 | code | severity | basis | problem |
 |---|---|---|---|

@@ -6,9 +6,12 @@ import { describe } from 'node:test';
 const isLong = Boolean(process.env['KUBESETS_LONG']);
 const files = globSync('*.journey.ts', { cwd: import.meta.dirname })
   .filter((file) => file.includes('.long.') === isLong)
-  .sort();
+  .sort()
+  // This journey needs a new window. If it comes first, the others can use the same one.
+  .sort((a, b) => Number(b === 'restricted.journey.ts') - Number(a === 'restricted.journey.ts'));
 
 // Without a limit of its own, the suite would get that of a single test.
 describe('journeys', { timeout: 30 * 60_000 }, async () => {
+  if (!isLong) await import('./webview.test.ts');
   for (const file of files) await import(`./${file}`);
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import type { Locator } from 'playwright-core';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
 import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'menus';
-const context = '`|<b>bold</b> ![image](https://example.com/a.png) https://example.com';
 
 function statefulSet(name: string, labels: object, more: object = {}): object {
   const containers = ['main', 'agent'].map((container) => ({ name: container, image: `${container}:1` }));
@@ -24,26 +24,36 @@ function statefulSet(name: string, labels: object, more: object = {}): object {
   };
 }
 
+async function select(...rows: readonly Locator[]): Promise<void> {
+  for (const [i, row] of rows.entries()) await row.click(i === 0 ? {} : { modifiers: ['Control'] });
+}
+
+const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
+
 journey(
   namespace,
-  "offers menus for sets, pods, claims and containers, and renders the drill's report without links or HTML",
-  {},
-  async ({ window, cluster, kubeconfig }) => {
-    await cluster.must(['config', '--kubeconfig', kubeconfig, 'rename-context', 'kube-sets', context]);
-    await window.command('kubesets.refresh');
+  'menus fit their rows, work by keyboard, and apply to all selected rows or files',
+  { files: { 'one.yaml': configMap('one'), 'two.yaml': configMap('two') } },
+  async ({ window, cluster }) => {
+    const { page } = window;
     const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+    const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claim }];
     await cluster.apply(
-      statefulSet('db', {}, { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] }),
+      statefulSet('db', {}, { replicas: 2, podManagementPolicy: 'Parallel', volumeClaimTemplates }),
       statefulSet('web', { [unreadyLabel]: 'true' }),
     );
-    await window.openView('Kube Sets');
-    await window.expand('db');
-    await window.until('db-0', /^Ready/);
-    await window.expand('db-0');
-    await window.expand('web');
-    await window.expand('web-0');
-    await window.until('agent', /^Not ready/i);
 
+    const file = (hasText: string) => page.locator('.explorer-folders-view .monaco-list-row', { hasText });
+    await select(file('one.yaml'), file('two.yaml'));
+    await file('two.yaml').click({ button: 'right' });
+    await window.clickMenuItem('Apply Manifest');
+    assert.match((await window.dialog('Cancel')).message, /^Apply 2 objects to/);
+
+    await window.openView('Kube Sets');
+    await window.row(namespace).waitFor();
+    await window.until('db', /2\/2 ready/);
+    for (const row of ['db', 'db-0', 'web', 'web-0']) await window.expand(row);
+    await window.until('agent', /^Not ready/i);
     for (const [label, entries] of Object.entries({
       db: 'Show Details, Show Pod Logs, Port Forward, Scale, Restart, Roll Back, More Actions, Delete',
       'db-0':
@@ -52,35 +62,36 @@ journey(
       agent: 'Show Pod Logs, Open Shell, Open Debug Container',
     })) {
       await window.row(label).click({ button: 'right' });
-      const shown = window.page.locator('.monaco-menu [role=menuitem] .action-label');
+      const shown = page.locator('.monaco-menu [role=menuitem] .action-label');
       await eventually(async () => assert.equal((await shown.allInnerTexts()).join(', '), entries));
       await window.milestone(label);
-      await window.page.keyboard.press('Escape');
+      await page.keyboard.press('Escape');
     }
 
-    await window.menu('data-db-0', 'Show YAML');
+    // Uses only the keyboard: opens the view, moves to a row, and runs the first item of its menu.
+    await window.command('workbench.action.toggleSidebarVisibility');
+    await window.palette('Kube Sets: Focus on Sets View');
+    await window.view('Sets').locator('.monaco-list:focus').waitFor();
+    await window.row('data-db-0').waitFor();
+    const focused = window.view('Sets').locator('.monaco-list-row.focused .label-name');
+    await page.keyboard.press('Home');
+    for (let presses = 0; presses < 20 && (await focused.innerText()) !== 'data-db-0'; presses++)
+      await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('Shift+F10');
+    await window.menuItem('Show YAML').waitFor();
+    await page.keyboard.press('Home');
+    await page.locator('.monaco-menu .action-item.focused', { hasText: 'Show YAML' }).waitFor();
+    await page.keyboard.press('Enter');
     await eventually(async () => assert.match(await window.editorText(), /^kind: PersistentVolumeClaim$/m));
-    await window.menu('data-db-0', 'Grow Volumes');
-    await window.page.locator('.quick-input-title', { hasText: 'Grow Volumes of db' }).waitFor();
-    await window.page.keyboard.press('Escape');
-    // Neither command asks for the container.
-    await window.inline('agent', 'Show Pod Logs');
-    await window.page.locator('.tabs-container .tab.active', { hasText: 'web-0.agent.log' }).waitFor();
-    await window.menu('agent', 'Open Shell');
-    await window.page.locator('.terminal-wrapper.active').waitFor();
-    await window.hidePanel();
 
-    await window.menu('db', 'Run Failover Drill');
-    await window.choose('db-0');
-    await window.dialog('Run Drill');
-    const report = window.page
-      .frameLocator('iframe.webview.ready:visible')
-      .frameLocator('#active-frame')
-      .locator('body');
-    await report.getByRole('heading', { name: 'Failover drill: StatefulSet db' }).waitFor();
-    await report.getByRole('cell', { name: 'same as before' }).waitFor();
-    await window.milestone('drill');
-    assert.match(await report.innerText(), /Context: .*<b>bold<\/b> !\[image\]/);
-    assert.equal(await report.locator('a[href], img, b').count(), 0);
+    // A command applies to the selection only if its row is part of it.
+    await select(window.row('db-0'), window.row('db-1'));
+    await window.menu('db-1', 'Delete Pod');
+    assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods\?/);
+    await window.menu('web-0', 'Delete Pod');
+    assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0\?/);
+    // If several selected rows disappear, VS Code keeps hiding the menu items for a single row in later journeys.
+    await select(window.row('db-0'));
+    await window.noToasts();
   },
 );

@@ -35,6 +35,7 @@ journey(
       daemonSet('agent'),
     );
     await window.openView('Kube Sets');
+    await window.row(namespace).waitFor();
     await window.until('db', /^2\/2/);
     await crash(cluster);
 
@@ -104,7 +105,8 @@ journey(
     await assertAccessible(window);
 
     // The cause leads to its node, and the remedy repairs the set.
-    await window.row('queue').locator('.label-name').click();
+    await window.menu('queue', 'Show Details');
+    await page.locator('.evidence', { hasText: /nodes are available.*(scheduling|pod)\.$/ }).waitFor();
     await page.getByRole('button', { name: 'Show Node cordoned-1' }).click();
     await heading('cordoned-1');
     await page.getByRole('button', { name: 'Uncordon' }).waitFor();

@@ -34,9 +34,7 @@ journey(
   'supports writing manifests in Restricted Mode, and connects after the workspace is trusted',
   { newWindow: 'restricted', files: { 'web.yaml': manifest, ...inFolder('db', chartFiles) } },
   async ({ window, cluster }) => {
-    await cluster.must(['-n', namespace, 'create', '-f', '-'], {
-      input: JSON.stringify(statefulSet('web', 1, { ports: [8080] })),
-    });
+    await cluster.create(namespace, statefulSet('web', 1, { ports: [8080] }));
     await window.openView('Kube Sets');
     await eventually(async () =>
       assert.match(await window.welcome(), /Restricted Mode.*Manage Workspace Trust/s),

@@ -232,3 +232,19 @@ export class Range {
 }
 
 export const TextEditorRevealType = { Default: 0, AtTop: 3 };
+
+export class LanguageModelTextPart {
+  readonly value: string;
+
+  constructor(value: string) {
+    this.value = value;
+  }
+}
+
+export class LanguageModelToolResult {
+  readonly content: readonly unknown[];
+
+  constructor(content: readonly unknown[]) {
+    this.content = content;
+  }
+}

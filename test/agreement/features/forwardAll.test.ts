@@ -13,9 +13,12 @@ import {
 import { ask } from '../../journeys/ask.ts';
 import { daemonSet, statefulSet } from '../../journeys/sets.ts';
 import { echoServer } from '../../support/echo.ts';
+import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+
+const { portForward } = await import('../../../src/features/forward/portForward.ui.ts');
 
 const ports = [8080];
 
@@ -151,6 +154,52 @@ describe('Port Forward All', { concurrency: false }, () => {
     t.after(() => other.close());
     await worker.forwards.restore(new Map(saved.reverse()));
     await reaches('other', 'staging-1', 'prod-0', 'prod-1', 'staging-0', 'staging-2');
+  });
+
+  test('tells forwards of two namespaces apart, and offers the port of one whose workload is gone', async () => {
+    // Below the ephemeral ports, which other tests could take.
+    const port = 21_700;
+    await using other = await testNamespace(cluster, 'forward-other');
+    const own = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name, other.name] });
+    using _ = { [Symbol.dispose]: () => own.dispose() };
+    for (const { name } of [space, other])
+      await cluster.create(name, statefulSet('old', 1, { ports: [port] }));
+    await eventually(
+      'both sets',
+      async () =>
+        (await own.client.request(stateRequests.sets)).filter(({ name }) => name === 'old').length === 2,
+    );
+    const deps = { worker: own.client, forwards: own.forwards, views: { reveal: () => undefined } } as never;
+    const forward = (namespace: string, ...answers: readonly string[]) => {
+      fake.reset(...answers);
+      return portForward(deps, { manifest: { kind: 'StatefulSet', namespace, name: 'old' } });
+    };
+    const rows = async () => (await own.client.request(forwardRequests.forwards)).map((row) => present(row));
+
+    await forward(space.name);
+    await cluster.delete('sts', 'old', space.name);
+    await eventually(
+      'the workload is gone',
+      async () => (await rows())[0]?.description === 'Workload is gone',
+    );
+    const moved = await forward(other.name);
+    assert.deepEqual(
+      (await rows()).map(({ label }) => label.replace(/^\d+/, '')).sort(),
+      [space, other].map(({ name }) => ` → ${name}/old-0:${port}`).sort(),
+    );
+    const warning = await eventually('the warning', () => fake.texts('warning')[0]);
+    assert.ok(
+      warning.startsWith(
+        `Port ${port} is taken by your forward to ${space.name}/old-0, whose workload is gone.`,
+      ),
+    );
+
+    await own.forwards.stop(moved?.id ?? assert.fail());
+    await forward(other.name, `Stop It and Use ${port}`);
+    await eventually(
+      'the new forward has the port',
+      async () => (await rows()).map(({ label }) => label).join() === `${port} → old-0:${port}`,
+    );
   });
 
   test('forwards ports to the pod on each node of a DaemonSet', async () => {

@@ -5,12 +5,13 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
+import { present } from '../../../src/state/rows/present.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
 import { answering, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
 
-const { previewDrain } = await import('../../../src/operations/nodes/cordon.ui.ts');
+const { cordonNode, previewDrain, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
 const { forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 
 // Risks that depend on the state of a node.
@@ -35,6 +36,7 @@ const node = { row: { kind: 'node', context, name: NODE } };
 test("Preview Drain warns about a set's only pod", async () => {
   await here.create('single', onNode);
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
+  assert.match(text, /^Drain preview for node risky-1\n/);
   assert.match(text, /StatefulSet single will have no ready pod/);
 });
 
@@ -57,6 +59,28 @@ test('Preview Drain copies only a dry run, also in a read-only context', async (
   );
 });
 
+/** Waits until the node's row has a matching description. */
+async function nodeRowShows(description: RegExp): Promise<void> {
+  await worker.client.show('nodes', true);
+  await eventually(String(description), async () =>
+    (await worker.children('nodes'))
+      .map((row) => present(row))
+      .some((row) => row.label === NODE && description.test(row.description)),
+  );
+}
+
+test('Cordon changes a node after a dry run, and Uncordon reverts that', async () => {
+  const [first, tried] = await answering(['Dry Run', 'Cordon'], () => cordonNode(commandDeps(worker), node));
+  assert.match(first.text, /^Cordon node risky-1\?\n/);
+  assert.match(tried?.text ?? '', /the API server accepts/);
+  await nodeRowShows(/cordoned/);
+  await answering(['Uncordon'], () => uncordonNode(commandDeps(worker), node));
+  assert.equal(
+    (await here.get<{ spec: { unschedulable?: true } }>('node', NODE))?.spec.unschedulable,
+    undefined,
+  );
+});
+
 test('Force Delete asks again if the node becomes ready while the dialog is open', async () => {
   await here.create('lost', onNode);
   const [row, uid] = [await here.podRow('lost-0'), await here.uid('pod', 'lost-0')];
@@ -73,6 +97,18 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
   assert.match(second?.text ?? '', /The cluster has changed.*Node risky-1 is ready/s);
   assert.ok(second?.buttons.includes('Delete Normally…'));
   assert.equal((await here.get<Pod>('pod', 'lost-0'))?.metadata.uid, uid);
+});
+
+test('Force Delete removes the pod of a lost node after a warning', async (t) => {
+  await here.create('forced', { pod: onNode.pod });
+  const [row, uid] = [await here.podRow('forced-0'), await here.uid('pod', 'forced-0')];
+  await cluster.setNodeReady(NODE, false);
+  t.after(() => cluster.setNodeReady(NODE, true));
+  await nodeRowShows(/not ready/i);
+  const [{ text }] = await answering(['Force Delete'], () => forceDeletePod(commandDeps(worker), row));
+  assert.match(text, /Node risky-1 is not ready\. Make sure that it is shut down/);
+  assert.match(text, /two pods with the same name may write to one volume/);
+  await here.gone('pod', 'forced-0', uid);
 });
 
 test("warns that a pod can't leave the node of its local volume", async (t) => {

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { PortFacts } from '../../../../src/state/objects/objects.ts';
-import { fake } from '../../../support/fakeVscode.ts';
+import { fake, window } from '../../../support/fakeVscode.ts';
 import {
   forwardRequests,
   type AdvertisedPorts,
   type StartForward,
 } from '../../../../src/features/forward/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 
 const { changeForwardPorts, portForward, portForwardAll } =
   await import('../../../../src/features/forward/portForward.ui.ts');
@@ -92,6 +93,70 @@ test('asks for a port only if several are declared, and also accepts undeclared 
     fake.reset(typed);
     await assert.rejects(askPorts([], ''), { code: 'cancelled' }, typed);
   }
+});
+
+test('offers the port that a server advertises first, and says what it is for', async (t) => {
+  const pick = t.mock.method(window, 'showQuickPick');
+  fake.reset('9094');
+  await askPorts(declared(9092, 9094), '', 9094);
+  const [first] = (await pick.mock.calls[0]?.arguments[0]) ?? [];
+  assert.partialDeepStrictEqual(first, { label: '9094', description: 'for clients on this computer' });
+});
+
+test('from the palette, Port Forward asks for a set, and then for its pod or node', async () => {
+  const agent = { ...set, kind: 'DaemonSet', name: 'agent' };
+  const common = { state: 'ready', reasons: [], ports: declared(80) };
+  const members = {
+    web: [0, 1].map((ordinal) => ({ ...common, kind: 'ordinal', set, ordinal, name: `web-${ordinal}` })),
+    agent: ['n1', 'n2'].map((node) => ({ ...common, kind: 'nodeMember', set: agent, node })),
+  };
+  const request = (type: unknown, params?: { name: keyof typeof members }) => {
+    if (type === stateRequests.sets) return Promise.resolve([set, agent]);
+    return Promise.resolve(
+      type === stateRequests.members && params ? { members: members[params.name] } : null,
+    );
+  };
+  const { all, started } = deps();
+  for (const answers of [
+    ['web', 'web-1'],
+    ['agent', 'n2'],
+  ]) {
+    fake.reset(...answers);
+    await portForward({ ...(all as object), worker: { request } } as never);
+  }
+  assert.deepEqual(
+    started.map(({ identity }) => identity.member),
+    [
+      { kind: 'ordinal', set: 'web', ordinal: 1 },
+      { kind: 'node', set: 'agent', node: 'n2' },
+    ],
+  );
+});
+
+test('reports a taken port in the status bar, and the warning of a forward in a notification', async () => {
+  const row = {
+    kind: 'ordinal',
+    set,
+    ordinal: 0,
+    name: 'web-0',
+    state: 'ready',
+    reasons: [],
+    ports: declared(80),
+  };
+  const moved = {
+    kind: 'forward',
+    state: { is: 'listening' },
+    localPort: 8081,
+    wantedPort: 8080,
+    conflict: { with: 'program' },
+    warning: 'Wrong listener: forward port 9094 instead.',
+  };
+  const request = (type: unknown) => Promise.resolve(type === forwardRequests.forwards ? [moved] : null);
+  const forwards = { start: () => Promise.resolve(moved) };
+  await portForward({ ...(deps().all as object), worker: { request }, forwards } as never, { row });
+  await setImmediate();
+  assert.deepEqual(fake.texts('status'), ['Port 8080 was taken by another program. Using 8081.']);
+  assert.deepEqual(fake.texts('warning'), [moved.warning]);
 });
 
 test('Port Forward All starts a forward for the whole set', async () => {

@@ -4,7 +4,8 @@ import type { CommandFunction } from '../../../../src/host/command.ts';
 import type { LogRange } from '../../../../src/features/logs/logs.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
-const { selectLogRange, togglePreviousLog } = await import('../../../../src/features/logs/logActions.ui.ts');
+const { pauseLog, resumeLog, selectLogRange, toggleLogTimestamps, togglePreviousLog, toggleRawLog } =
+  await import('../../../../src/features/logs/logActions.ui.ts');
 
 /** Runs a command on a log that shows `range`, and returns the range that it requests. */
 async function requested(command: CommandFunction, range: LogRange, ...answers: readonly string[]) {
@@ -36,4 +37,19 @@ test('accepts a custom time range only if it is valid', async () => {
   });
   await assert.rejects(requested(selectLogRange, {}, 'Other…', 'noon'));
   assert.match(fake.texts('input').join(), /Enter a start time/);
+});
+
+test('pauses and resumes a log, and toggles its timestamps and raw JSON', async () => {
+  const view = { paused: false, timestamps: false, raw: false };
+  const podLogs = {
+    find: () => ({ view }),
+    show: (_: unknown, changes: object) => Object.assign(view, changes),
+  };
+  for (const [commands, expected] of [
+    [[pauseLog, toggleLogTimestamps, toggleRawLog], true],
+    [[resumeLog, toggleLogTimestamps, toggleRawLog], false],
+  ] as const) {
+    for (const command of commands) await command({ podLogs } as never);
+    assert.deepEqual(view, { paused: expected, timestamps: expected, raw: expected });
+  }
 });

@@ -87,6 +87,22 @@ test('applies nothing if a selected file is invalid, and reports that file', asy
   assert.deepEqual(planned, []);
 });
 
+test("explains why a file can't be applied, without a dialog", async () => {
+  for (const [text, message, remedy] of [
+    ['just: notes\nto: myself\n', /^No Kubernetes objects in this file\./, /^Each document needs/],
+    [
+      'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: half\n  labels: {app: \n',
+      /^Invalid YAML on line 5: /,
+      /^Correct it/,
+    ],
+    ['Dear diary,\n\ttoday: [I learned "YAML\n', /^Invalid YAML on line 2: /, /^Correct it/],
+  ] as const) {
+    fake.files = { '/a.yaml': text };
+    await assert.rejects(applyManifest(deps().deps, new Uri('/a.yaml')), { message, remedy });
+  }
+  assert.deepEqual(fake.shown, []);
+});
+
 test("takes over another tool's fields only after showing them and asking", async () => {
   fake.files = { '/a.yaml': configMap('a') };
   const { runs, deps: all } = deps({ risks: [risk('data', 'conflict', 'Takes over data.color from helm.')] });

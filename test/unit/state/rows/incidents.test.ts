@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { comesFirst, onlyProblems } from '../../../../src/features/tree/problems.ts';
 import type { Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
 import { present } from '../../../../src/state/rows/present.ts';
+import { commandRow } from '../../../../src/state/rows/rows.ts';
 import { childRows, rootRows } from '../../../../src/state/rows/rowTree.ts';
 import type { RowSources } from '../../../../src/state/rows/storeView.ts';
 import { daemonSet, node, pod, rowSources, statefulSet } from '../support.ts';
@@ -117,6 +119,24 @@ test('shows an incident for each of two failed nodes, which also lists sets with
     'Node n0 is not ready | 3 workloads | db,logs,metrics',
     'Node n1 is not ready | 2 workloads | logs,metrics',
   ]);
+});
+
+test("a failed node's incident comes first, counts as a problem, and passes the node to commands", () => {
+  const row = rootRows('sets', outage(1), undefined)[0] ?? assert.fail();
+  assert.equal(present(row).label, 'Node n0 is not ready');
+  assert.ok(comesFirst(row));
+  assert.deepEqual(onlyProblems([{ row }]), [{ row }]);
+  assert.partialDeepStrictEqual(commandRow(row), { kind: 'node', name: 'n0' });
+  assert.match(present(childRows(row.key, outage(1))[1] ?? assert.fail()).description, /^59\/60 · shop/);
+});
+
+test('a failed node comes first in the Nodes view, and loses this place and its incident when it recovers', () => {
+  const first = (failed: number): readonly string[] =>
+    rootRows('nodes', outage(failed), undefined).flatMap((row) =>
+      comesFirst(row) ? present(row).label : [],
+    );
+  assert.deepEqual([first(1), first(0)], [['n0'], []]);
+  assert.deepEqual(incidents(outage(0)), []);
 });
 
 test('shows many failed nodes as one incident with their zones', () => {

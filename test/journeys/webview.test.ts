@@ -5,7 +5,7 @@ import { daemonSetPage, openPageBrowser } from '../support/pageBrowser.ts';
 import { eventually } from './driver.ts';
 import { noWindow } from './window.ts';
 
-// Tests the webview in a plain browser, which is faster than VS Code.
+// Tests the focus and layout of the webview. They need a browser, but neither VS Code nor a cluster.
 
 const skip = noWindow() ?? false;
 const ZONE = 'topology.kubernetes.io/zone';

@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { fake } from '../../support/fakeVscode.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
+import { commandDeps } from './commandSupport.ts';
+import { claim, service } from './deleteSupport.ts';
+import { answering, assertWarnsOfLoss, file, noClaims, Scenario, setRow } from './scenarioSupport.ts';
+
+const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
+const { deleteManifest, deleteRows } = await import('../../../src/operations/delete/delete.ui.ts');
+const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
+const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
+const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
+
+// The usual course of each command, from its dialog to the cluster.
+
+const cluster = await sharedCluster();
+const here = await Scenario.start(cluster, 'commands');
+const { namespace } = here;
+const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+const deps = commandDeps(worker);
+after(async () => {
+  worker.dispose();
+  await here[Symbol.asyncDispose]();
+  await cluster.stop();
+});
+
+test('Scale names the pods that it creates or deletes, and the claims that it keeps', async () => {
+  const row = setRow(await here.create('scaled'));
+  const [up] = await answering(['3', 'Scale'], () => scaleSet(deps, row));
+  assert.match(up.text, /Will be created: .*Pod scaled-1, scaled-2/);
+  await here.runs('scaled', ['db:1', 'db:1', 'db:1']);
+  const [down] = await answering(['1', 'Scale'], () => scaleSet(deps, row));
+  assert.match(down.text, /^Scale StatefulSet scaled to 1\?\n/);
+  assert.match(down.text, /Will be deleted: Pod scaled-1, scaled-2/);
+  assert.match(down.text, /Will be kept: PersistentVolumeClaim data-scaled-1, data-scaled-2/);
+  await here.runs('scaled', ['db:1']);
+});
+
+test('Restart replaces the pods, and Roll Back shows its diff before it reverts a template', async (t) => {
+  const row = setRow(await here.create('rolled', { spec: noClaims }));
+  const uid = await here.uid('pod', 'rolled-0');
+  const [restart] = await answering(['Restart'], () => restartSet(deps, row));
+  assert.match(restart.text, /^Restart the pods of StatefulSet rolled\?\n/);
+  await here.gone('pod', 'rolled-0', uid);
+  await here.ready('rolled');
+
+  const diff = t.mock.method(deps.differences, 'show');
+  const answers = ['Revision 1', 'Show Diff', 'Back to Dialog', 'Roll Back'];
+  const [, again] = await answering(answers, () => rollBack(deps, row));
+  assert.match(again?.text ?? '', /^Roll back StatefulSet rolled to revision 1\?\n/);
+  assert.equal(diff.mock.calls[0]?.arguments[0], 'rolled: revision 2 ↔ revision 1');
+  assert.equal((await here.set('rolled')).spec?.template?.metadata?.annotations, undefined);
+});
+
+test('Apply Manifest reports what the server rejects instead of asking, and applies nothing', async () => {
+  for (const [options, message] of [
+    [{ spec: { replicaz: 2 } }, /rejected: spec\.replicaz: field not declared in schema/],
+    [{ container: { ports: [{ containerPort: 99_999 }] } }, /containerPort.*99999.*between 1 and 65535/s],
+  ] as const) {
+    fake.reset('Apply');
+    await assert.rejects(applyManifest(deps, file(here.manifest('rejected', options))), { message });
+    assert.deepEqual(fake.texts('dialog'), []);
+  }
+  assert.equal(await here.get('sts', 'rejected'), undefined);
+});
+
+test("Apply Manifest names another tool's field, and changes it only after confirmation", async () => {
+  const settings = (mode: string) => here.object('v1', 'ConfigMap', 'settings', { data: { mode } });
+  const mode = async () => (await here.get<{ data: { mode: string } }>('configmap', 'settings'))?.data.mode;
+  await cluster.apply(settings('slow'));
+  const apply = () => applyManifest(deps, file(settings('fast')));
+  const [{ text }] = await answering([], apply);
+  assert.match(text, /from test-cluster: data\.mode/);
+  assert.equal(await mode(), 'slow');
+  await answering(['Take Over and Apply'], apply);
+  assert.equal(await mode(), 'fast');
+});
+
+test('deletes one StatefulSet of a file, then the rest without its data, and then the data', async () => {
+  const sets = [here.manifest('web', { spec: noClaims }), here.manifest('db')];
+  const objects = [...sets, service('db', namespace), claim('backup', namespace)];
+  await cluster.create(namespace, ...objects);
+  await Promise.all([here.ready('web'), here.ready('db')]);
+
+  const lightbulb = { manifest: { kind: 'StatefulSet', namespace, name: 'web' } };
+  const [one] = await answering(['Delete'], () => deleteRows(deps, lightbulb));
+  assert.ok(one.text.startsWith(`Delete StatefulSet ${namespace}/web?\n`), one.text);
+  await here.gone('sts', 'web');
+
+  const deleteAll = () => deleteManifest(deps, file(...objects));
+  const [keeping] = await answering(['Delete, Keep Claims'], deleteAll);
+  assert.match(keeping.text, /^Will be kept: PersistentVolumeClaim backup, data-db-0$/m);
+  await Promise.all([here.gone('sts', 'db'), here.gone('service', 'db')]);
+
+  const [losing] = await answering(['Delete and Lose Data'], deleteAll);
+  assertWarnsOfLoss(losing, /^Data loss: 2 volume claims/);
+  await Promise.all([here.gone('pvc', 'backup'), here.gone('pvc', 'data-db-0')]);
+  await assert.rejects(deleteAll(), { message: /^Nothing to delete/ });
+});
+
+test('Delete offers a dry run and kubectl commands for a set, and deletes one of its retained claims', async () => {
+  const row = setRow(await here.create('cache', { replicas: 2 }));
+  const [, tried] = await answering(['Dry Run', 'Copy as kubectl'], () => deleteRows(deps, row));
+  assert.match(tried?.text ?? '', /the API server accepts/);
+  assert.match(fake.clipboard, /delete statefulset\S*\/cache .*--cascade=foreground/);
+  await answering(['Delete, Keep Claims'], () => deleteRows(deps, row));
+
+  await worker.client.show('sets', true);
+  const retained = await eventually('the retained claim', async () =>
+    (await worker.all('sets')).find(
+      (one) => one.kind === 'claim' && one.retained && one.name === 'data-cache-1',
+    ),
+  );
+  const [{ text }] = await answering(['Delete and Lose Data'], () => deleteRows(deps, { row: retained }));
+  assert.match(text, /^Delete .*data-cache-1/);
+  await here.gone('pvc', 'data-cache-1');
+  assert.ok(await here.uid('pvc', 'data-cache-0'));
+});

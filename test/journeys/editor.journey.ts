@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { dump } from 'js-yaml';
+import { eventually } from './driver.ts';
+import { journey } from './journey.ts';
+import { daemonSet } from './sets.ts';
+
+const namespace = 'editor';
+
+// The field "replica" is misspelled.
+const manifest = `apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: web
+  namespace: ${namespace}
+spec:
+  replica: 3 # three members
+  selector:
+    matchLabels:
+      app: web
+  template:
+    metadata:
+      labels:
+        app: web
+    spec:
+      containers:
+        - name: web
+          image: registry.example/web:1.0.0
+`;
+
+journey(
+  namespace,
+  'shows findings in the editor, fixes them by keyboard, and runs CodeLenses',
+  {
+    files: { 'web.yaml': manifest, 'agent.yaml': dump(daemonSet('agent')) },
+    settings: { 'editor.autoClosingBrackets': 'never' },
+  },
+  async ({ window }) => {
+    const { page } = window;
+    const listed = (problem: RegExp): Promise<void> =>
+      eventually(async () => assert.match((await window.problems()).join('\n'), problem));
+    const status = page.locator('[id="status.languageStatus"]');
+
+    await window.openView('Kube Sets');
+    await window.openFile('web.yaml');
+    await page.locator('.monaco-editor .squiggly-error').first().waitFor();
+    await status.click();
+    await page.locator('.hover-language-status', { hasText: 'Kube Sets: 1 error' }).waitFor();
+    await window.milestone('status');
+    await page.keyboard.press('Escape');
+
+    // A finding's code links to the documentation of its rule.
+    await listed(/Did you mean "replicas"/);
+    await page.locator('.markers-panel a', { hasText: 'unknown-field' }).click();
+    await window.webview.getByRole('heading', { name: 'unknown-field' }).waitFor();
+    await window.milestone('rule');
+
+    // The server's error appears on its line, too.
+    await window.openFile('web.yaml');
+    await window.palette('Apply Manifest');
+    await window.toast(/web: spec\.replica: field not declared in schema/);
+    await listed(/field not declared in schema API server spec\.replica \[Ln 7, /);
+    await window.command('notifications.clearAll');
+
+    await window.cursorAt('replica:');
+    assert.match((await window.lightbulb('replicas'))[0] ?? '', /replicas/);
+    await window.milestone('fixes');
+    await page.keyboard.press('Enter');
+    await eventually(async () => assert.match(await window.editorText(), /replicas: 3 # three members/));
+    await page.locator('.monaco-editor .squiggly-error').first().waitFor({ state: 'detached' });
+
+    // The check of an incomplete line ends, too.
+    await window.goTo(7, 31);
+    await page.keyboard.type('\nminReadySeconds: [');
+    await listed(/Invalid YAML/);
+    await status.locator('.codicon-loading').waitFor({ state: 'detached' });
+    await window.hidePanel();
+    await window.closeEditors();
+
+    await window.openFile('agent.yaml');
+    const lens = (hasText: string | RegExp) =>
+      page.locator('.codelens-decoration a').filter({ hasText, visible: true }).first();
+    await lens(/\d+ of \d+ nodes/).click();
+    await window.choices.filter({ hasText: /Taint/ }).first().waitFor();
+    await window.milestone('placement');
+    await page.keyboard.press('Escape');
+    await lens('Diff Manifest with Cluster').click();
+    await page.locator('.tabs-container .tab.active', { hasText: '↔' }).waitFor();
+    await page.locator('.monaco-diff-editor').first().waitFor();
+    await window.milestone('diff');
+    await window.noToasts();
+  },
+);

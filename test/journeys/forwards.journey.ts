@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { ask } from './ask.ts';
+import { eventually } from './driver.ts';
+import { journey } from './journey.ts';
+import { statefulSet } from './sets.ts';
+
+const namespace = 'forwards';
+const view = 'Port Forwards';
+
+journey(
+  namespace,
+  'manages port forwards in their view, and reaches pods by name from a terminal',
+  {},
+  async ({ window, cluster, t }) => {
+    // The server listens on the pods' port, so a forward must use another local port.
+    const server = createServer((request, response) => response.end(`${request.headers.host} answers\n`));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const { port } = server.address() as AddressInfo;
+    await cluster.mapPort({ namespace, port, targetPort: port });
+    const spec = { clusterIP: 'None', selector: { app: 'web' } };
+    const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec };
+    await cluster.create(namespace, service, statefulSet('web', 2, { ports: [port] }));
+    /** Waits for a row, and returns its label, which starts with the local port. */
+    const rowTo = (target: string): Promise<string> =>
+      eventually(async () => {
+        const labels = await window.labels(view);
+        return labels.find((label) => label.endsWith(`→ ${target}`)) ?? assert.fail(labels.join(', '));
+      });
+    const answers = (label: string): Promise<void> =>
+      eventually(async () =>
+        assert.match((await ask(parseInt(label), 'GET / HTTP/1.0\r\n\r\n')) ?? '', /^HTTP\/1\.1 200/),
+      );
+    await window.openView('Kube Sets');
+    await window.row(namespace).waitFor();
+    await window.until('web', /2\/2 ready/);
+
+    await window.inline('web', 'Port Forward');
+    await window.choose('web-1');
+    const one = await rowTo(`web-1:${port}`);
+    await window.until(one, new RegExp(`^Port ${port} was taken by another program`), 60_000, view);
+    await window.milestone('taken');
+    await answers(one);
+
+    // This is a remote window, so VS Code also forwards the local port. It uses the same number.
+    await window.menu(one, 'Copy Address', view);
+    await eventually(async () =>
+      assert.match(
+        await window.bridge.run(({ env }) => env.clipboard.readText()),
+        new RegExp(`:${parseInt(one)}/?$`),
+      ),
+    );
+    await window.inline(one, 'Stop Port Forward', view);
+    await window.row(one, view).waitFor({ state: 'detached' });
+    assert.equal(await ask(parseInt(one), 'ping'), undefined);
+
+    // The forwards of a set share a row. The empty view offers to restore them.
+    await window.menu('web', 'Port Forward All');
+    const all = await rowTo(`web:${port}`);
+    await window.palette('Save Port Forwards');
+    await window.palette('Stop All Port Forwards');
+    await window.view(view).getByRole('button', { name: 'Restore Port Forwards' }).click();
+    await window.expand(all);
+    for (const pod of ['web-0', 'web-1']) await answers(await rowTo(`${pod}:${port}`));
+    await window.milestone('restored');
+
+    await window.menu('web', 'Connect by Name');
+    const names = await rowTo(`names in ${namespace}`);
+    await window.toast(
+      `now work in programs that use the proxy on localhost:${parseInt(names)}`,
+      'Open Terminal',
+    );
+    await eventually(async () => assert.match(await window.terminalText(), /Services and pods in/));
+    await window.terminal(`curl -s http://web-1.web:${port} http://example.com`);
+    await eventually(async () =>
+      assert.match(await window.terminalText(), /^web-1\.web:\d+ answers\s+Unknown name example\.com/m),
+    );
+    await window.until(names, /^Unknown name example\.com/, 60_000, view);
+    await window.milestone('terminal');
+    await window.inline(names, 'Stop Port Forward', view);
+    await window.row(names, view).waitFor({ state: 'detached' });
+    await window.noToasts();
+  },
+);

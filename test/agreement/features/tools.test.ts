@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { expandableClass } from '../../support/fakeResizer.ts';
 import { callTool } from '../../support/tools.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { folder, plugin, prints } from '../../unit/kube/auth/plugins.ts';
@@ -13,6 +14,7 @@ import { noClaims, Scenario, type Pod } from '../operations/scenarioSupport.ts';
 import { targetOf } from '../support.ts';
 
 const cluster = await sharedCluster();
+await cluster.apply(expandableClass);
 const here = await Scenario.start(cluster, 'tools');
 const { namespace } = here;
 after(async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
@@ -16,6 +17,7 @@ const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 // The usual course of each command, from its dialog to the cluster.
 
 const cluster = await sharedCluster();
+await cluster.apply(expandableClass);
 const here = await Scenario.start(cluster, 'commands');
 const { namespace } = here;
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });

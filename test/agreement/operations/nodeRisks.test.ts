@@ -9,7 +9,7 @@ import { present } from '../../../src/state/rows/present.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
-import { answering, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
+import { answering, claimSpec, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
 
 const { cordonNode, previewDrain, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
 const { forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
@@ -33,11 +33,14 @@ after(async () => {
 const onNode = { spec: noClaims, pod: { nodeSelector: { 'kubernetes.io/hostname': NODE } } };
 const node = { row: { kind: 'node', context, name: NODE } };
 
-test("Preview Drain warns about a set's only pod", async () => {
+test("Preview Drain warns about a set's only pod, and about its budget", async () => {
   await here.create('single', onNode);
+  const spec = { minAvailable: 1, selector: { matchLabels: { app: 'single' } } };
+  await cluster.create(namespace, here.object('policy/v1', 'PodDisruptionBudget', 'single', { spec }));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
   assert.match(text, /^Drain preview for node risky-1\n/);
   assert.match(text, /StatefulSet single will have no ready pod/);
+  assert.match(text, /PodDisruptionBudget single delays or blocks the drain/);
 });
 
 test('Preview Drain copies only a dry run, also in a read-only context', async (t) => {
@@ -100,7 +103,11 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
 });
 
 test('Force Delete removes the pod of a lost node after a warning', async (t) => {
-  await here.create('forced', { pod: onNode.pod });
+  const spec = { ...claimSpec, storageClassName: 'standard' };
+  await here.create('forced', {
+    ...onNode,
+    spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] },
+  });
   const [row, uid] = [await here.podRow('forced-0'), await here.uid('pod', 'forced-0')];
   await cluster.setNodeReady(NODE, false);
   t.after(() => cluster.setNodeReady(NODE, true));

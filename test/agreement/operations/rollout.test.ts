@@ -352,9 +352,7 @@ test('a drain preview counts the pods of a node against their budget', async () 
   // The node may also have pods of other tests.
   assert.ok(
     risks.some(
-      ({ code, message }) =>
-        code === 'budget' &&
-        /^PodDisruptionBudget db delays or blocks the drain.* 1 required, 0 on other nodes/.test(message),
+      ({ code, message }) => code === 'budget' && /\bdb\b.* 1 required, 0 on other nodes/.test(message),
     ),
   );
 });

@@ -151,6 +151,8 @@ journey(
     );
     await eventually(async () => assert.notEqual(await colorOf(/^ERROR$/), await colorOf('quorum')));
     await window.milestone('json');
+    await action('Toggle Raw JSON in Log');
+    await eventually(async () => assert.match(await window.editorText(), /^web-0 \{.*"Lost quorum"\}$/m));
 
     await window.menu('web-0', 'Open Shell');
     await window.page.locator('.terminal-wrapper.active').waitFor();

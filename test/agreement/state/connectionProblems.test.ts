@@ -7,8 +7,11 @@ import { certificateFiles, createAuthority } from '../../../dev/cluster/pki.ts';
 import { actionsFor } from '../../../src/features/tree/actions.ts';
 import { connectionText } from '../../../src/features/tree/connectionText.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { folder, plugin } from '../../unit/kube/auth/plugins.ts';
+
+const { selectContext } = await import('../../../src/features/contexts/selectContext.ui.ts');
 
 // One worker meets all problems, one after the other. Each test rewrites the kubeconfig and runs *Refresh*.
 
@@ -81,12 +84,13 @@ const problems: Readonly<Record<string, readonly [kubeconfig: string, shown: Reg
 for (const [name, [text, expected]] of Object.entries(problems))
   test(`explains ${name}`, () => assertShows(text, expected));
 
-test('lists contexts while a plugin waits for a login, and connects after the kubeconfig is repaired', async () => {
+test('Select Context works while a plugin waits for a login, and a repaired kubeconfig connects', async () => {
   await assertShows(
     withPlugin((await plugin('exec sleep 600')).command),
     /^Waiting for credential plugin .*plugin-/,
   );
-  const contexts = await worker.client.request(stateRequests.contexts);
-  assert.ok(contexts.some(({ name }) => name === 'kube-sets'));
+  fake.reset();
+  await assert.rejects(selectContext({ worker: worker.client, choices: {} } as never), { code: 'cancelled' });
+  assert.match(fake.texts('pick').join(), /^kube-sets$/m);
   await assertShows(JSON.stringify(good), /^empty$/);
 });

@@ -262,6 +262,10 @@ describe('port forwards of a set', () => {
       '8080 → web:80 No permission to listen on port 80 · Listening · 1 connection',
       forward(8080, { wantedPort: 80, conflict: { with: 'permission' } }),
     ],
+    [
+      '8080 → web:80 Nothing listens on port 80 · Listening · 1 connection',
+      forward(8080, { lastError: 'Nothing listens on port 80' }),
+    ],
     ['8080 → web:80 Workload is gone', forward(8080, { state: { is: 'waiting', why: '', isGone: true } })],
     ['8080 → web:80 Waiting: no pods'],
   ] as const)

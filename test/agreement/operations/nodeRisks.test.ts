@@ -5,12 +5,13 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
+import { present } from '../../../src/state/rows/present.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
-import { answering, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
+import { answering, claimSpec, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
 
-const { previewDrain } = await import('../../../src/operations/nodes/cordon.ui.ts');
+const { cordonNode, previewDrain, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
 const { forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 
 // Risks that depend on the state of a node.
@@ -32,10 +33,14 @@ after(async () => {
 const onNode = { spec: noClaims, pod: { nodeSelector: { 'kubernetes.io/hostname': NODE } } };
 const node = { row: { kind: 'node', context, name: NODE } };
 
-test("Preview Drain warns about a set's only pod", async () => {
+test("Preview Drain warns about a set's only pod, and about its budget", async () => {
   await here.create('single', onNode);
+  const spec = { minAvailable: 1, selector: { matchLabels: { app: 'single' } } };
+  await cluster.create(namespace, here.object('policy/v1', 'PodDisruptionBudget', 'single', { spec }));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
+  assert.match(text, /^Drain preview for node risky-1\n/);
   assert.match(text, /StatefulSet single will have no ready pod/);
+  assert.match(text, /PodDisruptionBudget single delays or blocks the drain/);
 });
 
 test('Preview Drain copies only a dry run, also in a read-only context', async (t) => {
@@ -51,6 +56,28 @@ test('Preview Drain copies only a dry run, also in a read-only context', async (
     assert.match(stdout, /drained-0 \(server dry run\)/);
   }
   assert.equal(await here.uid('pod', 'drained-0'), uid);
+  assert.equal(
+    (await here.get<{ spec: { unschedulable?: true } }>('node', NODE))?.spec.unschedulable,
+    undefined,
+  );
+});
+
+/** Waits until the node's row has a matching description. */
+async function nodeRowShows(description: RegExp): Promise<void> {
+  await worker.client.show('nodes', true);
+  await eventually(String(description), async () =>
+    (await worker.children('nodes'))
+      .map((row) => present(row))
+      .some((row) => row.label === NODE && description.test(row.description)),
+  );
+}
+
+test('Cordon changes a node after a dry run, and Uncordon reverts that', async () => {
+  const [first, tried] = await answering(['Dry Run', 'Cordon'], () => cordonNode(commandDeps(worker), node));
+  assert.match(first.text, /^Cordon node risky-1\?\n/);
+  assert.match(tried?.text ?? '', /the API server accepts/);
+  await nodeRowShows(/cordoned/);
+  await answering(['Uncordon'], () => uncordonNode(commandDeps(worker), node));
   assert.equal(
     (await here.get<{ spec: { unschedulable?: true } }>('node', NODE))?.spec.unschedulable,
     undefined,
@@ -73,6 +100,22 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
   assert.match(second?.text ?? '', /The cluster has changed.*Node risky-1 is ready/s);
   assert.ok(second?.buttons.includes('Delete Normally…'));
   assert.equal((await here.get<Pod>('pod', 'lost-0'))?.metadata.uid, uid);
+});
+
+test('Force Delete removes the pod of a lost node after a warning', async (t) => {
+  const spec = { ...claimSpec, storageClassName: 'standard' };
+  await here.create('forced', {
+    ...onNode,
+    spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] },
+  });
+  const [row, uid] = [await here.podRow('forced-0'), await here.uid('pod', 'forced-0')];
+  await cluster.setNodeReady(NODE, false);
+  t.after(() => cluster.setNodeReady(NODE, true));
+  await nodeRowShows(/not ready/i);
+  const [{ text }] = await answering(['Force Delete'], () => forceDeletePod(commandDeps(worker), row));
+  assert.match(text, /Node risky-1 is not ready\. Make sure that it is shut down/);
+  assert.match(text, /two pods with the same name may write to one volume/);
+  await here.gone('pod', 'forced-0', uid);
 });
 
 test("warns that a pod can't leave the node of its local volume", async (t) => {

@@ -59,6 +59,9 @@ export const commands = {
   selectRelease: {
     load: async () => (await import('./features/editor/render/commands.ui.ts')).selectRelease,
   },
+  checkUpgrade: {
+    load: async () => (await import('./features/editor/render/commands.ui.ts')).checkUpgrade,
+  },
   revealSet: {
     load: async () => (await import('./features/tree/revealSet.ui.ts')).revealSet,
     palette: false,

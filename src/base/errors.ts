@@ -84,3 +84,8 @@ export function toErrorData(error: unknown): ErrorData {
 export function assertNever(value: never): never {
   throw new Error(`Unexpected value ${JSON.stringify(value)}`);
 }
+
+/** Returns the message of an error, followed by its remedy. */
+export function withRemedy({ message, remedy }: UserError): string {
+  return [message, remedy].filter(Boolean).join(' ');
+}

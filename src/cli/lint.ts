@@ -2,18 +2,19 @@ import { readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { hasCode, UserError } from '../base/errors.ts';
+import { hasCode, UserError, withRemedy } from '../base/errors.ts';
 import { addTo } from '../base/multiMap.ts';
 import { LineMap } from '../base/text.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
 import { isKnown } from '../manifests/schema/kinds.ts';
 import { newestVersion, versionText } from '../manifests/schema/versions.ts';
 import { Scope } from '../manifests/workspace/scope.ts';
-import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
+import { isKustomization } from '../manifests/yaml/kustomization.ts';
 import { parse } from '../manifests/yaml/parse.ts';
-import { filesBelow, ifReadable } from '../render/files.worker.ts';
+import { isYaml, yamlFilesBelow } from '../render/files.worker.ts';
 import { renderChart } from '../render/helm.worker.ts';
 import { kustomize } from '../render/kustomize.worker.ts';
+import { Boundary, ifReadable } from '../render/links.worker.ts';
 import { RenderedManifest, whyNotBuilt, type TracedFinding } from '../render/lintRendered.ts';
 import type { RenderedChart } from '../render/protocol.ts';
 import { severities, UsageError, type Options } from './options.ts';
@@ -50,6 +51,8 @@ class LintRun {
   readonly #findings = new Map<string, NotedFinding[]>();
   /** The files that were linted by themselves. */
   #plain: readonly NamedFile[] = [];
+  /** The folders that symbolic links must not leave: the current one, and those in the arguments. */
+  readonly #workspace = [process.cwd()];
 
   constructor(options: Options) {
     this.#options = options;
@@ -59,9 +62,20 @@ class LintRun {
   async read(): Promise<void> {
     const { paths, stdinName, values } = this.#options;
     const seen = new Set<string>();
-    for (const path of paths.filter((one) => one !== '-')) {
-      const isFolder = (await stat(path)).isDirectory();
-      for (const name of isFolder ? (await filesBelow(path)).filter(isYaml) : [path]) {
+    const given = paths.filter((one) => one !== '-');
+    for (const path of given) if ((await stat(path)).isDirectory()) this.#workspace.push(resolve(path));
+    const boundary = await Boundary.of(this.#workspace);
+    for (const path of given) {
+      const isFolder = this.#workspace.includes(resolve(path));
+      const { files, outside } = isFolder
+        ? await yamlFilesBelow(path, boundary)
+        : { files: [path], outside: [] };
+      for (const link of outside)
+        this.#done.set(
+          this.#add(link, '').uri,
+          'a symbolic link that leaves the current folder and the given ones',
+        );
+      for (const name of files) {
         const real = await ifReadable(realpath(name));
         if (seen.has(real ?? name)) continue;
         seen.add(real ?? name);
@@ -98,7 +112,12 @@ class LintRun {
     );
     if (charts.length === 0 && values.length > 0) throw new UsageError('--values requires a chart.');
     for (const folder of charts) {
-      const request = { folder, values: values.map((one) => resolve(one)), version: versionText(version) };
+      const request = {
+        folder,
+        workspace: this.#workspace,
+        values: values.map((one) => resolve(one)),
+        version: versionText(version),
+      };
       try {
         this.#addChart(await renderChart(request, { env: process.env }));
       } catch (error) {
@@ -107,7 +126,7 @@ class LintRun {
         const prefix = pathToFileURL(join(folder, sep)).href;
         for (const { uri, manifest } of this.#files.values()) {
           const isPlain = !manifest.templated && !manifest.text.includes('{{') && isForKubernetes(manifest);
-          if (uri.startsWith(prefix) && !isPlain) this.#done.set(uri, textOf(error));
+          if (uri.startsWith(prefix) && !isPlain) this.#done.set(uri, withRemedy(error));
         }
       }
     }
@@ -146,7 +165,8 @@ class LintRun {
     const plain = new Set(this.#plain.map(({ uri }) => uri));
     for (const uri of first ? new Scope(first, this.#plain).kustomizations.outermost() : []) {
       try {
-        const built = await kustomize({ folder: dirname(fileURLToPath(uri)), approved: [] }, process.env);
+        const folder = dirname(fileURLToPath(uri));
+        const built = await kustomize({ folder, workspace: this.#workspace, approved: [] }, process.env);
         const manifest = new RenderedManifest(built);
         for (const finding of manifest.lint(this.#lint))
           if (!finding.isInSource || !plain.has(finding.uri)) this.#addTraced(finding, manifest);
@@ -155,7 +175,7 @@ class LintRun {
         else for (const source of built.sources) this.#done.set(source.uri, undefined);
       } catch (error) {
         if (!(error instanceof UserError)) throw error;
-        this.#done.set(uri, textOf(error));
+        this.#done.set(uri, withRemedy(error));
       }
     }
   }
@@ -205,14 +225,6 @@ async function chartAround(path: string): Promise<readonly string[]> {
   const end = steps.at(-1) === 'values.yaml' ? steps.length - 1 : steps.lastIndexOf('templates');
   const folder = steps.slice(0, end).join(sep);
   return end > 0 && (await ifReadable(stat(join(folder, 'Chart.yaml')))) ? [folder] : [];
-}
-
-function isYaml(path: string): boolean {
-  return /\.ya?ml$/i.test(path) || kustomizationNames.includes(basename(path));
-}
-
-function textOf({ message, remedy }: UserError): string {
-  return [message, remedy].filter(Boolean).join(' ');
 }
 
 /** Returns why the linter ignores a file, if it does. */

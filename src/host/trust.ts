@@ -10,3 +10,8 @@ export function requireTrust(message = vscode.l10n.t("Clusters aren't available 
     remedy: vscode.l10n.t('Trust the workspace (Workspaces: Manage Workspace Trust), then try again.'),
   });
 }
+
+/** Returns the paths of the workspace's folders. Symbolic links in charts and kustomizations must not leave them. */
+export function workspacePaths(): readonly string[] {
+  return (vscode.workspace.workspaceFolders ?? []).map(({ uri }) => uri.fsPath);
+}

@@ -1,21 +1,22 @@
-import { readdir, realpath, stat } from 'node:fs/promises';
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
+import { kustomizationNames } from '../manifests/yaml/kustomization.ts';
+import { assertValidName, ifReadable, type Boundary } from './links.worker.ts';
 
 const IGNORED = new Set(['node_modules', '.git']);
 
-/** Returns undefined if a file is missing or can't be read. */
-export function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
-  return read.catch((error: NodeJS.ErrnoException) => (error.code ? undefined : Promise.reject(error)));
-}
-
 /**
- * Returns the sorted paths of the files below a folder, except those in `node_modules` and `.git`. Follows symbolic links, but lists each
- * file only once, if possible under its own name. Broken links count as files.
+ * Returns the sorted paths of the YAML files below a folder, except those in `node_modules` and `.git`. Follows symbolic links, but lists each
+ * file only once, if possible under its own name. Broken links count as files. Links that leave the boundary are listed in `outside`.
  * @throws an error of the file system if a folder can't be read
  */
-export async function filesBelow(folder: string): Promise<readonly string[]> {
+export async function yamlFilesBelow(
+  folder: string,
+  boundary: Boundary,
+): Promise<{ readonly files: readonly string[]; readonly outside: readonly string[] }> {
+  const outside: string[] = [];
   const files: string[] = [];
   const links: string[] = [];
   const seen = new Set<string>();
@@ -36,24 +37,29 @@ export async function filesBelow(folder: string): Promise<readonly string[]> {
   for (const link of links) {
     const target = await ifReadable(stat(link));
     if (!target) files.push(link);
-    else if (target.isFile()) await visit(link, await realpath(link), false);
-    else if (target.isDirectory()) {
-      const real = await realpath(link);
-      // A link to a parent would add everything beside the folder.
-      if (!root.startsWith(join(real, '/'))) await visit(link, real, true);
-    }
+    if (!target?.isFile() && !target?.isDirectory()) continue;
+    const real = await realpath(link);
+    // A link to a parent would add everything beside the folder.
+    if (root.startsWith(join(real, '/'))) continue;
+    if (boundary.contains(real)) await visit(link, real, target.isDirectory());
+    else if (target.isDirectory() || isYaml(link)) outside.push(link);
   }
-  return files.sort();
+  return { files: files.filter(isYaml).sort(), outside: outside.sort() };
+}
+
+export function isYaml(path: string): boolean {
+  return /\.ya?ml$/i.test(path) || kustomizationNames.includes(basename(path));
 }
 
 /** Links to links can multiply the files of a chart. */
 const MAX_CHART_ENTRIES = 20_000;
 
 /**
- * Returns the paths of the files in a chart as Helm sees them: once for each symbolic link that leads to them.
- * @throws UserError if there are too many, or an error of the file system if a folder can't be read
+ * Returns the paths of all files that Helm may load from a chart: once for each symbolic link that leads to them.
+ * @throws UserError if there are too many or a link leaves the boundary, or an error of the file system if a folder can't be read
  */
-export async function filesOfChart(folder: string): Promise<readonly string[]> {
+export async function filesOfChart(folder: string, boundary: Boundary): Promise<readonly string[]> {
+  const ignored = await ignoredNames(join(folder, '.helmignore'), boundary);
   const files: string[] = [];
   let count = 0;
   const visit = async (path: string, parents: readonly string[]): Promise<void> => {
@@ -61,19 +67,25 @@ export async function filesOfChart(folder: string): Promise<readonly string[]> {
       throw new UserError({
         code: 'invalid',
         message: l10n.t('The chart has more than {0} files.', MAX_CHART_ENTRIES),
-        remedy: l10n.t('Check the symbolic links in {0}.', folder),
+        remedy: l10n.t('Check the symbolic links in {0}, and list large folders in .helmignore.', folder),
       });
     }
+    assertValidName(path);
     const target = await ifReadable(stat(path));
-    if (target?.isFile()) files.push(path);
-    // Hidden folders such as `.terraform` can be large, and Helm loads no dependency from them.
-    if (!target?.isDirectory() || (parents.length > 0 && basename(path).startsWith('.'))) return;
-    const real = await realpath(path);
-    if (parents.includes(real)) return;
-    const isIgnored = (name: string): boolean => IGNORED.has(name) && basename(path) !== 'charts';
+    if (!target || (parents.length > 0 && target.isDirectory() && ignored.has(`${basename(path)}/`))) return;
+    const real = (await boundary.resolve(path)) ?? (await realpath(path));
+    if (target.isFile()) files.push(path);
+    if (!target.isDirectory() || parents.includes(real)) return;
     for (const name of await readdir(path))
-      if (!isIgnored(name)) await visit(join(path, name), [...parents, real]);
+      if (!ignored.has(name)) await visit(join(path, name), [...parents, real]);
   };
   await visit(folder, []);
   return files.sort();
+}
+
+/** Returns the lines of a `.helmignore` that are plain names, such as `.git/`. Helm skips these in every folder, whatever the other lines say. */
+async function ignoredNames(file: string, boundary: Boundary): Promise<ReadonlySet<string>> {
+  const real = await boundary.resolve(file);
+  const text = real !== undefined && (await stat(real)).isFile() ? await readFile(real, 'utf8') : '';
+  return new Set(text.split(/\r?\n/).filter((line) => /^[\w.-]+\/?$/.test(line)));
 }

@@ -1,30 +1,33 @@
 import { copyFile, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
-import { basename, dirname, join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../base/errors.ts';
+import { UserError, withRemedy } from '../base/errors.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
 import type { Env } from '../kube/auth/types.ts';
 import { kinds } from '../manifests/schema/kinds.ts';
-import { filesOfChart, ifReadable } from './files.worker.ts';
+import { filesOfChart } from './files.worker.ts';
+import { Boundary, ifReadable } from './links.worker.ts';
 import { withMarkers } from './markers.ts';
 import type { ChartRequest, RenderedChart, Source } from './protocol.ts';
-import { OFFLINE, run } from './run.worker.ts';
+import { run } from './run.worker.ts';
+import { hasOnlyLocalSchemas } from './schemas.worker.ts';
 
 /** The time limit of one run of Helm, in ms. */
 const TIMEOUT = 30_000;
 /** Helm rejects larger files, so `.helmignore` must exclude them. */
 const MAX_FILE_BYTES = 5 << 20;
-const MAX_ARCHIVE_BYTES = 100 << 20;
 
 /** The paths of the sources within a chart, including those of its unpacked dependencies. */
 const SOURCE = /^(?:charts\/[^/]+\/)*(?:Chart\.yaml|values\.yaml|templates\/.*)$/;
 
+/** Folders such as `.terraform` can be large, and have no templates. */
+const FOREIGN = /(?:^|\/)\.[^/]*\/|(?<!(?:^|\/)charts\/)\bnode_modules\//;
+
 /**
- * Renders a chart with the user's `helm`, without plugins, downloads or access to a cluster. Helm's errors are part of the result.
+ * Renders a chart with the user's `helm`, without plugins, downloads or access to a cluster. Helm's errors are part of the result,
+ * and so is a symbolic link that leaves the workspace.
  * @throws UserError if Helm is missing or a file can't be read or written
  */
 export async function renderChart(
@@ -39,10 +42,10 @@ export async function renderChart(
       remedy: l10n.t('To check charts, install it and add it to PATH: https://helm.sh/docs/intro/install'),
     });
   }
-  const isolated = { ...env, ...OFFLINE, KUBECONFIG: devNull, HELM_NO_PLUGINS: '1', HELM_DEBUG: 'false' };
+  const isolated = { ...env, KUBECONFIG: devNull, HELM_NO_PLUGINS: '1', HELM_DEBUG: 'false' };
   try {
     return await render(request, (args, plugins) =>
-      run(helm, args, { env: { ...isolated, HELM_PLUGINS: plugins }, timeout, signal }),
+      run(helm, args, { env: { ...isolated, HELM_PLUGINS: plugins }, timeout, signal, isOffline: true }),
     );
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
@@ -59,8 +62,17 @@ async function render(
   helm: (args: readonly string[], plugins: string) => ReturnType<typeof run>,
 ): Promise<RenderedChart> {
   const { folder, values } = request;
-  const files = await filesOfChart(folder);
-  const isSource = (file: string): boolean => SOURCE.test(relative(folder, file).replaceAll('\\', '/'));
+  const result = {
+    type: 'chart',
+    uri: pathToFileURL(join(folder, '/')).href,
+    values: values.map((file) => pathToFileURL(file).href),
+  } as const;
+  const loaded = await loadedFiles(request);
+  if ('refusal' in loaded)
+    return { ...result, sources: [loaded.chart], text: '', marked: '', error: loaded.refusal };
+  const pathOf = (file: string): string => relative(folder, file).replaceAll('\\', '/');
+  const files = loaded.filter((file) => !FOREIGN.test(pathOf(file)));
+  const isSource = (file: string): boolean => SOURCE.test(pathOf(file));
   const sources = new Map<string, Source>();
   for (const file of [...files.filter(isSource), ...values]) {
     const text = await ifReadable(readFile(file, 'utf8'));
@@ -70,7 +82,7 @@ async function render(
   try {
     const flags = [
       ...flagsOf(request),
-      ...((await hasRemoteSchema(files)) ? ['--skip-schema-validation'] : []),
+      ...((await hasOnlyLocalSchemas(loaded)) ? [] : ['--skip-schema-validation']),
     ];
     const template = (chart: string, ...more: string[]) =>
       helm(['template', ...flags, ...more, chart], join(temporary, 'plugins'));
@@ -79,17 +91,29 @@ async function render(
     const [output, marked] = await Promise.all([template(folder), template(copy, '--debug')]);
     // Helm's line numbers in this error refer to its output, which it prints only with --debug.
     const { text } = output.error?.includes('YAML parse error') ? await template(folder, '--debug') : output;
-    return {
-      ...output,
-      type: 'chart',
-      uri: pathToFileURL(join(folder, '/')).href,
-      values: values.map((file) => pathToFileURL(file).href),
-      sources: [...sources.values()],
-      text,
-      marked: marked.text,
-    };
+    return { ...output, ...result, sources: [...sources.values()], text, marked: marked.text };
   } finally {
     await rm(temporary, { recursive: true, force: true });
+  }
+}
+
+/** Returns the files that Helm may load from the chart. If Helm must not run, returns the reason, and `Chart.yaml` to show it on. */
+async function loadedFiles({
+  folder,
+  values,
+  workspace,
+}: ChartRequest): Promise<readonly string[] | { readonly refusal: string; readonly chart: Source }> {
+  const file = join(folder, 'Chart.yaml');
+  let text = '';
+  try {
+    const boundary = await Boundary.around(folder, workspace);
+    const real = await boundary.resolve(file);
+    if (real !== undefined && (await stat(real)).isFile()) text = await readFile(real, 'utf8');
+    for (const one of values) await boundary.resolve(one);
+    return await filesOfChart(folder, boundary);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { refusal: withRemedy(error), chart: { uri: pathToFileURL(file).href, text } };
   }
 }
 
@@ -123,23 +147,4 @@ async function copyWithMarkers(
     if (source) await writeFile(target, withMarkers(source.text, indexes.get(file) ?? 0));
     else await copyFile(file, target);
   }
-}
-
-/** A reference to another document. An escape sequence could hide one. */
-const REMOTE_SCHEMA =
-  /"\$(?:ref|dynamicRef|recursiveRef)"\s*:\s*"(?!#)|"\$schema"\s*:\s*"(?!https?:\/\/json-schema\.org\/)|\\u00(?:24|6.|7[0-9a])/i;
-
-/** Helm downloads the documents that a `values.schema.json` refers to. */
-async function hasRemoteSchema(files: readonly string[]): Promise<boolean> {
-  for (const file of files) {
-    const isArchive = file.endsWith('.tgz');
-    if (!isArchive && basename(file) !== 'values.schema.json') continue;
-    const read = readFile(file).then((bytes) =>
-      isArchive ? promisify(gunzip)(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES }) : bytes,
-    );
-    const text = (await ifReadable(read))?.toString('latin1');
-    // Helm can read some damaged archives. An archive in an archive isn't searched.
-    if (text === undefined || REMOTE_SCHEMA.test(text) || (isArchive && text.includes('.tgz\0'))) return true;
-  }
-  return false;
 }

@@ -1,29 +1,33 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../base/errors.ts';
+import { UserError, withRemedy } from '../base/errors.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
 import type { Env } from '../kube/auth/types.ts';
 import { kustomizeReferences } from './kustomizeReferences.worker.ts';
-import type { RenderedKustomization } from './protocol.ts';
-import { OFFLINE, run } from './run.worker.ts';
+import type { KustomizationRequest, RenderedKustomization } from './protocol.ts';
+import { run } from './run.worker.ts';
 
 /** The time limit of a build, in ms. */
 const TIMEOUT = 120_000;
 
 /**
  * Builds the kustomization in a folder with `kustomize`, or else with `kubectl`. If it has remote references that aren't in `approved`,
- * builds nothing, and returns all of them. The errors of Kustomize are part of the result.
+ * builds nothing, and returns all of them. The errors of Kustomize are part of the result, and so is a symbolic link that leaves the
+ * workspace.
  * @throws UserError if both programs are missing, or if a reference could run a command
  */
 export async function kustomize(
-  { folder, approved }: { readonly folder: string; readonly approved: readonly string[] },
+  { folder, workspace, approved }: KustomizationRequest,
   env: Env,
   signal?: AbortSignal,
 ): Promise<RenderedKustomization> {
-  const { remote, sources } = await kustomizeReferences(folder);
+  const { remote, sources, doubt, refusal } = await kustomizeReferences(folder, workspace);
   const result = { type: 'kustomization', uri: pathToFileURL(join(folder, '/')).href, sources } as const;
   for (const reference of remote) assertHarmless(reference);
+  if (refusal) return { ...result, text: '', remote: [], error: withRemedy(refusal) };
+  if (doubt !== undefined)
+    return { ...result, text: '', remote: [], doubt, error: `${doubt}. ${buildYourself()}` };
   if (!remote.every((reference) => approved.includes(reference))) return { ...result, text: '', remote };
   const [own, kubectl] = await Promise.all([findCommand('kustomize', env), findCommand('kubectl', env)]);
   const command = own ?? kubectl;
@@ -34,7 +38,12 @@ export async function kustomize(
       remedy: l10n.t('Install one of them to build kustomizations.'),
     });
   }
-  const options = { env: { ...env, ...restrictions(remote) }, timeout: TIMEOUT, signal };
+  const options = {
+    env: { ...env, ...restrictions(remote) },
+    timeout: TIMEOUT,
+    signal,
+    isOffline: remote.length === 0,
+  };
   const { text, error } = await run(command, [own ? 'build' : 'kustomize', folder], options);
   if (error === undefined) return { ...result, text, remote: [] };
   const wasBlocked = /transport '\w+' not allowed|127\.0\.0\.1:0/.test(error);
@@ -62,11 +71,11 @@ function assertHarmless(reference: string): void {
 }
 
 /**
- * Returns variables that keep the build from fetching more than `remote` needs. This also covers the references inside a fetched
+ * Returns variables that keep Git from fetching more than `remote` needs. This also covers the references inside a fetched
  * repository, and those that weren't recognized.
  */
 function restrictions(remote: readonly string[]): Env {
-  if (remote.length === 0) return { GIT_ALLOW_PROTOCOL: 'none', ...OFFLINE };
+  if (remote.length === 0) return { GIT_ALLOW_PROTOCOL: 'none' };
   const needsSsh = remote.some((reference) => !/^(?:git::)?(?:https?:|github\.com)/i.test(reference));
   return { GIT_ALLOW_PROTOCOL: needsSsh ? 'http:https:ssh' : 'http:https' };
 }

@@ -1,109 +1,168 @@
-import { readFile, realpath, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadAll, YAML11_SCHEMA, YAMLException } from 'js-yaml';
+import * as l10n from '@vscode/l10n';
+import { YAMLException } from 'js-yaml';
+import { UserError } from '../base/errors.ts';
 import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
-import { ifReadable } from './files.worker.ts';
+import type { YamlNode } from '../manifests/yaml/nodes.ts';
+import { Boundary, ifReadable } from './links.worker.ts';
 import type { Source } from './protocol.ts';
+import { unambiguousYaml } from './unambiguousYaml.ts';
 
-/** The fields whose values Kustomize loads, in lowercase, because it ignores the case of field names. */
-const FIELDS = new Set([
-  ...[
-    'resources',
-    'bases',
-    'components',
-    'generators',
-    'transformers',
-    'validators',
-    'crds',
-    'configurations',
-  ],
-  ...['patchesstrategicmerge', 'path', 'paths', 'targetfilepath', 'files', 'env', 'envs'],
-]);
+// The fields whose values Kustomize loads, in kustomizations and in the configurations of built-in plugins. They follow the calls of
+// `Loader.Load` and `Loader.New` in sigs.k8s.io/kustomize/api.
+const RESOURCE_FIELDS = ['resources', 'bases', 'components'];
+const PLUGIN_FIELDS = ['generators', 'transformers', 'validators'];
+const FILE_FIELDS = [
+  'crds',
+  'configurations',
+  'patchesstrategicmerge',
+  'path',
+  'paths',
+  'targetfilepath',
+  'files',
+  'env',
+  'envs',
+];
+const LOADING_FIELDS = new Set([...RESOURCE_FIELDS, ...PLUGIN_FIELDS, ...FILE_FIELDS]);
 
-/** The start of a URL or of a Git repository. See `NewRepoSpecFromURL` in sigs.k8s.io/kustomize/api/internal/git. */
-const REMOTE = /^(?:git::)?(?:(?:https?|ssh|file):\/\/|[a-z][\w.-]*@|github\.com[:/])/i;
+/** The fields of a kustomization that can't give a plugin another file to load. */
+const PASSIVE_FIELDS = new Set([...RESOURCE_FIELDS, 'apiversion', 'kind', 'metadata', 'namespace']);
 
-/**
- * Returns what the kustomization in a folder loads, including its local bases: URLs and Git repositories, and YAML files. A kustomization
- * comes before the files that it refers to. Kustomize reports the files that can't be read.
- */
-export async function kustomizeReferences(
-  folder: string,
-): Promise<{ readonly remote: readonly string[]; readonly sources: readonly Source[] }> {
-  const remote = new Set<string>();
-  const sources: Source[] = [];
-  const visited = new Set<string>();
-  const read = async (file: string): Promise<string> => {
-    const uri = pathToFileURL(file).href;
-    // Reading a pipe or a device never ends.
-    const isFile = (await ifReadable(stat(file)))?.isFile();
-    const text = isFile ? await ifReadable(readFile(file, 'utf8')) : undefined;
-    if (text !== undefined && (isKustomization(uri) || /\.(?:ya?ml|json)$/i.test(uri)))
-      sources.push({ uri, text });
-    return text ?? '';
-  };
-  // `path` is the name that the user knows. Kustomize resolves references from the real folder.
-  const visit = async (path: string, real: string | undefined): Promise<void> => {
-    if (real === undefined || visited.has(real)) return;
-    visited.add(real);
-    const text = await read(path);
-    if (text.includes('builtin'))
-      for (const one of referencesIn(text, isPlugin)) if (REMOTE.test(one)) remote.add(one);
-    for (const name of kustomizationNames) {
-      for (const reference of referencesIn(await read(join(path, name)))) {
-        // A generator's file can be written as `key=path`.
-        const target = reference.replace(/^[\w.-]+=/, '');
-        const isLocalFile = !target.includes(':') && (await realOf(real, target)) !== undefined;
-        if (REMOTE.test(target) && !isLocalFile) remote.add(target);
-        else {
-          const next = await realOf(real, reference);
-          const known = resolve(path, reference);
-          await visit((await realOf(known)) === next ? known : (next ?? known), next);
-        }
+/** The start of a URL, a Git repository or a Windows share. See `IsRemoteFile` and `NewRepoSpecFromURL` in Kustomize. */
+const REMOTE = /^(?:git::)?(?:https?:|(?:ssh|file):\/\/|[a-z][\w.-]*@|github\.com[:/])|^[\\/]{2}/i;
+
+export interface References {
+  /** The URLs and Git repositories. */
+  readonly remote: readonly string[];
+  /** The YAML files. A kustomization comes before the files that it refers to. */
+  readonly sources: readonly Source[];
+  /** Why `remote` may be incomplete. */
+  readonly doubt?: string | undefined;
+  /** Why the kustomization must not be built. */
+  readonly refusal?: UserError;
+}
+
+/** Returns what the kustomization in a folder loads, including its local bases. Kustomize reports the files that are missing. */
+export async function kustomizeReferences(folder: string, workspace: readonly string[]): Promise<References> {
+  let walk: Walk | undefined;
+  try {
+    walk = new Walk(await Boundary.around(folder, workspace));
+    await walk.visit(folder, false);
+    return { remote: [...walk.remote], sources: [...walk.sources.values()], doubt: walk.doubt };
+  } catch (refusal) {
+    if (!(refusal instanceof UserError)) throw refusal;
+    const unread = { uri: pathToFileURL(join(folder, 'kustomization.yaml')).href, text: '' };
+    return { remote: [], sources: walk?.sources.size ? [...walk.sources.values()] : [unread], refusal };
+  }
+}
+
+interface Reference {
+  readonly field: string;
+  readonly target: string;
+}
+
+class Walk {
+  readonly remote = new Set<string>();
+  readonly sources = new Map<string, Source>();
+  doubt: string | undefined;
+  readonly #boundary: Boundary;
+  readonly #visited = new Set<string>();
+
+  constructor(boundary: Boundary) {
+    this.#boundary = boundary;
+  }
+
+  /**
+   * Visits a file, or the kustomization in a folder.
+   * @param path the name that the user knows
+   * @param hasPlugins true if its objects configure generators or transformers
+   */
+  async visit(path: string, hasPlugins: boolean): Promise<void> {
+    const real = await this.#boundary.resolve(path);
+    const key = `${hasPlugins} ${real}`;
+    if (real === undefined || this.#visited.has(key)) return;
+    this.#visited.add(key);
+    const text = await this.#read(path);
+    if (text !== undefined && hasPlugins) this.#notePlugins(text, path);
+    for (const name of text === undefined ? kustomizationNames : []) {
+      const file = join(path, name);
+      const roots = this.#parse((await this.#read(file)) ?? '', file);
+      if (hasPlugins && roots.some(changesObjects))
+        this.doubt ??= l10n.t('{0} can change what a generator or transformer loads', file);
+      for (const { field, target } of roots.flatMap(referencesIn)) {
+        const isPlugin = PLUGIN_FIELDS.includes(field);
+        if (isPlugin && target.includes(':') && !REMOTE.test(target)) this.#notePlugins(target, file);
+        await this.#follow(target, path, real, isPlugin || hasPlugins);
       }
     }
-  };
-  await visit(folder, await realOf(folder));
-  return { remote: [...remote], sources };
-}
-
-function realOf(...steps: readonly string[]): Promise<string | undefined> {
-  return ifReadable(realpath(resolve(...steps)));
-}
-
-/** Returns whether a document configures a built-in generator or transformer. These load files, too. */
-function isPlugin(document: unknown): boolean {
-  return typeof document === 'object' && document !== null && Object.values(document).includes('builtin');
-}
-
-function referencesIn(
-  text: string,
-  isRelevant: (document: unknown) => boolean = () => true,
-): readonly string[] {
-  const found: string[] = [];
-  // Aliases can repeat a value many times.
-  const seen = new Set<object>();
-  const visit = (value: unknown): void => {
-    if (typeof value !== 'object' || value === null || seen.has(value)) return;
-    seen.add(value);
-    for (const [key, child] of Object.entries(value)) {
-      const items: readonly unknown[] = FIELDS.has(key.toLowerCase()) ? [child].flat() : [];
-      // The configuration of a plugin can be inline.
-      for (const item of items.filter((one) => typeof one === 'string'))
-        found.push(
-          ...(item.includes('apiVersion') && item.includes('builtin')
-            ? referencesIn(item, isPlugin)
-            : [item]),
-        );
-      visit(child);
-    }
-  };
-  try {
-    visit(loadAll(text, { schema: YAML11_SCHEMA, json: true }).filter(isRelevant));
-  } catch (error) {
-    // Kustomize reports the error. If it can read the file, it still can't fetch anything.
-    if (!(error instanceof YAMLException)) throw error;
   }
-  return found;
+
+  /** Kustomize resolves references from the real folder. */
+  async #follow(target: string, folder: string, realFolder: string, hasPlugins: boolean): Promise<void> {
+    const path = resolve(realFolder, target);
+    // A file can have a name like `me@a.yaml`.
+    if (REMOTE.test(target) && (/:|^[\\/]/.test(target) || !(await ifReadable(stat(path)))))
+      return void this.remote.add(target);
+    const real = await this.#boundary.resolve(path);
+    if (real === undefined) return;
+    const known = resolve(folder, target);
+    await this.visit((await this.#boundary.resolve(known)) === real ? known : real, hasPlugins);
+  }
+
+  /** Plugins load only files, and Kustomize rejects those outside the kustomization's folder, also behind links. */
+  #notePlugins(text: string, file: string): void {
+    for (const { target } of this.#parse(text, file).flatMap(referencesIn))
+      if (/^(?:https?:|[\\/]{2})/i.test(target)) this.remote.add(target);
+  }
+
+  async #read(file: string): Promise<string | undefined> {
+    const real = await this.#boundary.resolve(file);
+    // Reading a pipe or a device never ends.
+    if (real === undefined || !(await ifReadable(stat(real)))?.isFile()) return undefined;
+    const text = await ifReadable(readFile(real, 'utf8'));
+    const uri = pathToFileURL(file).href;
+    if (text !== undefined && (isKustomization(uri) || /\.(?:ya?ml|json)$/i.test(uri)))
+      this.sources.set(uri, { uri, text });
+    return text;
+  }
+
+  #parse(text: string, file: string): readonly YamlNode[] {
+    try {
+      const roots = unambiguousYaml(text);
+      if (!roots) this.doubt ??= l10n.t('{0} has unusual YAML that could hide a download', file);
+      return roots ?? [];
+    } catch (error) {
+      if (!(error instanceof YAMLException)) throw error;
+      const line = (error.mark?.line ?? 0) + 1;
+      const message = l10n.t('Invalid YAML in {0}, line {1}: {2}.', file, line, error.reason);
+      throw new UserError({ code: 'invalid', message });
+    }
+  }
+}
+
+/** Go ignores the case of field names, and also reads `ſ` as `s`. */
+function fieldName(key: string): string {
+  return key.toUpperCase().toLowerCase();
+}
+
+function changesObjects(root: YamlNode): boolean {
+  return root.kind === 'map' && [...root.byKey.keys()].some((key) => !PASSIVE_FIELDS.has(fieldName(key)));
+}
+
+/** Includes duplicate and overridden keys. */
+function referencesIn(node: YamlNode): readonly Reference[] {
+  if (node.kind === 'scalar') return [];
+  if (node.kind === 'seq') return node.items.flatMap(({ value }) => referencesIn(value));
+  return node.entries.flatMap(({ key, value }) => {
+    const field = fieldName(key);
+    const items = value.kind === 'seq' ? value.items.map((item) => item.value) : [value];
+    const texts = LOADING_FIELDS.has(field)
+      ? items.flatMap((one) => (one.kind === 'scalar' ? one.text : []))
+      : [];
+    // A generator's file can be written as `key=path`, with any key.
+    const targets = texts.map((text) => (field === 'files' ? text.slice(text.indexOf('=') + 1) : text));
+    return [...targets.map((target) => ({ field, target })), ...referencesIn(value)];
+  });
 }

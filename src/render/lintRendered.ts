@@ -28,7 +28,12 @@ export interface TracedFinding extends Omit<Finding, 'fixes' | 'related'>, Locat
 }
 
 /** Returns why a valid kustomization wasn't built, if it needs a download or a flag that lets it run programs or read other files. */
-export function whyNotBuilt({ error = '', remote: [remote] }: RenderedKustomization): string | undefined {
+export function whyNotBuilt({
+  error = '',
+  remote: [remote],
+  doubt,
+}: RenderedKustomization): string | undefined {
+  if (doubt !== undefined) return doubt;
   if (remote !== undefined) return l10n.t('it needs a download: {0}', remote);
   if (error.includes('must specify --enable-helm')) return l10n.t('"helmCharts" would run Helm');
   if (error.includes('external plugins disabled')) return l10n.t('it would run a plugin');

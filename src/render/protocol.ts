@@ -14,11 +14,18 @@ export interface Release {
 /** The input of `helm template`. Paths are absolute. */
 export interface ChartRequest {
   readonly folder: string;
+  /** The folders that symbolic links must not leave. */
+  readonly workspace: readonly string[];
   /** The values files in addition to the chart's own. Later ones take precedence. */
   readonly values: readonly string[];
   readonly release?: Release | undefined;
   /** The version of Kubernetes, such as `1.34`. */
   readonly version: string;
+}
+
+export interface KustomizationRequest extends Pick<ChartRequest, 'folder' | 'workspace'> {
+  /** The URLs and Git repositories that may be downloaded. */
+  readonly approved: readonly string[];
 }
 
 interface Output {
@@ -43,6 +50,8 @@ export interface RenderedKustomization extends Output {
   readonly type: 'kustomization';
   /** The URLs and Git repositories that the user must approve first. If there are any, nothing was built. */
   readonly remote: readonly string[];
+  /** Why its downloads can't be determined. If so, nothing was built. */
+  readonly doubt?: string;
 }
 
 export type Rendered = RenderedChart | RenderedKustomization;
@@ -51,7 +60,5 @@ export const renderRequests = {
   /** Renders a chart with the user's `helm`. */
   chart: request<ChartRequest, RenderedChart>('render/chart'),
   /** Builds the kustomization in a folder with the user's `kustomize` or `kubectl`. */
-  kustomization: request<{ folder: string; approved: readonly string[] }, RenderedKustomization>(
-    'render/kustomization',
-  ),
+  kustomization: request<KustomizationRequest, RenderedKustomization>('render/kustomization'),
 };

@@ -134,6 +134,8 @@ journey(
     assert.match((await window.dialog('Grow')).message, /to 2Mi/);
     await window.toast(/Grew the volumes/);
     await errors(window, /^$/);
+    await lens('Check Upgrade with Cluster').click();
+    await window.toast(/accepted the upgrade of shop/);
     await upgrade();
 
     // A kustomization is checked when its base or its own file is saved.

@@ -25,6 +25,8 @@ export class RecordingProxy implements AsyncDisposable {
   readonly changes: Change[] = [];
   /** The paths and queries of all GET requests. */
   readonly reads: string[] = [];
+  /** All requests, including dry runs, as `METHOD url body`. */
+  readonly requests: string[] = [];
   /** While true, the proxy drops write requests and closes their connections. */
   isCut = false;
   /** Responses that the proxy fakes, by path. */
@@ -72,6 +74,7 @@ export class RecordingProxy implements AsyncDisposable {
     const chunks: Buffer[] = [];
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
     const text = Buffer.concat(chunks).toString();
+    this.requests.push(`${method} ${url} ${text}`);
     if (method === 'GET') this.reads.push(url);
     const target = new URL(url, this.#upstream);
     const fake = this.fakes.get(target.pathname);

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { LineMap } from '../../base/text.ts';
 import { showDialog } from '../../host/notify.ts';
+import { workspacePaths } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
@@ -112,7 +113,11 @@ async function buildKustomization(
   worker: Pick<WorkerClient, 'request'>,
   approved: readonly string[] = [],
 ): Promise<OpenManifest> {
-  const built = await worker.request(renderRequests.kustomization, { folder: folder.fsPath, approved });
+  const built = await worker.request(renderRequests.kustomization, {
+    folder: folder.fsPath,
+    workspace: workspacePaths(),
+    approved,
+  });
   if (built.error !== undefined) {
     const message = vscode.l10n.t("The kustomization can't be built: {0}", built.error);
     throw new UserError({ code: 'invalid', message });

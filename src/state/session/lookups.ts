@@ -3,7 +3,7 @@ import type { Log } from '../../base/log.ts';
 import { ExpiringCache } from '../../base/cache.ts';
 import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { placementPreview, typedPlacement } from '../../state/members/placementPreview.ts';
-import type { NodeLabel, Listing } from '../../state/objects/lookups.ts';
+import type { KindRef, Listing, NodeLabel, ObjectKeys } from '../../state/objects/lookups.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { lookups, type Lookup } from '../../state/protocol.ts';
@@ -42,15 +42,26 @@ export function serveLookups(router: RequestRouter, { sessions, log }: Deps): vo
     return liveSession(sessions) === session ? value : null;
   };
   router.on(lookups.version, () => ask('version', ({ client }) => serverVersion(client)));
-  router.on(lookups.names, ({ namespace, ...kind }) =>
+  const list = (kind: KindRef, namespace?: string): Promise<Lookup<Listing<string>>> =>
     ask(`names/${kind.apiVersion}/${kind.kind}/${namespace}`, ({ client }) =>
       objectNames(client, kind, namespace),
-    ),
-  );
-  router.on(lookups.keys, (wanted) => {
-    if (wanted.kind === 'Secret' && sessions.settings.readSecrets === false) return null;
-    const key = `keys/${wanted.kind}/${wanted.namespace}/${wanted.name}`;
-    return ask(key, ({ client }) => keyNames(client, wanted));
+    );
+  // Namespaces and names come from open files, whose content must not be sent. So a request has only those that the cluster has listed.
+  const names = async (kind: KindRef, namespace: string | undefined): Promise<Lookup<Listing<string>>> => {
+    const session = liveSession(sessions);
+    if (!session) return null;
+    if (namespace === undefined || knownNamespaces(session).has(namespace)) return list(kind, namespace);
+    const all = await list({ apiVersion: 'v1', kind: 'Namespace' });
+    if (all?.items.includes(namespace)) return list(kind, namespace);
+    return all?.complete ? { items: [], complete: true } : null;
+  };
+  router.on(lookups.names, ({ namespace, ...kind }) => names(kind, namespace));
+  router.on(lookups.keys, async (wanted): Promise<Lookup<ObjectKeys>> => {
+    const { kind, namespace, name } = wanted;
+    if (kind === 'Secret' && sessions.settings.readSecrets === false) return null;
+    const listed = await names({ apiVersion: 'v1', kind }, namespace);
+    if (!listed?.items.includes(name)) return listed?.complete ? { exists: false } : null;
+    return ask(`keys/${kind}/${namespace}/${name}`, ({ client }) => keyNames(client, wanted));
   });
   router.on(lookups.nodeLabels, () => {
     const nodes = liveSession(sessions)?.store.nodes;
@@ -66,6 +77,15 @@ export function serveLookups(router: RequestRouter, { sessions, log }: Deps): vo
 /** Returns the window's session while it is connected. */
 export function liveSession({ current }: Pick<Sessions, 'current'>): Session | undefined {
   return current?.state.watch.is === 'live' ? current : undefined;
+}
+
+/** Returns the namespaces that come from the kubeconfig, the settings or the watched sets. Naming one reveals nothing about a file. */
+export function knownNamespaces({ target, namespaces = [], store }: Session): ReadonlySet<string> {
+  return new Set([
+    target.context.namespace,
+    ...namespaces,
+    ...store.sets().map(({ meta }) => meta.namespace),
+  ]);
 }
 
 function labelsOf(nodes: readonly Node[]): Listing<NodeLabel> {

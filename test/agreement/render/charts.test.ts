@@ -282,7 +282,7 @@ spec: {maxUnavailable: 1, selector: {}}`,
 
 const render = (folder: string, env: NodeJS.ProcessEnv = {}, timeout?: number) =>
   renderChart(
-    { folder, values: [], version: '1.34' },
+    { folder, workspace: [], values: [], version: '1.34' },
     { env: { ...process.env, ...env }, ...(timeout && { timeout }) },
   );
 

@@ -28,7 +28,8 @@ async function workspace(t: TestContext) {
   const write = (files: Files): Promise<void> => writeFiles(root, files);
   const marker = join(root, 'marker');
   const attack = `file:///base?ref=${encodeURIComponent(`--upload-pack=touch ${marker};`)}`;
-  const build = (approved: readonly string[] = []) => kustomize({ folder: join(root, 'app'), approved }, env);
+  const build = (approved: readonly string[] = []) =>
+    kustomize({ folder: join(root, 'app'), workspace: [root], approved }, env);
   return { root, write, marker, attack, build };
 }
 
@@ -71,7 +72,9 @@ test("builds a kustomization with the user's kubectl", async (t) => {
   const other = 'commonAnnotations: {docs: "https://example.com"}\nnamePrefix: shop-';
   await write({ 'app/kustomization.yaml': `resources: [me@a.yaml]\n${other}`, 'app/me@a.yaml': configMap });
   assert.match((await build()).text, /name: shop-a/);
-  await assert.rejects(kustomize({ folder: root, approved: [] }, { PATH: '' }), { code: 'not-found' });
+  await assert.rejects(kustomize({ folder: root, workspace: [], approved: [] }, { PATH: '' }), {
+    code: 'not-found',
+  });
   await symlink('.', join(root, 'app/self'));
   await write({ 'app/kustomization.yaml': 'resources: [missing.yaml, self]' });
   assert.match((await build()).error ?? '', /missing\.yaml/);
@@ -121,7 +124,7 @@ test("doesn't read a device", async (t) => {
   const { root, write, build } = await workspace(t);
   await write({ 'app/kustomization.yaml': 'resources: [a.yaml]' });
   await symlink('/dev/zero', join(root, 'app/a.yaml'));
-  assert.match((await build()).error ?? '', /is not in or below/);
+  assert.match((await build()).error ?? '', /leaves the workspace/);
 });
 
 test("a downloaded repository can't run a command", async (t) => {
@@ -136,7 +139,7 @@ test("a downloaded repository can't run a command", async (t) => {
   assert.ok(!existsSync(marker));
 });
 
-test("doesn't download a resource that it hasn't recognized", async (t) => {
+test("doesn't build a kustomization that computes what a transformer loads", async (t) => {
   const { write, build } = await workspace(t);
   await write({
     'app/kustomization.yaml': 'transformers: [../plugins]',
@@ -146,5 +149,8 @@ patches:
   - target: {name: p}
     patch: '- {op: replace, path: /path, value: "https://example.com/p.yaml"}'`,
   });
-  assert.match((await build()).error ?? '', /proxyconnect.*kubectl kustomize/s);
+  assert.match(
+    (await build()).error ?? '',
+    /can change what a generator or transformer loads.*kubectl kustomize/s,
+  );
 });

@@ -6,9 +6,12 @@ import { readRuleDocs } from '../../../scripts/lib/ruleDocs.ts';
 import { LineMap } from '../../../src/base/text.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import type { RenderInput } from '../../../src/features/editor/render/rendering.ui.ts';
-import { Uri } from '../../support/fakeVscode.ts';
+import { lookups } from '../../../src/state/protocol.ts';
+import { CancellationTokenSource, Uri } from '../../support/fakeVscode.ts';
 import { chartFiles, helm, helmFolder } from '../../support/helm.ts';
+import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { targetOf } from '../support.ts';
 import { Scenario } from '../operations/scenarioSupport.ts';
 import { changed, temporaryFolder, writeFiles, type Files } from './support.ts';
 
@@ -41,8 +44,8 @@ async function install(t: TestContext, files: Files, ...flags: readonly string[]
     helm(cluster.kubeconfig, root, ['upgrade', name, folder, `--namespace=${namespace}`, ...flags, ...more]);
   await writeFiles(folder, files);
   await upgrade('--install');
-  /** Returns the findings about the upgrade as `line text: message`. */
-  const check = async ({ client } = worker, values = ['values.yaml']) => {
+  /** Opens the chart, and waits until it is compared with its release. */
+  const open = async ({ client } = worker, values = ['values.yaml']) => {
     const errors: unknown[] = [];
     const rendering = new Rendering(
       {
@@ -72,18 +75,31 @@ async function install(t: TestContext, files: Files, ...flags: readonly string[]
       120_000,
     );
     assert.deepEqual(errors, []);
-    return rendering.findings
-      .filter(
-        ({ code, severity }) =>
-          code === 'upgrade-fails' && severity === (values.length > 0 ? 'error' : 'warning'),
-      )
-      .map(({ uri, range, message, growth }) => {
-        const text = rendering.manifest?.files.get(uri)?.manifest.text ?? '';
-        const line = text.split('\n')[new LineMap(text).positionAt(range.start).line]?.trim();
-        return `${line} → ${message}${growth ? ` (${growth.template} ${growth.size})` : ''}`;
-      });
+    return rendering;
   };
-  return { name, folder, upgrade, check };
+  /** Returns the findings that appear without a command. */
+  const compare = async (...args: Parameters<typeof open>) => findingsOf(await open(...args));
+  /** Returns the findings after Check Upgrade with Cluster. */
+  const check = async (...args: Parameters<typeof open>) => {
+    const rendering = await open(...args);
+    await rendering.checkUpgrade(new CancellationTokenSource().token);
+    return findingsOf(rendering);
+  };
+  return { name, folder, upgrade, compare, check };
+}
+
+/** Returns the findings about the upgrade as `line text → message`. */
+function findingsOf(rendering: InstanceType<typeof Rendering>): readonly string[] {
+  return rendering.findings
+    .filter(
+      ({ code, severity }) =>
+        code === 'upgrade-fails' && severity === (rendering.input.values.length > 0 ? 'error' : 'warning'),
+    )
+    .map(({ uri, range, message, growth }) => {
+      const text = rendering.manifest?.files.get(uri)?.manifest.text ?? '';
+      const line = text.split('\n')[new LineMap(text).positionAt(range.start).line]?.trim();
+      return `${line} → ${message}${growth ? ` (${growth.template} ${growth.size})` : ''}`;
+    });
 }
 
 const set = (from: string, to: string, files = original): Files =>
@@ -111,16 +127,17 @@ const refused: Readonly<Record<string, readonly [before: Files, after: Files, fi
   'the documented example': [
     { ...original, 'templates/a.yaml': example?.before ?? '' },
     { ...original, 'templates/a.yaml': example?.incorrect ?? '' },
-    /→ The upgrade of Service shop\d+ will fail: .*may not change once set/,
+    /^clusterIP: None → The upgrade will fail: Service shop\d+ has clusterIP "[\d.]+"/,
   ],
 };
 
 for (const [title, [before, next, finding]] of Object.entries(refused)) {
   for (const flags of title.includes('removed') ? [[], ['--server-side=false']] : [[]]) {
     test(`reports ${title}, which Helm can't upgrade ${flags.join()}`, async (t) => {
-      const { folder, upgrade, check } = await install(t, before, ...flags);
+      const { folder, upgrade, compare, check } = await install(t, before, ...flags);
       await writeFiles(folder, next);
-      const findings = await check();
+      const findings = await compare();
+      assert.deepEqual(await check(), findings);
       assert.equal(findings.length, 1, findings.join('\n'));
       assert.match(findings.join(), finding);
       await assert.rejects(upgrade(), /UPGRADE FAILED/);
@@ -129,13 +146,13 @@ for (const [title, [before, next, finding]] of Object.entries(refused)) {
 }
 
 test('reports nothing about a change that Helm can upgrade, and changes nothing', async (t) => {
-  const { name, folder, upgrade, check } = await install(t, original);
+  const { name, folder, upgrade, compare, check } = await install(t, original);
   await writeFiles(
     folder,
     changed(changed(original, 'values.yaml', '1Mi', '1024Ki'), 'values.yaml', '1.37', '1.38'),
   );
   await writeFiles(folder, { 'templates/new.yaml': example?.correct ?? '' });
-  assert.deepEqual(await check(), []);
+  assert.deepEqual([await compare(), await check()], [[], []]);
   const state = await cluster.must(['-n', namespace, 'get', 'statefulsets,services', '-o', 'yaml']);
   assert.doesNotMatch(state, new RegExp(`1\\.38|${name}-headless`));
   await upgrade();
@@ -156,9 +173,9 @@ for (const isServerSide of [true, false]) {
 test('reports an object of another release', async (t) => {
   const shared = { 'templates/shared.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: shared\n' };
   const owner = await install(t, { ...original, ...shared });
-  const { folder, upgrade, check } = await install(t, original);
+  const { folder, upgrade, compare } = await install(t, original);
   await writeFiles(folder, shared);
-  assert.match((await check()).join(), new RegExp(`^name: shared → .*belongs to release ${owner.name} `));
+  assert.match((await compare()).join(), new RegExp(`^name: shared → .*belongs to release ${owner.name} `));
   await assert.rejects(upgrade(), /cannot be imported/);
 });
 
@@ -222,12 +239,18 @@ test("reports a changed Job, but no objects that helm template can't predict", a
     'templates/id.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}\nimmutable: true
 data:\n  id: {{ lookup "v1" "ConfigMap" .Release.Namespace .Release.Name | dig "data" "id" (randAlpha 9) }}\n`,
   };
-  const { folder, upgrade, check } = await install(t, files);
+  const { folder, upgrade, compare, check } = await install(t, files);
   await writeFiles(folder, changed(files, 'values.yaml', '1.37', '1.38'));
   assert.deepEqual(await check(), []);
   await writeFiles(folder, { 'templates/same.yaml': job('{{ .Release.Name }}-setup') });
   await upgrade();
   await writeFiles(folder, files);
+  assert.match((await compare()).join('\n'), /^[^\n]*Job shop\d+-setup has image "busybox:1\.38"[^\n]*$/);
+  await writeFiles(folder, {
+    ...changed(files, 'values.yaml', '1.37', '1.38'),
+    'templates/same.yaml': job('{{ .Release.Name }}-setup').replace('name: main,', 'name: main, args: [a],'),
+  });
+  assert.deepEqual(await compare(), []);
   assert.match(
     (await check()).join('\n'),
     /^template: → [^\n]*Job shop\d+-setup will fail: spec\.template: field is immutable\.$/,
@@ -235,21 +258,69 @@ data:\n  id: {{ lookup "v1" "ConfigMap" .Release.Namespace .Release.Name | dig "
   await assert.rejects(upgrade(), /immutable/);
 });
 
-test('sends no Secrets, and no dry runs in a read-only context', async (t) => {
-  const secret = (type: string) => ({
-    'templates/secret.yaml': `apiVersion: v1\nkind: Secret\nmetadata:\n  name: {{ .Release.Name }}\ntype: ${type}\n`,
+const PRIVATE = 'correct-horse';
+
+/** Starts a worker whose requests are recorded. */
+async function recorded(t: TestContext, settings: object = {}) {
+  const proxy = new RecordingProxy(await targetOf(cluster.kubeconfig));
+  const kubeconfig = [await proxy.start(namespace)];
+  const own = new TestWorker({ kubeconfig, namespaces: [namespace], ...settings }, { PATH });
+  t.after(() => {
+    own.dispose();
+    return proxy[Symbol.asyncDispose]();
   });
-  const { folder, check } = await install(t, {
-    ...original,
-    ...secret('a'),
-    'templates/a.yaml': example?.before ?? '',
+  await own.client.show('sets', true);
+  return { own, requests: proxy.requests };
+}
+
+test('opening or saving a chart sends none of its content, and the command sends no Secrets', async (t) => {
+  const { folder, compare, check } = await install(t, original);
+  const object = (apiVersion: string, kind: string, metadata: string, rest = ''): string =>
+    `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {${metadata}}\n${rest}\n---\n`;
+  await writeFiles(folder, {
+    ...set('echo start', `echo ${PRIVATE}`, parallel),
+    'templates/more.yaml': [
+      object('v1', 'ConfigMap', 'name: a', `data: {a: ${PRIVATE}}`),
+      object('v1', 'ConfigMap', `name: ${PRIVATE}`),
+      object('v1', 'ConfigMap', `name: a, namespace: ${PRIVATE}`),
+      object(`${PRIVATE}.example/v1`, 'Thing', 'name: a'),
+      object('v1', 'Secret', 'name: a', 'stringData: {a: battery-staple}'),
+    ].join(''),
   });
-  // The server would reject both changes.
-  await writeFiles(folder, { ...secret('b'), 'templates/a.yaml': example?.incorrect ?? '' });
-  assert.match((await check()).join('\n'), /^[^\n]*upgrade of Service[^\n]*$/);
-  const settings = { kubeconfig: [cluster.kubeconfig], namespaces: [namespace], readOnlyContexts: ['*'] };
-  const readOnly = new TestWorker(settings, { PATH });
-  t.after(() => readOnly.dispose());
-  await readOnly.client.show('sets', true);
-  assert.deepEqual(await check(readOnly), []);
+  // Like Diff Manifest with Cluster, the command also works in these contexts.
+  const { own, requests } = await recorded(t, { readOnlyContexts: ['*'], protectedContexts: ['*'] });
+  const writes = () => requests.filter((one) => !/^GET |^POST \S+\/selfsubject\w+reviews/.test(one));
+  assert.match((await compare(own)).join(), /^podManagementPolicy: Parallel → /);
+  assert.deepEqual([requests.filter((one) => one.includes(PRIVATE)), writes()], [[], []]);
+
+  await check(own);
+  assert.ok(writes().some((one) => one.includes(`echo ${PRIVATE}`)));
+  for (const one of writes()) assert.match(one, /^PATCH \S+dryRun=All/);
+  assert.doesNotMatch(requests.join(), /battery-staple|\/secrets/);
+});
+
+test('lookups for an open file send only names that the cluster has listed', async (t) => {
+  await cluster.create(namespace, {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'known' },
+    data: { a: '' },
+  });
+  const { own, requests } = await recorded(t);
+  const keys = (where: string, name: string) =>
+    own.client.request(lookups.keys, { kind: 'ConfigMap', namespace: where, name });
+  const services = (where: string) =>
+    own.client.request(lookups.names, { apiVersion: 'v1', kind: 'Service', namespace: where });
+  assert.deepEqual(await eventually('the connection', () => keys(namespace, 'known')), {
+    exists: true,
+    keys: ['a'],
+  });
+  assert.deepEqual(await keys(namespace, PRIVATE), { exists: false });
+  assert.deepEqual(await keys(PRIVATE, 'known'), { exists: false });
+  assert.deepEqual(await services(PRIVATE), { items: [], complete: true });
+  assert.ok((await services('default'))?.items.includes('kubernetes'));
+  assert.deepEqual(
+    requests.filter((one) => one.includes(PRIVATE)),
+    [],
+  );
 });

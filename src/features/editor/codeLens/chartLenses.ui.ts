@@ -33,7 +33,12 @@ export function chartLenses(file: vscode.Uri, rendering: Rendering | undefined):
     ? vscode.l10n.t('Release: {0} in {1}', visible(release.name), visible(release.namespace))
     : vscode.l10n.t('Select Release…');
   const tooltip = vscode.l10n.t('Select the release whose next upgrade is checked');
-  return [show, values, lens('kubesets.selectRelease', title, tooltip)];
+  const check = lens(
+    'kubesets.checkUpgrade',
+    vscode.l10n.t('Check Upgrade with Cluster'),
+    vscode.l10n.t('Send the rendered chart to the API server as a dry run'),
+  );
+  return [show, values, lens('kubesets.selectRelease', title, tooltip), ...(release ? [check] : [])];
 }
 
 /** Returns the sets that a template has in the chart's release, with their offsets in the template. */

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../../base/errors.ts';
 import type { Choices } from '../../../host/choices.ts';
-import { withStatus } from '../../../host/notify.ts';
+import { notify, withProgress, withStatus } from '../../../host/notify.ts';
 import { pick, pickSome } from '../../../host/quickInput.ts';
 import { requireTrust } from '../../../host/trust.ts';
 import { exists, isValuesFile } from './chartFiles.ui.ts';
@@ -84,6 +84,32 @@ export async function selectRelease(deps: Deps, file?: unknown): Promise<void> {
   );
   await deps.choices.setChart(input.folder, { ...deps.choices.chart(input.folder), release });
   await (await deps.renderings.load()).reload();
+}
+
+/** *Check Upgrade with Cluster* sends the rendered chart to the API server as a dry run. */
+export async function checkUpgrade(deps: Deps, file?: unknown): Promise<void> {
+  const rendering = await selectedChart(deps, file);
+  const { release, failures, checked, total } = await withProgress(
+    vscode.l10n.t('Checking the upgrade…'),
+    (_report, token) => rendering.checkUpgrade(token),
+  );
+  const [failure] = failures;
+  if (failure) {
+    void notify('warning', failure.message, vscode.l10n.t('Show Problems')).then(
+      (answer) => answer && vscode.commands.executeCommand('workbench.actions.view.problems'),
+    );
+    return;
+  }
+  const message =
+    checked === total
+      ? vscode.l10n.t('The API server accepted the upgrade of {0} in a dry run.', release.name)
+      : vscode.l10n.t(
+          'The API server accepted {0} of the {1} objects of {2} in a dry run. The rest, such as Secrets, hooks and objects that you may not change, went unchecked.',
+          checked,
+          total,
+          release.name,
+        );
+  void notify('information', message);
 }
 
 /** Returns the values files of a chart, followed by those in the workspace that belong to no chart. */

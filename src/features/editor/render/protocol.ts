@@ -17,19 +17,25 @@ export interface LiveRelease extends Release {
   readonly revision: string;
 }
 
-/** What the server says about upgrading one object. */
+export type ObjectName = Omit<ManifestObject, 'text'>;
+
+/** What is known about upgrading one object. */
 export interface UpgradeVerdict {
-  /** The live object as JSON, if it is a set. */
+  /** The live object as JSON, without its status and most of its metadata. */
   readonly live?: string;
-  /** The reasons why the upgrade would fail. Absent if the server couldn't be asked. */
+  /** The reasons why the upgrade would fail. Absent if the server wasn't asked, or couldn't answer. */
   readonly refusals?: readonly FieldCause[];
 }
 
-/** Both use the connected cluster, and return null without one. */
+/** All use the connected cluster, and return null without one. */
 export const releaseRequests = {
   /** Returns the releases that have one of these sets. Uses only the watched sets, not Helm's Secrets. */
   find: request<readonly ChartSet[], Lookup<readonly LiveRelease[]>>('release/find'),
-  /** Tries the objects in a dry run. Returns one verdict for each. */
+  /** Reads the live objects, without sending anything from the chart. Returns one verdict for each. */
+  readLive: request<{ release: Release; objects: readonly ObjectName[] }, Lookup<readonly UpgradeVerdict[]>>(
+    'release/readLive',
+  ),
+  /** Sends the objects to the server as a dry run, so only a command may use it. Returns one verdict for each. */
   tryUpgrade: request<
     { release: Release; objects: readonly ManifestObject[] },
     Lookup<readonly UpgradeVerdict[]>

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { hasCode, UserError } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
+import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import { newestVersion, versionText } from '../../../manifests/schema/versions.ts';
@@ -9,12 +10,19 @@ import { stringAt } from '../../../manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
 import { RenderedManifest, type TracedFinding } from '../../../render/lintRendered.ts';
 import { renderRequests, type Release, type Rendered } from '../../../render/protocol.ts';
+import { isSetKind } from '../../../state/objects/refs.ts';
 import { setsIn } from '../codeLens/setLenses.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
-import { releaseRequests, type ChartSet, type LiveRelease, type UpgradeVerdict } from './protocol.ts';
+import {
+  releaseRequests,
+  type ChartSet,
+  type LiveRelease,
+  type ObjectName,
+  type UpgradeVerdict,
+} from './protocol.ts';
 import { upgradedObjects, upgradeFindings, type UpgradeFinding } from './upgrade.ts';
 
-/** The interval (ms) between dry runs of an upgrade that fails. */
+/** The interval (ms) between comparisons for an upgrade that fails. */
 const RETRY_INTERVAL = 60_000;
 
 /** A chart with its values, or a kustomization. */
@@ -37,6 +45,15 @@ export interface RenderingDeps {
   lintOptions(uri: vscode.Uri): LintOptions | undefined;
   changed(): void;
   failed(error: unknown): void;
+}
+
+/** The result of the server's check of an upgrade. */
+interface UpgradeCheck {
+  readonly release: Release;
+  readonly failures: readonly UpgradeFinding[];
+  /** The number of objects in the chart, and of those that the server has checked. */
+  readonly total: number;
+  readonly checked: number;
 }
 
 /** The current output of a chart or kustomization, with its findings. */
@@ -89,11 +106,52 @@ export class Rendering implements vscode.Disposable {
     this.update();
   }
 
-  /** Looks for changes of the chart's releases in the watched sets. Other objects aren't watched, so a failed upgrade is tried again. */
+  /** Looks for changes of the chart's releases in the watched sets. Other objects aren't watched, so a failing upgrade is compared again. */
   poll(): void {
     if (this.#running || !this.#deps.cluster.live) return;
     const isDue = this.#deps.clock.now() >= this.#retryAt;
-    this.#start(async (token) => (await this.#follow(token)) || (isDue && this.#tryUpgrade(token)));
+    this.#start(async (token) => (await this.#follow(token)) || (isDue && this.#compare(token)));
+  }
+
+  /**
+   * Renders again, and sends the objects to the server as a dry run. Only a command may call this. The server's findings stay until the
+   * chart or its release changes.
+   * @throws UserError if there is nothing to check, or the server can't be reached
+   */
+  async checkUpgrade(token: vscode.CancellationToken): Promise<UpgradeCheck> {
+    this.update();
+    await this.settled();
+    const { release, manifest, error } = this;
+    if (error) throw error;
+    if (!manifest || manifest.rendered.error !== undefined) {
+      const message = vscode.l10n.t("The chart can't be rendered: {0}", manifest?.rendered.error ?? '');
+      throw new UserError({ code: 'invalid', message });
+    }
+    if (!release) {
+      throw new UserError({
+        code: 'not-found',
+        message: vscode.l10n.t('The chart has no release to check.'),
+        remedy: this.#deps.cluster.live
+          ? vscode.l10n.t(
+              'Run Select Release. It lists the releases that have a StatefulSet or DaemonSet of this chart.',
+            )
+          : vscode.l10n.t('Open the Kube Sets sidebar to connect to a cluster.'),
+      });
+    }
+    const upgraded = upgradedObjects(manifest);
+    const objects = upgraded.map((object) => ({ ...nameOf(object), text: JSON.stringify(object.toJs()) }));
+    this.#retryAt = Infinity;
+    const verdicts = await this.#deps.worker.request(releaseRequests.tryUpgrade, { release, objects }, token);
+    if (!verdicts || manifest !== this.manifest || !isSameRelease(release, this.release)) {
+      throw new UserError({
+        code: 'invalid',
+        message: vscode.l10n.t('The chart or the connection changed during the check.'),
+        remedy: vscode.l10n.t('Try again.'),
+      });
+    }
+    const failures = this.#showVerdicts(upgraded, verdicts);
+    const total = manifest.output.documents.flatMap((document) => document.objects).length;
+    return { release, failures, total, checked: verdicts.filter(({ refusals }) => refusals).length };
   }
 
   #start(work: (token: vscode.CancellationToken) => Promise<unknown>): void {
@@ -113,11 +171,12 @@ export class Rendering implements vscode.Disposable {
     const { type, folder, values } = this.input;
     const { release } = this;
     const version = versionText(this.#deps.lintOptions(folder)?.version ?? newestVersion);
-    const chart = { folder: folder.fsPath, values: values.map(({ fsPath }) => fsPath), release, version };
+    const location = { folder: folder.fsPath, workspace: workspacePaths() };
+    const chart = { ...location, values: values.map(({ fsPath }) => fsPath), release, version };
     const rendered = await (
       type === 'chart'
         ? worker.request(renderRequests.chart, chart, token)
-        : worker.request(renderRequests.kustomization, { folder: folder.fsPath, approved: [] }, token)
+        : worker.request(renderRequests.kustomization, { ...location, approved: [] }, token)
     ).catch((error: unknown) => {
       if (error instanceof UserError) return error;
       throw error;
@@ -130,7 +189,7 @@ export class Rendering implements vscode.Disposable {
     if (this.error) throw this.error;
     if (type !== 'chart' || !this.manifest) return;
     if (!release) this.#sets = setsIn(this.manifest.output).map(chartSet);
-    if (!(await this.#follow(token))) await this.#tryUpgrade(token);
+    if (!(await this.#follow(token))) await this.#compare(token);
   }
 
   /** Returns whether the release has changed. */
@@ -145,40 +204,52 @@ export class Rendering implements vscode.Disposable {
     this.release = chosenRelease(releases, this.input.release, cluster.live.namespace);
     this.#deps.changed();
     if (JSON.stringify(before) === JSON.stringify(this.release)) return false;
-    await (isSameRelease(before, this.release) ? this.#tryUpgrade(token) : this.#render(token));
+    await (isSameRelease(before, this.release) ? this.#compare(token) : this.#render(token));
     return true;
   }
 
-  async #tryUpgrade(token: vscode.CancellationToken): Promise<void> {
+  /** Compares the output with the live objects. Nothing from the chart is sent to the cluster. */
+  async #compare(token: vscode.CancellationToken): Promise<void> {
     const { release, manifest } = this;
     if (!release || !manifest || !this.#deps.lintOptions(this.input.folder)) return;
     const upgraded = upgradedObjects(manifest);
-    const objects = upgraded.map((object) => {
-      const { apiVersion, kind, name = '', namespace } = object;
-      return { apiVersion, kind, name, namespace, text: JSON.stringify(object.toJs()) };
-    });
+    const objects = upgraded.map(nameOf);
     this.#retryAt = this.#deps.clock.now() + RETRY_INTERVAL;
-    const verdicts = await this.#deps.worker.request(releaseRequests.tryUpgrade, { release, objects }, token);
+    const verdicts = await this.#deps.worker.request(releaseRequests.readLive, { release, objects }, token);
     if (token.isCancellationRequested) return;
-    if (verdicts?.every(({ refusals = [] }) => refusals.length === 0)) this.#retryAt = Infinity;
-    this.#verdicts = upgraded.map((object, i) => [object, verdicts?.[i] ?? {}]);
+    const failures = this.#showVerdicts(upgraded, verdicts ?? []);
+    if (verdicts && failures.length === 0) this.#retryAt = Infinity;
+  }
+
+  /** Returns the reasons why the upgrade would fail. */
+  #showVerdicts(
+    objects: readonly KubeObject[],
+    verdicts: readonly UpgradeVerdict[],
+  ): readonly UpgradeFinding[] {
+    this.#verdicts = objects.map((object, i) => [object, verdicts[i] ?? {}]);
     this.lint();
+    return this.#failures();
+  }
+
+  #failures(): readonly UpgradeFinding[] {
+    return this.#verdicts
+      .flatMap(([object, verdict]) => upgradeFindings(object, verdict))
+      .map((finding) => (this.input.values.length > 0 ? finding : withDoubt(finding)));
   }
 
   /** Lints the output again, without rendering it. */
   lint(): void {
     const { release, input } = this;
     const options = this.#deps.lintOptions(input.folder);
-    const before = parse(this.#verdicts.flatMap(([, { live }]) => live ?? []).join('\n---\n'));
-    const refusals = this.#verdicts
-      .flatMap(([object, verdict]) => upgradeFindings(object, verdict))
-      .map((finding) => (input.values.length > 0 ? finding : withDoubt(finding)));
+    const before = parse(
+      this.#verdicts.flatMap(([{ kind }, { live }]) => (isSetKind(kind) ? (live ?? []) : [])).join('\n---\n'),
+    );
     const severities = { ...options?.severities, 'immutable-field': 'off' } as const;
     // Without a release, the namespace of a chart is unknown.
     const known = release || input.type !== 'chart' ? this.#deps.facts.current : undefined;
     const facts = known && { facts: { ...known, namespace: release?.namespace ?? known.namespace } };
     this.findings =
-      (options && this.manifest?.lint({ ...options, ...facts, severities, before }, refusals)) ?? [];
+      (options && this.manifest?.lint({ ...options, ...facts, severities, before }, this.#failures())) ?? [];
     this.#deps.changed();
   }
 
@@ -192,6 +263,10 @@ export class Rendering implements vscode.Disposable {
 function withDoubt(finding: UpgradeFinding): UpgradeFinding {
   const doubt = vscode.l10n.t('If the release has more values than values.yaml, run Select Values Files.');
   return { ...finding, severity: 'warning', message: `${finding.message} ${doubt}` };
+}
+
+function nameOf({ apiVersion, kind, name = '', namespace }: KubeObject): ObjectName {
+  return { apiVersion, kind, name, namespace };
 }
 
 function chartSet({ object, target: { kind, name } }: ReturnType<typeof setsIn>[number]): ChartSet {

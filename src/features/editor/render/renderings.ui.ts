@@ -68,6 +68,11 @@ export class Renderings implements Disposable {
       }),
     );
     this.#store.add(deps.facts.onDidChange(() => this.#all.forEach((rendering) => rendering.lint())));
+    this.#store.add(
+      vscode.workspace.onDidChangeWorkspaceFolders(() =>
+        this.#all.forEach((rendering) => rendering.update()),
+      ),
+    );
     this.#store.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#set(uri, [])));
     this.#store.add(
       vscode.workspace.onDidChangeConfiguration((e) => {

@@ -1,56 +1,107 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
-import { objectPath } from '../../../kube/api/discovery.ts';
+import { memo } from '../../../base/memo.ts';
+import { objectPath, resourceOf } from '../../../kube/api/discovery.ts';
+import { listNames } from '../../../kube/api/list.ts';
+import { apiPath } from '../../../kube/api/paths.ts';
 import { getObject } from '../../../kube/api/typedClients.ts';
 import type { FieldCause, ManifestObject, RawObject } from '../../../kube/api/types.ts';
 import type { Client } from '../../../kube/client.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
+import { knownKind } from '../../../manifests/schema/kinds.ts';
 import { applyCauses, FATAL } from '../../../operations/apply/apply.worker.ts';
 import type { Release } from '../../../render/protocol.ts';
-import { isSetKind } from '../../../state/objects/refs.ts';
-import type { UpgradeVerdict } from './protocol.ts';
+import type { ObjectName, UpgradeVerdict } from './protocol.ts';
 import { IMMUTABLE } from './upgrade.ts';
 
+interface Options {
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
 /**
- * Sends each object as Helm would in an upgrade, but as a dry run. An object has no `refusals` if the user may not change it, if the
- * context is read-only, or if its kind or namespace doesn't exist yet.
+ * Reads the live objects of a chart. A template can put any text into a name, a namespace or a kind. So this lists built-in kinds in
+ * namespaces that the session knows, and requests only names that the server has listed.
  * @throws UserError if the server can't be reached
  */
-export async function tryUpgrade(
+export function readLive(
+  client: Client,
+  release: Release,
+  objects: readonly ObjectName[],
+  { signal, log, namespaces }: Options & { readonly namespaces: ReadonlySet<string> },
+): Promise<readonly UpgradeVerdict[]> {
+  const lists = new Map<string, ReturnType<typeof listNames>>();
+  return verdictsOf(objects, log, async (object) => {
+    const known = knownKind(object.apiVersion, object.kind);
+    const namespace = known?.namespaced ? (object.namespace ?? release.namespace) : undefined;
+    if (!known || (namespace !== undefined && !namespaces.has(namespace))) return {};
+    const resource = (await resourceOf(client, known, signal)).name;
+    const path = apiPath(known.apiVersion, resource, { namespace });
+    const { names } = await memo(lists, path, () => listNames({ client, path, signal }, Infinity));
+    const { name } = object;
+    if (!names.includes(name)) return {};
+    const live = await getObject(client, apiPath(known.apiVersion, resource, { namespace, name }), signal);
+    return compared(live, object, release);
+  });
+}
+
+/**
+ * Sends each object as Helm would in an upgrade, but as a dry run. An object has no `refusals` if the user may not change it, or if its
+ * kind or namespace doesn't exist yet.
+ * @throws UserError if the server can't be reached
+ */
+export function tryUpgrade(
   client: Client,
   release: Release,
   objects: readonly ManifestObject[],
-  { signal, log, readOnly }: { readonly signal: AbortSignal; readonly log: Log; readonly readOnly: boolean },
+  { signal, log }: Options,
+): Promise<readonly UpgradeVerdict[]> {
+  return verdictsOf(objects, log, async (object) => {
+    const { path } = await objectPath(client, object, release.namespace, signal);
+    const live = await getObject(client, path, signal);
+    const verdict = compared(live, object, release);
+    if (verdict.refusals) return verdict;
+    const refusals = await unlessRefused(dryRun(client, path, object, live, signal), object, log);
+    return refusals ? { ...verdict, refusals } : verdict;
+  });
+}
+
+async function verdictsOf<T extends ObjectName>(
+  objects: readonly T[],
+  log: Log,
+  check: (object: T) => Promise<UpgradeVerdict>,
 ): Promise<readonly UpgradeVerdict[]> {
   const verdicts: UpgradeVerdict[] = [];
-  for (const object of objects) {
-    let verdict: UpgradeVerdict = {};
-    try {
-      const { path } = await objectPath(client, object, release.namespace, signal);
-      const live = await getObject(client, path, signal);
-      if (live && isSetKind(object.kind)) verdict = { live: comparable(live, object) };
-      const refusals =
-        otherOwner(live, release) ?? (!readOnly && (await dryRun(client, path, object, live, signal)));
-      if (refusals) verdict = { ...verdict, refusals };
-    } catch (error) {
-      if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
-      log('debug', `Can't try the upgrade of ${object.kind} ${object.name}: ${error.message}`);
-    }
-    verdicts.push(verdict);
-  }
+  for (const object of objects) verdicts.push((await unlessRefused(check(object), object, log)) ?? {});
   return verdicts;
 }
 
-/** Returns the live object with the namespace as it is written in the chart, which often has none. */
-function comparable({ apiVersion, kind, spec }: RawObject, { name, namespace }: ManifestObject): string {
-  return JSON.stringify({ apiVersion, kind, metadata: { name, namespace }, spec });
+/** Returns undefined if a request fails for a reason that concerns only this object, such as a missing permission. */
+function unlessRefused<T>(request: Promise<T>, { kind, name }: ObjectName, log: Log): Promise<T | undefined> {
+  return request.catch((error: unknown) => {
+    if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
+    log('debug', `Can't check the upgrade of ${kind} ${name}: ${error.message}`);
+    return undefined;
+  });
+}
+
+/** The live object gets the namespace as it is written in the chart, which often has none. */
+function compared(
+  live: RawObject | undefined,
+  { name, namespace }: ObjectName,
+  release: Release,
+): UpgradeVerdict {
+  if (!live) return {};
+  const refusals = otherOwner(live, release);
+  if (refusals) return { refusals };
+  return { live: JSON.stringify({ ...live, metadata: { name, namespace }, status: undefined }) };
 }
 
 /** Helm doesn't take over the objects of another release (`checkOwnership` in pkg/action/validate.go). */
-function otherOwner(live: RawObject | undefined, release: Release): readonly FieldCause[] | undefined {
+function otherOwner(live: RawObject, release: Release): readonly FieldCause[] | undefined {
   const { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': namespace } =
-    live?.metadata?.annotations ?? {};
+    live.metadata?.annotations ?? {};
   if (name === undefined || (name === release.name && namespace === release.namespace)) return undefined;
   const message = l10n.t('It belongs to release {0} in namespace {1}', name, namespace ?? '');
   return [{ field: 'metadata.name', message }];

@@ -6,7 +6,7 @@ import { upgradeFails } from '../../../render/rules.ts';
 import { quantityOf } from '../../../manifests/schema/formats/quantity.ts';
 import { immutableChanges, type ImmutableChange } from '../../../manifests/schema/immutable.ts';
 import { rangeOf } from '../../../manifests/yaml/locate.ts';
-import { at, stringAt, tokenOf, type Step } from '../../../manifests/yaml/nodes.ts';
+import { at, stringAt, tokenOf, type Step, type YamlNode } from '../../../manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
 import type { RenderedManifest } from '../../../render/lintRendered.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
@@ -26,7 +26,7 @@ export const IMMUTABLE = /immutable|may not change|cannot change|updates to stat
 const UNPREDICTABLE = /\.Release\.(?:Revision|IsInstall|IsUpgrade)|\b(?:lookup|rand[A-Z]\w*|uuidv4|now)\b/;
 
 /**
- * Returns the objects whose upgrade can be tried. We don't read or send Secrets in the background, and Helm re-creates hooks. The immutable
+ * Returns the objects whose upgrade can be checked. We neither read nor send Secrets, and Helm re-creates hooks. The immutable
  * fields of sets don't depend on chance or on the revision, but the names of Jobs and the data of ConfigMaps often do.
  */
 export function upgradedObjects(manifest: RenderedManifest): readonly KubeObject[] {
@@ -52,6 +52,8 @@ export function upgradeFindings(
   const before = live === undefined ? undefined : parse(live).documents[0]?.objects[0];
   const changes = (before ? immutableChanges(before, object) : [])
     .filter(({ path }) => path[1] !== 'volumeClaimTemplates' || !path.some((step) => SET_BY_SERVER.has(step)))
+    // The server adds defaults to other kinds, such as the selector of a Job.
+    .filter((change) => isSetKind(object.kind) || (hasValue(change.before) && hasValue(change.after)))
     // Trust a successful dry run. But without server-side apply, it keeps the fields that the chart has dropped.
     .filter(({ after, path }) => refusals?.length !== 0 || (!after && path.length <= 3));
   const base = { ...upgradeFails, document: object.document.index };
@@ -83,6 +85,10 @@ export function upgradeFindings(
   ];
 }
 
+function hasValue(node: YamlNode | undefined): boolean {
+  return node?.kind === 'scalar' && node.value !== null && node.value !== '';
+}
+
 /** The server repeats the value, which can be a whole pod template. */
 function withoutValue(message: string): string {
   return /^Invalid value: (?:[[{]|[\w.]+\{)/.test(message)
@@ -109,5 +115,5 @@ function explain(object: KubeObject, change: ImmutableChange): Pick<UpgradeFindi
       ? { message: `${problem} ${l10n.t('Run Grow Volumes first.')}`, growth: { template, size: after.text } }
       : { message: `${problem} ${l10n.t("Volumes can't shrink.")}` };
   }
-  return { message: `${problem} ${l10n.t('Restore it, or re-create the workload.')}` };
+  return { message: `${problem} ${l10n.t('Restore it, or re-create the {0}.', object.kind)}` };
 }

@@ -1,0 +1,62 @@
+import { EVENT_ID, parseEvents, SCALAR_STYLE, YAMLException, type Event } from 'js-yaml';
+import type { YamlNode } from '../manifests/yaml/nodes.ts';
+import { parse } from '../manifests/yaml/parse.ts';
+
+/** Go reads UTF-16, has more line breaks than YAML 1.2, and Kustomize also splits documents at `---#`. */
+const AMBIGUOUS_TEXT = /[\0\u0085\u2028\u2029]|\r(?!\n)|[^]\uFEFF|^---#/m;
+
+const MAX_REPAIRS = 50;
+const INDENTATION = ' '.repeat(40);
+
+/**
+ * Returns the roots of the documents, with `<<` as an ordinary key. Returns undefined if Kustomize's parser could read other values from the text than ours.
+ * @throws YAMLException
+ */
+export function unambiguousYaml(original: string): readonly YamlNode[] | undefined {
+  if (AMBIGUOUS_TEXT.test(original)) return undefined;
+  const { text, events } = withIndentation(original);
+  if (events.some((event) => isAmbiguous(event, text))) return undefined;
+  const { documents } = parse(withoutMerges(text, events));
+  if (documents.some(({ error, problems }) => error !== undefined || problems.length > 0)) return undefined;
+  return documents.flatMap(({ root }) => root ?? []);
+}
+
+/** Go accepts any indentation inside brackets and quotes. `parse` joins such lines, but has to guess where their comments start. */
+function withIndentation(original: string): { readonly text: string; readonly events: readonly Event[] } {
+  let text = original;
+  for (let repairs = 0; ; repairs++) {
+    try {
+      return { text, events: parseEvents(text, {}) };
+    } catch (error) {
+      const isRepairable = error instanceof YAMLException && error.reason === 'deficient indentation';
+      if (!isRepairable || !error.mark || repairs === MAX_REPAIRS) throw error;
+      const lineStart = text.lastIndexOf('\n', error.mark.position - 1) + 1;
+      text = text.slice(0, lineStart) + INDENTATION + text.slice(lineStart);
+    }
+  }
+}
+
+/** Quotes the merge keys. Merging would drop overridden values, and Kustomize's parsers differ in which ones they keep. */
+function withoutMerges(text: string, events: readonly Event[]): string {
+  const starts = new Set(
+    events.flatMap((event) =>
+      isPlain(event) && event.valueEnd - event.valueStart === 2 ? event.valueStart : [],
+    ),
+  );
+  return text.replace(/<</g, (key, offset: number) => (starts.has(offset) ? `"${key}"` : key));
+}
+
+function isPlain(event: Event): event is Extract<Event, { type: typeof EVENT_ID.SCALAR }> {
+  return event.type === EVENT_ID.SCALAR && event.style === SCALAR_STYLE.PLAIN;
+}
+
+/** Go ends an anchor at punctuation, and reads `{?a: b}` as `{a: b}`. A tag can decode a value. */
+function isAmbiguous(event: Event, text: string): boolean {
+  const anchor = 'anchorStart' in event ? text.slice(event.anchorStart, event.anchorEnd) : '';
+  const tag = 'tagStart' in event ? text.slice(event.tagStart, event.tagEnd) : '';
+  return (
+    /[^\w-]/.test(anchor) ||
+    !['', '!!str'].includes(tag) ||
+    (isPlain(event) && text[event.valueStart] === '?')
+  );
+}

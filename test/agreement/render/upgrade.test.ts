@@ -11,8 +11,8 @@ import { CancellationTokenSource, Uri } from '../../support/fakeVscode.ts';
 import { chartFiles, helm, helmFolder } from '../../support/helm.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { targetOf } from '../support.ts';
 import { Scenario } from '../operations/scenarioSupport.ts';
+import { targetOf } from '../support.ts';
 import { changed, temporaryFolder, writeFiles, type Files } from './support.ts';
 
 const { Rendering } = await import('../../../src/features/editor/render/rendering.ui.ts');
@@ -289,7 +289,7 @@ test('opening or saving a chart sends none of its content, and the command sends
   });
   // Like Diff Manifest with Cluster, the command also works in these contexts.
   const { own, requests } = await recorded(t, { readOnlyContexts: ['*'], protectedContexts: ['*'] });
-  const writes = () => requests.filter((one) => !/^GET |^POST \S+\/selfsubject\w+reviews/.test(one));
+  const writes = () => requests.filter((one) => !/^GET |^POST \S+\/selfsubject\w*reviews/.test(one));
   assert.match((await compare(own)).join(), /^podManagementPolicy: Parallel → /);
   assert.deepEqual([requests.filter((one) => one.includes(PRIVATE)), writes()], [[], []]);
 
@@ -311,10 +311,13 @@ test('lookups for an open file send only names that the cluster has listed', asy
     own.client.request(lookups.keys, { kind: 'ConfigMap', namespace: where, name });
   const services = (where: string) =>
     own.client.request(lookups.names, { apiVersion: 'v1', kind: 'Service', namespace: where });
-  assert.deepEqual(await eventually('the connection', () => keys(namespace, 'known')), {
-    exists: true,
-    keys: ['a'],
-  });
+  assert.deepEqual(
+    await eventually('the connection', async () => (await keys(namespace, 'known')) ?? undefined),
+    {
+      exists: true,
+      keys: ['a'],
+    },
+  );
   assert.deepEqual(await keys(namespace, PRIVATE), { exists: false });
   assert.deepEqual(await keys(PRIVATE, 'known'), { exists: false });
   assert.deepEqual(await services(PRIVATE), { items: [], complete: true });

@@ -64,18 +64,9 @@ class LintRun {
     const seen = new Set<string>();
     const given = paths.filter((one) => one !== '-');
     for (const path of given) if ((await stat(path)).isDirectory()) this.#workspace.push(resolve(path));
-    const boundary = await Boundary.of(this.#workspace);
     for (const path of given) {
       const isFolder = this.#workspace.includes(resolve(path));
-      const { files, outside } = isFolder
-        ? await yamlFilesBelow(path, boundary)
-        : { files: [path], outside: [] };
-      for (const link of outside)
-        this.#done.set(
-          this.#add(link, '').uri,
-          'a symbolic link that leaves the current folder and the given ones',
-        );
-      for (const name of files) {
+      for (const name of isFolder ? await this.#filesBelow(path) : [path]) {
         const real = await ifReadable(realpath(name));
         if (seen.has(real ?? name)) continue;
         seen.add(real ?? name);
@@ -93,6 +84,14 @@ class LintRun {
       if (!(await stat(name)).isFile()) throw new UsageError(`--values requires a regular file: ${name}`);
       this.#add(name, await readFile(name, 'utf8'));
     }
+  }
+
+  /** Returns the YAML files in a folder, and skips the links that leave the workspace. */
+  async #filesBelow(folder: string): Promise<readonly string[]> {
+    const { files, outside } = await yamlFilesBelow(folder, await Boundary.of(this.#workspace));
+    for (const link of outside)
+      this.#done.set(this.#add(link, '').uri, 'a symbolic link that leaves the current folder and the given ones');
+    return files;
   }
 
   #add(name: string, content: string): NamedFile {

@@ -25,7 +25,8 @@ export function assertValidName(path: string): void {
 export class Boundary {
   readonly #roots: readonly string[];
 
-  private constructor(roots: readonly string[]) {
+  /** @param roots paths without links */
+  constructor(roots: readonly string[]) {
     this.#roots = roots;
   }
 

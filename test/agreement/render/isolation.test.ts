@@ -26,6 +26,11 @@ const systemEnv = { PATH: process.env['PATH'] };
 const env = { PATH: [dirname(helm), dirname(kubectl)].join(delimiter) };
 process.env['PATH'] = env.PATH;
 
+const canUnshare = await exec('unshare', ['--user', '--net', 'true'], { env: systemEnv }).then(
+  () => true,
+  () => false,
+);
+
 let requests = 0;
 const server = createServer((_request, response) => {
   requests++;
@@ -213,11 +218,6 @@ configMapGenerator:\n- &a {name: a, literals: ["a=${url}"]}\n- {<<: *a, name: b}
   assert.equal(error, undefined);
   assert.match(text, /name: x-a-.*name: x-b-/s);
 });
-
-const canUnshare = await exec('unshare', ['--user', '--net', 'true'], { env: systemEnv }).then(
-  () => true,
-  () => false,
-);
 
 test(
   'on Linux, the programs have no network at all',

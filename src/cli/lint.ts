@@ -90,7 +90,10 @@ class LintRun {
   async #filesBelow(folder: string): Promise<readonly string[]> {
     const { files, outside } = await yamlFilesBelow(folder, await Boundary.of(this.#workspace));
     for (const link of outside)
-      this.#done.set(this.#add(link, '').uri, 'a symbolic link that leaves the current folder and the given ones');
+      this.#done.set(
+        this.#add(link, '').uri,
+        'a symbolic link that leaves the current folder and the given ones',
+      );
     return files;
   }
 

@@ -26,6 +26,21 @@ const lateAwait = {
     'Await this before the first test. If the tests above finish first, Node.js runs the `after` hooks too early.',
 };
 
+const sleeps = [
+  'Identifier[name=/^set(Timeout|Interval)$/]',
+  'MemberExpression > Literal[value=/^set(Timeout|Interval)$/]',
+  'ImportDeclaration[source.value=/timers/] ImportSpecifier[imported.name="scheduler"]',
+  'MemberExpression[property.name=/^wait/]:matches([object.name=/^(scheduler|Atomics)$/], [object.property.name="scheduler"])',
+  'MemberExpression[object.name="AbortSignal"][property.name="timeout"]',
+  // A test may read the system clock or mock it, but not wait with it or pass it on.
+  'Identifier[name="systemClock"]:not(ImportSpecifier[local.name="systemClock"] > *, MemberExpression[property.name=/^(now|date)$/] > *, CallExpression[callee.property.name="method"] > *)',
+  // The helper of the cluster tests, which has a time limit.
+  'ImportSpecifier[imported.name="eventually"]',
+].map((selector) => ({
+  selector,
+  message: 'No real time in unit tests. Use FakeClock, mock timers, or `until` from test/unit/waiting.ts.',
+}));
+
 export default tseslint.config(
   { ignores: ['dist/**', '.cache/**', '**/node_modules/**', 'test/artifacts/**', '.vscode-test/**'] },
   {
@@ -90,6 +105,12 @@ export default tseslint.config(
         },
       ],
     },
+  },
+  {
+    files: ['test/unit/**/*.ts'],
+    ignores: ['test/unit/waiting.ts'],
+    linterOptions: { noInlineConfig: true },
+    rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, lateAwait, ...sleeps] },
   },
   {
     files: ['src/**/*.{ts,tsx}'],

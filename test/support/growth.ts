@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Returns the processor time of `work` in ms. Other processes don't affect it. */
 async function timeOf(work: () => unknown): Promise<number> {
@@ -14,7 +13,7 @@ const noise = 4;
 
 /**
  * Fails if quadrupling the input makes `work` take more than ten times as long. Quadratic algorithms take sixteen times as long. Uses the best of up to
- * four measurements, because garbage collection and other tests affect single runs.
+ * four measurements, because garbage collection affects single runs.
  */
 export async function growsLinearly(title: string, work: (times: 1 | 4) => unknown): Promise<void> {
   let small = Infinity;
@@ -24,7 +23,6 @@ export async function growsLinearly(title: string, work: (times: 1 | 4) => unkno
     if (large <= noise * 10) return;
     small = Math.min(small, await timeOf(() => work(1)));
     if (large <= Math.max(small, noise) * 10) return;
-    await sleep(500 * attempt); // Waits for other processes to finish.
   }
   assert.fail(`${title}: ${small.toFixed(1)} ms, and ${large.toFixed(1)} ms for four times the input`);
 }

@@ -4,11 +4,11 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel } from 'node:worker_threads';
 import { CancellationToken } from 'vscode-jsonrpc';
-import { systemClock } from '../../src/base/timers.ts';
 import { connectTo } from '../../src/rpc/connection.ts';
 import { request, type Request } from '../../src/rpc/messages.ts';
 import { RequestRouter } from '../../src/rpc/requestRouter.ts';
 import { serve } from '../../src/serve.ts';
+import { FakeClock } from './features/forward/fakeClock.ts';
 
 type Exported = Request<never, unknown> | Record<string, Request<never, unknown>>;
 
@@ -32,7 +32,7 @@ test('serves every declared request, and rejects a second handler for it', (t) =
   const { port1 } = new MessageChannel();
   t.after(() => port1.close());
   const router = new RequestRouter(connectTo(port1));
-  const served = serve(router, {}, systemClock);
+  const served = serve(router, {}, new FakeClock());
   t.after(() => served.dispose());
   assert.ok(requests.length > 30);
   for (const { method } of requests)

@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 /** Starts the worker thread, and throws an uncaught exception in it as soon as it has a handler. */
 function throwing(code: string): Worker {
   const fail = `() => { throw Object.assign(new Error('other side closed'), { code: '${code}' }); }`;
-  const script = `process.on('newListener', (event) => event === 'uncaughtException' && setTimeout(${fail}))`;
+  const script = `process.on('newListener', (event) => event === 'uncaughtException' && setImmediate(${fail}))`;
   return new Worker(new URL('../../src/worker.ts', import.meta.url), {
     execArgv: [
       '--disable-warning=ExperimentalWarning',

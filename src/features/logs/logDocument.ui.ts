@@ -1,4 +1,6 @@
 import * as vscode from 'vscode';
+import type { Disposable } from '../../base/disposable.ts';
+import type { Clock } from '../../base/timers.ts';
 import type { LogPart } from './logs.ts';
 
 /** The maximum size of the text in the editor. Older lines are dropped. The character limit matters only for extremely long lines. */
@@ -22,6 +24,7 @@ interface View {
 
 /** Shows the latest lines of a log in a read-only document. Editors can follow the end of the log. */
 export class LogDocument {
+  readonly #clock: Clock;
   readonly #update: () => void;
   /** The view state of each editor column. It is keyed by column because VS Code creates a new editor whenever a tab is shown again. */
   readonly #views = new Map<vscode.ViewColumn | undefined, View>();
@@ -31,7 +34,7 @@ export class LogDocument {
   /** The number of lines that were dropped since the text was replaced. */
   #dropped = 0;
   #isPartial = false;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Disposable | undefined;
   /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */
   #given = { isProcessed: true, isCurrent: true, dropped: 0, lines: [] as readonly string[] };
   #processedAt = -Infinity;
@@ -41,7 +44,8 @@ export class LogDocument {
   readonly #scrolling: vscode.TextEditor[] = [];
 
   /** `update` makes VS Code ask for the text again. */
-  constructor(update: () => void) {
+  constructor(clock: Clock, update: () => void) {
+    this.#clock = clock;
     this.#update = update;
   }
 
@@ -91,7 +95,7 @@ export class LogDocument {
     this.#isPartial = isPartial;
     // VS Code ignores the update if it is still opening the document. `processed` then repeats it.
     this.#given.isCurrent = false;
-    clearTimeout(this.#timer);
+    this.#timer?.dispose();
     this.#timer = undefined;
     this.#update();
   }
@@ -99,10 +103,10 @@ export class LogDocument {
   /** Call this after the document has changed or editors were opened. Keeps the end visible in editors that follow the log. */
   processed(editors: readonly vscode.TextEditor[]): void {
     this.#given.isProcessed = true;
-    this.#processedAt = performance.now();
+    this.#processedAt = this.#clock.now();
     const { dropped } = this.#given;
-    if (dropped !== this.#shown.dropped) this.#shown = { dropped, at: performance.now() };
-    clearTimeout(this.#timer);
+    if (dropped !== this.#shown.dropped) this.#shown = { dropped, at: this.#clock.now() };
+    this.#timer?.dispose();
     this.#timer = undefined;
     this.#schedule();
     for (const editor of editors) {
@@ -122,7 +126,7 @@ export class LogDocument {
   scrolled(editor: vscode.TextEditor): void {
     const top = topOf(editor);
     const bottom = editor.visibleRanges.at(-1)?.end.line ?? 0;
-    const now = performance.now();
+    const now = this.#clock.now();
     const before = this.#views.get(editor.viewColumn) ?? { top, isFollowing: true };
     const isAtEnd = bottom >= editor.document.lineCount - 2;
     // Undo a request to show the end that took effect after the user scrolled up.
@@ -149,17 +153,14 @@ export class LogDocument {
 
   #schedule(): void {
     if (this.#given.isCurrent) return;
-    const idle = performance.now() - this.#processedAt;
-    this.#timer ??= setTimeout(
-      () => {
-        this.#timer = undefined;
-        // Dropping lines would move the text while a user reads it.
-        const isFollowed =
-          this.#views.size === 0 || [...this.#views.values()].some((view) => view.isFollowing);
-        if (isFollowed || this.#given.dropped === this.#dropped) this.#update();
-      },
-      this.#given.isProcessed ? Math.max(0, UPDATE.interval - idle) : UPDATE.timeout,
-    );
+    const idle = this.#clock.now() - this.#processedAt;
+    const wait = this.#given.isProcessed ? Math.max(0, UPDATE.interval - idle) : UPDATE.timeout;
+    this.#timer ??= this.#clock.after(wait, () => {
+      this.#timer = undefined;
+      // Dropping lines would move the text while a user reads it.
+      const isFollowed = this.#views.size === 0 || [...this.#views.values()].some((view) => view.isFollowing);
+      if (isFollowed || this.#given.dropped === this.#dropped) this.#update();
+    });
   }
 }
 

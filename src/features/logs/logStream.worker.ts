@@ -18,6 +18,7 @@ import { cannotStore, LogViewer } from './logViewer.worker.ts';
 const CHECK_INTERVAL = 500;
 
 interface PodLog {
+  readonly clock: Clock;
   readonly pod: PodRef;
   readonly container: string | undefined;
   readonly fromStart: boolean;
@@ -66,7 +67,7 @@ async function followPod(
   signal: AbortSignal,
 ): Promise<{ member: Member; error: UserError | undefined }> {
   const { store } = session;
-  const { pod, container, fromStart, tail, range } = log;
+  const { pod, container, fromStart, tail, range, clock } = log;
   const gone = new AbortController();
   let member: Member | undefined;
   const note = (known: Pod | undefined): void => {
@@ -104,7 +105,7 @@ async function followPod(
     const either = AbortSignal.any([signal, gone.signal]);
     const name = pod.name + (log.suffix ?? '');
     const begin = { name, fromStart, ...(tail === undefined ? {} : { tail }), ...(range ? { range } : {}) };
-    await followLog(session.client, pod, container, listener, either, { ...begin, onDidChangePod });
+    await followLog(session.client, pod, container, listener, either, { ...begin, clock, onDidChangePod });
   } finally {
     clearInterval(check);
   }
@@ -289,7 +290,8 @@ export class LogStream implements Disposable {
     const listener = { onLines: input.write, onError, onSuccessor: begin };
     begin(pod);
     try {
-      await followMember(session, { pod, container, tail, range, suffix, ...listener }, signal);
+      const { clock } = this.#deps;
+      await followMember(session, { clock, pod, container, tail, range, suffix, ...listener }, signal);
     } catch (error) {
       this.#running.delete(source);
       if (!signal.aborted) throw error;

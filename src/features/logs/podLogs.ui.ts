@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import { systemClock } from '../../base/timers.ts';
 import { logScheme } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { streamEnded } from '../../state/protocol.ts';
@@ -61,7 +62,9 @@ export class PodLogs {
     const uri = vscode.Uri.from({ scheme: logScheme, path: `/${name}`, query: key });
     if (range || !this.#logs.get(uri.toString())?.isOpen) {
       const known = this.#logs.get(uri.toString());
-      const document = known?.isOpen ? known.document : new LogDocument(() => this.#changed.fire(uri));
+      const document = known?.isOpen
+        ? known.document
+        : new LogDocument(systemClock, () => this.#changed.fire(uri));
       const view = { filter: '', timestamps: false, paused: false };
       await this.#start({ uri, of, document, isOpen: true, range: range ?? {}, view });
     }

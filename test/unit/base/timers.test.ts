@@ -1,29 +1,24 @@
 import assert from 'node:assert/strict';
-import { afterEach, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { test } from 'node:test';
 import { Coalescer, systemClock } from '../../../src/base/timers.ts';
+import { FakeClock } from '../features/forward/fakeClock.ts';
 
-const { now } = Date;
-
-afterEach(() => {
-  Date.now = now;
-});
-
-test('keeps sending updates when the system clock is set back', async () => {
+test('keeps sending updates when the date is set back', (t) => {
+  const clock = new FakeClock();
   let runs = 0;
-  using coalescer = Object.assign(new Coalescer(systemClock, 10, () => runs++), {
-    [Symbol.dispose]: () => coalescer.dispose(),
-  });
+  const coalescer = new Coalescer(clock, 10, () => runs++);
   coalescer.request();
-  await sleep(30);
+  clock.advance(0);
   assert.equal(runs, 1);
-  Date.now = () => now() - 3_600_000;
+  t.mock.method(clock, 'date', () => -3_600_000);
   coalescer.request();
-  await sleep(100);
+  clock.advance(10);
   assert.equal(runs, 2);
 });
 
-test('uses the system clock for dates', () => {
-  Date.now = () => 5;
+test('uses the date of the system only for dates', (t) => {
+  const before = systemClock.now();
+  t.mock.method(Date, 'now', () => 5);
   assert.equal(systemClock.date(), 5);
+  assert.ok(systemClock.now() >= before);
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { UserError } from '../../../src/base/errors.ts';
 import { Client } from '../../../src/kube/client.ts';
-import { answerStatus, clientFor, FakeApiServer, targetFor, until } from './support.ts';
+import { answerStatus, clientFor, FakeApiServer, targetFor } from './support.ts';
+import { until } from '../waiting.ts';
 
 const isError = (code: string) => (e: unknown) => e instanceof UserError && e.code === code;
 
@@ -148,7 +148,7 @@ test('throws when a broken stream is read, even if the connection broke earlier'
   const client = clientFor(server.url);
   const chunks = await client.stream({ path: '/' });
   reset();
-  await sleep(100);
+  await until('the connection is closed', () => client.counts().sockets === 0);
   const read = async (): Promise<void> => {
     for await (const chunk of chunks) assert.equal(Buffer.from(chunk).toString(), 'one');
   };

@@ -3,12 +3,13 @@ import { once } from 'node:events';
 import { constants, createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { UserError } from '../../../src/base/errors.ts';
 import { PROTOBUF } from '../../../src/kube/api/protobuf.ts';
 import { PING_INTERVAL } from '../../../src/kube/http/dialer.ts';
 import { clientFor, testCertificate } from './support.ts';
+import { until } from '../waiting.ts';
 
 const { NGHTTP2_CANCEL: CANCEL, NGHTTP2_INTERNAL_ERROR: INTERNAL_ERROR } = constants;
 
@@ -47,13 +48,6 @@ async function watch(t: TestContext) {
   });
   const chunks = (await served.client.stream({ path: '/' }))[Symbol.asyncIterator]();
   return { ...served, chunks, stream: await accepted.promise };
-}
-
-async function passIntervals(t: TestContext, count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    await sleep(20);
-    t.mock.timers.tick(PING_INTERVAL);
-  }
 }
 
 const cut =
@@ -99,8 +93,11 @@ test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const { client, chunks, stream } = await watch(t);
   stream.session?.goaway();
-  await client.isReachable();
-  await passIntervals(t, 8);
+  for (let i = 0; i < 8; i++) {
+    t.mock.timers.tick(PING_INTERVAL);
+    assert.ok(await client.isReachable());
+    await setImmediate();
+  }
   stream.write('event');
   assert.equal(String((await chunks.next()).value), 'event');
 });
@@ -108,9 +105,13 @@ test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
 test('ends a watch whose connection is dead, even if the server is reachable', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const { client, chunks, silence } = await watch(t);
-  const next = chunks.next().catch((error: UserError) => error.code);
+  let code: string | undefined;
+  chunks.next().catch((error: UserError) => (code = error.code));
   silence();
   assert.ok(await client.isReachable());
-  await passIntervals(t, 4);
-  assert.equal(await Promise.race([next, sleep(2_000, 'open', { ref: false })]), 'unreachable');
+  await until('the watch ends', () => {
+    t.mock.timers.tick(PING_INTERVAL);
+    return code;
+  });
+  assert.equal(code, 'unreachable');
 });

@@ -5,11 +5,7 @@ import type { SecureContextOptions } from 'node:tls';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-// Load the generated clients now. Without a bundle, that can take longer than the time limit of a test's first request.
-import '../../../src/kube/api/httpApi.ts';
 import { Client } from '../../../src/kube/client.ts';
-import { createAuthority, issueCertificate } from '../../../dev/cluster/pki.ts';
 import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../../src/kube/auth/types.ts';
 
 export function targetFor(
@@ -82,6 +78,8 @@ export class FakeApiServer {
 
 /** Creates a certificate authority, and a certificate for 127.0.0.1. */
 export async function testCertificate(): Promise<{ ca: string; cert: string; key: string }> {
+  // The certificate library takes longer to load than most test files take to run.
+  const { createAuthority, issueCertificate } = await import('../../../dev/cluster/pki.ts');
   const folder = await mkdtemp(join(tmpdir(), 'kubesets-certificate-'));
   try {
     await createAuthority(folder);
@@ -98,12 +96,4 @@ export async function testCertificate(): Promise<{ ca: string; cert: string; key
 export function answerStatus(response: ServerResponse, code: number, reason: string, message = reason): void {
   response.writeHead(code, { 'content-type': 'application/json' });
   response.end(JSON.stringify({ kind: 'Status', status: 'Failure', code, reason, message }));
-}
-
-export async function until(what: string, is: () => boolean, limit = 3000): Promise<void> {
-  const end = Date.now() + limit;
-  while (!is()) {
-    if (Date.now() > end) throw new Error(`Waited in vain until ${what}`);
-    await sleep(5);
-  }
 }

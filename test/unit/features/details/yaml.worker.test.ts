@@ -75,23 +75,22 @@ async function serve() {
   serveYaml({ router, sessions, clock, rows: { of: () => rows } } as never);
   const yaml = handlers.get(yamlRequests.yaml) as Handler<RowRef, string>;
   const manager = handlers.get(yamlRequests.managerYaml) as Handler<object, string>;
-  const ticks = setInterval(() => clock.advance(20), 10);
+  const { signal } = new AbortController();
   return {
     cluster,
     session,
     clock,
     yaml: async (row: typeof NODE): Promise<string> =>
-      yaml({ ...row, target: session.store, isRefresh: true }, AbortSignal.timeout(5_000)),
+      yaml({ ...row, target: session.store, isRefresh: true }, signal),
     manager: async (name: string): Promise<string> =>
       manager(
         {
           set: { ...clusterRef(session.store), kind: 'DaemonSet', namespace: 'shop', name },
           isRefresh: true,
         },
-        AbortSignal.timeout(5_000),
+        signal,
       ),
     async [Symbol.asyncDispose]() {
-      clearInterval(ticks);
       rows.dispose();
       sessions.dispose();
       await server[Symbol.asyncDispose]();

@@ -4,13 +4,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { systemClock } from '../../../../src/base/timers.ts';
 import { LiveFacts } from '../../../../src/features/editor/diagnostics/liveFacts.ui.ts';
 import { LiveCluster } from '../../../../src/host/liveCluster.ts';
-import { eventually, TestWorker } from '../../../support/worker.ts';
+import { TestWorker } from '../../../support/worker.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
 import { FakeApiServer } from '../../kube/support.ts';
 import { type CopiedString, forwardRequests } from '../../../../src/features/forward/protocol.ts';
+import { until } from '../../waiting.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-secrets-'));
 after(() => rm(folder, { recursive: true }));
@@ -92,7 +92,7 @@ async function world(readSecrets: boolean | undefined, run: (world: World) => Pr
   const live = new LiveCluster({ worker: worker.client, clock: new FakeClock(), log: () => undefined });
   try {
     await worker.client.show('sets', true);
-    await eventually('live', () => live.live !== undefined);
+    await until('live', () => live.live !== undefined);
     await run({ cluster, worker, live });
   } finally {
     live.dispose();
@@ -113,18 +113,21 @@ async function copied({ worker }: World): Promise<CopiedString> {
   return worker.client.request(forwardRequests.connectionString, { id, address: 'localhost:1' });
 }
 
-test('checks an open manifest without reading the contents of a Secret', async () => {
+test('checks an open manifest without reading the contents of a Secret', async (t) => {
   await world(undefined, async ({ cluster, live }) => {
-    const facts = new LiveFacts({ cluster: live, clock: systemClock });
+    const clock = new FakeClock();
+    const keys = t.mock.method(live, 'keys');
+    const facts = new LiveFacts({ cluster: live, clock });
     const lookUpKeys = (): unknown => facts.current?.keys?.('Secret', 'default', 'db');
-    await eventually('the Secret is known', () => {
+    await clock.advanceUntil('the Secret is known', () => {
       lookUpKeys();
       return facts.current?.names('Secret', 'default')?.items.includes('db');
     });
     lookUpKeys();
-    await new Promise((resolve) => setTimeout(resolve, 700));
+    clock.advance(1_000);
     facts.dispose();
     assert.ok(cluster.listed > 0);
+    assert.equal(keys.mock.callCount(), 0);
     assert.equal(cluster.read, 0);
   });
 });

@@ -1,5 +1,6 @@
 import { toDisposable, type Disposable } from '../../../../src/base/disposable.ts';
 import type { Clock } from '../../../../src/base/timers.ts';
+import { until, type Check } from '../../waiting.ts';
 
 export class FakeClock implements Clock {
   #now = 0;
@@ -35,5 +36,25 @@ export class FakeClock implements Clock {
       run?.();
     }
     this.#now = end;
+  }
+
+  /**
+   * Waits for a condition that needs both time and I/O. Advances the clock by `step` ms between checks, but only while a timer is pending.
+   * Time limits can expire in the meantime, so use `until` for results that must arrive in time.
+   */
+  advanceUntil<T>(what: string, check: Check<T>, step = 100): Promise<T> {
+    return until(what, async () => {
+      const result = await check();
+      if ((result === undefined || result === false) && this.pending > 0) this.advance(step);
+      return result;
+    });
+  }
+
+  /** Like {@link advanceUntil}, but waits for a promise. */
+  async advanceDuring<T>(work: Promise<T>, step?: number): Promise<T> {
+    let isSettled = false;
+    void Promise.allSettled([work]).then(() => (isSettled = true));
+    await this.advanceUntil('the promise settles', () => isSettled, step);
+    return work;
   }
 }

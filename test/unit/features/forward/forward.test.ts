@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import { afterEach, beforeEach, test } from 'node:test';
+import { connect, createServer, Server, type ListenOptions } from 'node:net';
+import { afterEach, beforeEach, test, type TestContext } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { systemClock, type Clock } from '../../../../src/base/timers.ts';
 import type { ForwardLimits } from '../../../../src/features/forward/connections.worker.ts';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready, until } from './support.ts';
+import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready } from './support.ts';
+import { transferElsewhere, until } from '../../waiting.ts';
 
 const identity: ForwardIdentity = {
   context: 'kind',
@@ -18,11 +18,13 @@ const identity: ForwardIdentity = {
   remotePort: 27017,
 };
 
+let clock: FakeClock;
 let kubelet: FakeKubelet;
 let member: FakeMemberWatch;
 let forward: Forward | undefined;
 
 beforeEach(async () => {
+  clock = new FakeClock();
   // Each stream first sends the pod's name, and then echoes all data.
   kubelet = await FakeKubelet.start((stream) => {
     stream.data(`<${stream.pod}>`);
@@ -38,8 +40,8 @@ afterEach(async () => {
   await kubelet.stop();
   if (!stopped) return;
   await until(
-    () => stopped.counts().connections === 0 && stopped.counts().websockets === 0,
     'nothing is left open',
+    () => stopped.counts().connections === 0 && stopped.counts().websockets === 0,
   );
   assert.deepEqual(stopped.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
 });
@@ -51,7 +53,6 @@ async function start(
     connector?: PodConnector;
     localPort?: number;
     isExact?: boolean;
-    clock?: Clock;
   } = {},
 ): Promise<Forward> {
   const created = new Forward({
@@ -60,7 +61,7 @@ async function start(
     isExact: options.isExact ?? false,
     member,
     connector: options.connector ?? kubelet,
-    clock: options.clock ?? systemClock,
+    clock,
     ...(options.limits ? { limits: options.limits } : {}),
   });
   forward = created;
@@ -74,7 +75,7 @@ test('listens on the same port of both loopback addresses, and reaches the pod t
   assert.equal(f.exposed, false);
   for (const host of f.counts().listeners === 2 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
     const client = new Client(f.localPort, host);
-    await until(() => client.text === '<mongodb-0.a>', `banner by ${host}`);
+    await until(`banner by ${host}`, () => client.text === '<mongodb-0.a>');
     client.socket.destroy();
   }
 });
@@ -89,21 +90,21 @@ test("connects a waiting client to the pod's successor", async () => {
   const f = await start();
   const port = f.localPort;
   const first = new Client(port);
-  await until(() => first.text === '<mongodb-0.a>', 'banner');
+  await until('banner', () => first.text === '<mongodb-0.a>');
   assert.equal(f.connections, 1);
 
   member.set(absent('mongodb-0 is terminating'));
   assert.deepEqual(f.state, { is: 'waiting', why: 'mongodb-0 is terminating' });
-  await until(() => first.closed, 'the old connection ends');
+  await clock.advanceUntil('the old connection ends', () => first.closed);
   assert.equal(first.error, 'ECONNRESET');
 
   const second = new Client(port);
   second.socket.write('sent early');
-  await until(() => f.connections === 1, 'waiting');
+  await until('waiting', () => f.connections === 1);
   member.set(ready('b'));
   await until(
-    () => second.text === '<mongodb-0.b>sent early',
     'served by the successor, including early data',
+    () => second.text === '<mongodb-0.b>sent early',
   );
   assert.deepEqual(f.state, { is: 'listening' });
   assert.equal(f.localPort, port);
@@ -114,26 +115,26 @@ test("connects a waiting client to the pod's successor", async () => {
 test('notices a replaced pod by its UID', async () => {
   const f = await start();
   const client = new Client(f.localPort);
-  await until(() => client.bytes > 0, 'banner');
+  await until('banner', () => client.bytes > 0);
   member.set(ready('b'));
-  await until(() => client.closed, 'closed');
+  await clock.advanceUntil('closed', () => client.closed);
   assert.equal(client.error, 'ECONNRESET');
 });
 
 test('keeps the connections of a terminating pod, and sends new ones to its successor', async () => {
   const f = await start();
   const old = new Client(f.localPort);
-  await until(() => old.bytes > 0, 'banner');
+  await until('banner', () => old.bytes > 0);
   member.set(leaving('a'));
   assert.equal(f.state.is, 'waiting');
   const next = new Client(f.localPort);
-  await until(() => f.connections === 2, 'waiting');
+  await until('waiting', () => f.connections === 2);
   member.set(leaving('a', ready('b')));
-  await until(() => next.text === '<mongodb-0.b>', 'served by the successor');
+  await until('served by the successor', () => next.text === '<mongodb-0.b>');
   old.socket.write('still served');
-  await until(() => old.text === '<mongodb-0.a>still served', 'served by the old pod');
+  await until('served by the old pod', () => old.text === '<mongodb-0.a>still served');
   kubelet.streams[0]?.end();
-  await until(() => old.ended, 'the pod has closed the connection');
+  await until('the pod has closed the connection', () => old.ended);
   assert.equal(old.error, undefined);
   old.socket.destroy();
   next.socket.destroy();
@@ -142,15 +143,16 @@ test('keeps the connections of a terminating pod, and sends new ones to its succ
 test('delivers all data of a deleted pod to a slow client, then resets the connection', async () => {
   const f = await start();
   const client = new Client(f.localPort);
-  await until(() => client.bytes > 0, 'banner');
+  await until('banner', () => client.bytes > 0);
   client.socket.pause();
   const size = 32 << 20;
   for (let sent = 0; sent < size; sent += 1 << 20) kubelet.streams[0]?.data(Buffer.alloc(1 << 20));
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await transferElsewhere(size);
   member.set(absent());
-  await new Promise((resolve) => setTimeout(resolve, 1_500));
+  clock.advance(1_500);
   client.socket.resume();
-  await until(() => client.closed, 'closed', 10_000);
+  await until('all data', () => client.bytes === '<mongodb-0.a>'.length + size || client.closed);
+  await clock.advanceUntil('closed', () => client.closed);
   assert.equal(client.bytes, '<mongodb-0.a>'.length + size);
   assert.equal(client.error, 'ECONNRESET');
 });
@@ -159,49 +161,49 @@ test('closes its port and resets open and waiting connections when stopped', asy
   const f = await start();
   const port = f.localPort;
   const served = new Client(f.localPort);
-  await until(() => served.bytes > 0, 'banner');
+  await until('banner', () => served.bytes > 0);
   member.set(leaving('a'));
   const waiting = new Client(f.localPort);
-  await until(() => f.connections === 2, 'waiting');
+  await until('waiting', () => f.connections === 2);
   f.dispose();
-  await until(() => served.closed && waiting.closed, 'closed');
+  await until('closed', () => served.closed && waiting.closed);
   assert.deepEqual([served.error, waiting.error], ['ECONNRESET', 'ECONNRESET']);
   assert.deepEqual(f.state, { is: 'closed', why: 'Stopped' });
   assert.equal(member.disposed, true);
   const late = new Client(port);
-  await until(() => late.closed, 'refused');
+  await until('refused', () => late.closed);
   assert.equal(late.error, 'ECONNREFUSED');
 });
 
 test('ends with a reason when its context points to another server', async () => {
   const f = await start();
   const client = new Client(f.localPort);
-  await until(() => client.bytes > 0, 'banner');
+  await until('banner', () => client.bytes > 0);
   member.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
   assert.deepEqual(f.state, { is: 'closed', why: 'Context kind now points to another server.' });
-  await until(() => client.closed, 'closed');
+  await until('closed', () => client.closed);
   assert.equal(client.error, 'ECONNRESET');
   const late = new Client(f.localPort);
-  await until(() => late.closed, 'refused');
+  await until('refused', () => late.closed);
   assert.equal(late.error, 'ECONNREFUSED');
 });
 
 test('keeps connections when readiness changes, and waits until a successor is ready', async () => {
   const f = await start();
   const client = new Client(f.localPort);
-  await until(() => client.bytes > 0, 'banner');
+  await until('banner', () => client.bytes > 0);
   const unready = (uid: string): Occupant => ({ is: 'unready', why: 'not Ready', ...pod(uid) });
   member.set(unready('a'));
   assert.deepEqual(f.state, { is: 'listening' });
   client.socket.write('on');
-  await until(() => client.text.endsWith('on'), 'still connected');
+  await until('still connected', () => client.text.endsWith('on'));
   member.set(unready('b'));
   assert.deepEqual(f.state, { is: 'waiting', why: 'not Ready' });
-  await until(() => client.closed, 'ended with its pod');
+  await clock.advanceUntil('ended with its pod', () => client.closed);
   const next = new Client(f.localPort);
-  await until(() => f.connections === 1, 'waiting');
+  await until('waiting', () => f.connections === 1);
   member.set(ready('b'));
-  await until(() => next.text === '<mongodb-0.b>', 'served');
+  await until('served', () => next.text === '<mongodb-0.b>');
   next.socket.destroy();
 });
 
@@ -209,7 +211,7 @@ test('reports why waiting for a pod timed out', async () => {
   member.occupant = absent('0/5 nodes available');
   const f = await start({ limits: { wait: 60 } });
   const client = new Client(f.localPort);
-  await until(() => client.closed, 'closed');
+  await clock.advanceUntil('closed', () => client.closed);
   assert.match(f.lastError ?? '', /Connection timed out.*0\/5 nodes/);
   assert.deepEqual(f.state, { is: 'waiting', why: '0/5 nodes available' });
 });
@@ -218,14 +220,14 @@ test('limits the number of waiting clients, and removes those that give up', asy
   member.occupant = absent();
   const f = await start({ limits: { queue: 2 } });
   const clients = [new Client(f.localPort), new Client(f.localPort)];
-  await until(() => f.connections === 2, 'both wait');
+  await until('both wait', () => f.connections === 2);
   const refused = new Client(f.localPort);
-  await until(() => refused.closed, 'refused');
+  await until('refused', () => refused.closed);
   assert.match(f.lastError ?? '', /Too many/);
   clients[0]?.socket.end();
-  await until(() => f.connections === 1, 'one is left');
+  await until('one is left', () => f.connections === 1);
   clients[1]?.socket.resetAndDestroy();
-  await until(() => f.connections === 0, 'none is left');
+  await until('none is left', () => f.connections === 0);
   assert.equal(kubelet.streams.length, 0);
 });
 
@@ -233,8 +235,9 @@ test("retries silently if a re-created pod isn't found at first", async () => {
   kubelet.refuse = { status: 404, message: 'pods "mongodb-0" not found' };
   const f = await start();
   const client = new Client(f.localPort);
-  setTimeout(() => (kubelet.refuse = undefined), 150);
-  await until(() => client.text === '<mongodb-0.a>', 'served');
+  await clock.advanceUntil('several attempts', () => kubelet.refused > 4, 10);
+  kubelet.refuse = undefined;
+  await clock.advanceUntil('served', () => client.text === '<mongodb-0.a>');
   assert.equal(f.lastError, undefined);
   client.socket.destroy();
 });
@@ -243,11 +246,11 @@ test("shows the server's error message until a connection succeeds", async () =>
   kubelet.refuse = { status: 403, message: 'pods "mongodb-0" is forbidden' };
   const f = await start();
   const client = new Client(f.localPort);
-  await until(() => client.closed, 'closed');
+  await clock.advanceUntil('closed', () => client.closed);
   assert.match(f.lastError ?? '', /pods "mongodb-0" is forbidden/);
   kubelet.refuse = undefined;
   const next = new Client(f.localPort);
-  await until(() => next.bytes > 0, 'served');
+  await until('served', () => next.bytes > 0);
   assert.equal(f.lastError, undefined);
   next.socket.destroy();
 });
@@ -259,7 +262,7 @@ test("shows the kubelet's error if nothing listens in the pod", async () => {
   };
   const f = await start();
   const client = new Client(f.localPort);
-  await until(() => client.closed, 'closed');
+  await until('closed', () => client.closed);
   assert.match(
     f.lastError ?? '',
     /^Nothing is listening on port 27017 in mongodb-0\.a: .*connection refused/,
@@ -272,31 +275,31 @@ test("shows the kubelet's error if nothing listens in the pod", async () => {
 test("looks up a port name in the current pod, and lists the pod's ports if the name is unknown", async () => {
   const f = await start({ remotePort: 'db' });
   const client = new Client(f.localPort);
-  await until(() => client.bytes > 0, 'served');
+  await until('served', () => client.bytes > 0);
   assert.equal(kubelet.streams[0]?.port, 27017);
   client.socket.destroy();
   const ports = [{ container: 'db', name: 'mongo', port: 27018, protocol: 'TCP' }];
   member.set({ is: 'ready', name: 'mongodb-0', uid: 'b', ports });
   const lost = new Client(f.localPort);
-  await until(() => lost.closed, 'closed');
+  await until('closed', () => lost.closed);
   assert.match(f.lastError ?? '', /no port named db.*mongo \(27018\)/);
 });
 
 test('keeps other connections when one breaks', async () => {
   const f = await start();
   const clients = [1, 2, 3].map(() => new Client(f.localPort));
-  await until(() => clients.every((client) => client.bytes > 0), 'all served');
+  await until('all served', () => clients.every((client) => client.bytes > 0));
   kubelet.streams[1]?.ws.terminate();
-  await until(() => clients.filter((client) => client.closed).length === 1, 'one is closed');
+  await until('one is closed', () => clients.filter((client) => client.closed).length === 1);
   const alive = clients.filter((client) => !client.closed);
   for (const client of alive) client.socket.write('alive');
-  await until(() => alive.every((client) => client.text.endsWith('alive')), 'the others answer');
+  await until('the others answer', () => alive.every((client) => client.text.endsWith('alive')));
   for (const client of clients) client.socket.destroy();
 });
 
 test('uses the next free port if the requested port is in use, or fails if `isExact` is set', async () => {
   const other = createServer().listen(0, '127.0.0.1');
-  await until(() => other.listening, 'taken');
+  await until('taken', () => other.listening);
   const taken = (other.address() as { port: number }).port;
   await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
   assert.equal(forward?.state.is, 'closed');
@@ -308,16 +311,24 @@ test('uses the next free port if the requested port is in use, or fails if `isEx
   other.close();
 });
 
-test('treats a port as in use even if it is only in use on ::1', async (t) => {
-  const other = createServer().listen(0, '::1');
-  const up = await new Promise<boolean>((resolve) => {
-    other.once('listening', () => resolve(true));
-    other.once('error', () => resolve(false));
+/** Makes listening on ::1 fail, whether or not this machine has IPv6. */
+function failOnIpv6(t: TestContext, code: string): void {
+  const listen = Reflect.get(Server.prototype, 'listen') as (...args: readonly unknown[]) => Server;
+  t.mock.method(Server.prototype, 'listen', function (this: Server, options: ListenOptions, ...rest: []) {
+    if (options.host !== '::1') return listen.call(this, options, ...rest);
+    process.nextTick(() => this.emit('error', Object.assign(new Error(code), { code })));
+    return this;
   });
-  if (!up) return t.skip('this machine has no ::1');
-  const taken = (other.address() as { port: number }).port;
-  await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
-  other.close();
+}
+
+test('treats a port as in use even if it is only in use on ::1', async (t) => {
+  failOnIpv6(t, 'EADDRINUSE');
+  await assert.rejects(start({ isExact: true }), { code: 'port-taken' });
+});
+
+test('listens only on 127.0.0.1 if the machine has no ::1', async (t) => {
+  failOnIpv6(t, 'EADDRNOTAVAIL');
+  assert.equal((await start()).counts().listeners, 1);
 });
 
 test('stops connecting to a pod that has been replaced in the meantime', async () => {
@@ -337,17 +348,16 @@ test('stops connecting to a pod that has been replaced in the meantime', async (
     },
   });
   const client = new Client(f.localPort);
-  await until(() => dials === 1, 'dialing');
+  await until('dialing', () => dials === 1);
   member.set(ready('b'));
-  await until(() => client.text === '<mongodb-0.b>', 'served by the successor');
+  await until('served by the successor', () => client.text === '<mongodb-0.b>');
   release?.();
-  await until(() => kubelet.streams.length === 2 && kubelet.open === 1, 'the first connection is closed');
+  await until('the first connection is closed', () => kubelet.streams.length === 2 && kubelet.open === 1);
   assert.equal(client.text, '<mongodb-0.b>');
   client.socket.destroy();
 });
 
 test('applies the time limit to all attempts together', async () => {
-  const clock = new FakeClock();
   let dials = 0;
   const connect = (): Promise<never> => {
     // The last attempt never ends, so the error message comes from the previous one.
@@ -362,12 +372,9 @@ test('applies the time limit to all attempts together', async () => {
     openTunnel: connect,
     openChannel: connect,
   };
-  const f = await start({ connector, limits: { dial: 400 }, clock });
+  const f = await start({ connector, limits: { dial: 400 } });
   const client = new Client(f.localPort);
-  await until(() => {
-    clock.advance(10);
-    return client.closed && f.counts().connections === 0;
-  }, 'closed');
+  await clock.advanceUntil('closed', () => client.closed && f.counts().connections === 0, 10);
   assert.ok(dials > 1, 'tried again');
   assert.deepEqual([client.error, f.lastError], ['ECONNRESET', 'No way there']);
 });

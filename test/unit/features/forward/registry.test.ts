@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { UserError } from '../../../../src/base/errors.ts';
-import { systemClock } from '../../../../src/base/timers.ts';
 import { Forwards, type ForwardChange } from '../../../../src/features/forward/registry.worker.ts';
 import type { ForwardIdentity } from '../../../../src/features/forward/types.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakeMemberWatch, until } from './support.ts';
+import { absent, Client, FakeMemberWatch } from './support.ts';
+import { until } from '../../waiting.ts';
+import { FakeClock } from './fakeClock.ts';
 
 function forwardTo(ordinal: number): ForwardIdentity {
   const member = { kind: 'ordinal', set: 'mongodb', ordinal } as const;
@@ -23,7 +24,7 @@ beforeEach(async () => {
   members = [];
   address = '127.0.0.1';
   forwards = new Forwards({
-    clock: systemClock,
+    clock: new FakeClock(),
     address: () => address,
     watchMember() {
       const member = new FakeMemberWatch();
@@ -77,9 +78,9 @@ test('reports each change of a row, and its removal', async () => {
   members[0]?.set(absent('no node'));
   assert.deepEqual(changes.at(-1)?.row?.state, { is: 'waiting', why: 'no node' });
   const client = new Client(row?.localPort ?? 0);
-  await until(() => changes.at(-1)?.row?.connections === 1, 'one connection');
+  await until('one connection', () => changes.at(-1)?.row?.connections === 1);
   client.socket.destroy();
-  await until(() => changes.at(-1)?.row?.connections === 0, 'none');
+  await until('none', () => changes.at(-1)?.row?.connections === 0);
   forwards.stop(id);
   assert.deepEqual(changes.at(-1), { id, row: undefined });
   const count = changes.length;
@@ -123,7 +124,7 @@ test('remembers which forward had the requested port', async () => {
 
 test('uses the next free port if one is in use, and finds the forward by either port', async () => {
   const other = createServer().listen(0, '127.0.0.1');
-  await until(() => other.listening, 'taken');
+  await until('taken', () => other.listening);
   const { port } = other.address() as AddressInfo;
   await assert.rejects(forwards.start(forwardTo(0), port, true), { code: 'port-taken' });
   assert.equal(forwards.list().length, 0);

@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { nameRequests } from '../../../../src/features/forward/byName/protocol.ts';
-import { eventually, TestWorker } from '../../../support/worker.ts';
+import { TestWorker } from '../../../support/worker.ts';
 import { FakeApiServer } from '../../kube/support.ts';
+import { until } from '../../waiting.ts';
 
 const byName = { context: 'c', namespaces: ['default'], namespace: 'default' };
 const member = { kind: 'pod', name: 'db-0' } as const;
@@ -52,7 +53,7 @@ test('restores port forwards while the API server is unavailable, unless permiss
       return restored;
     };
     assert.equal(await restartWith('unavailable'), 2);
-    await eventually('the local port is open', async () => {
+    await until('the local port is open', async () => {
       const socket = connect(localPort, '127.0.0.1');
       await once(socket, 'connect');
       socket.destroy();
@@ -68,7 +69,7 @@ test('restores port forwards while the API server is unavailable, unless permiss
     };
     assert.match(await ask(), /^HTTP\/1\.1 502 /);
     reviews = 'allowed';
-    await eventually('the names are known', async () => (await ask()).includes('Unknown name db'));
+    await until('the names are known', async () => (await ask()).includes('Unknown name db'));
     assert.equal(await restartWith('denied'), 0);
   } finally {
     worker.dispose();

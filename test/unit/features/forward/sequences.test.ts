@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
-import { absent, Client, FakeMemberWatch, leaving, pod, ready, until } from './support.ts';
+import { absent, Client, FakeMemberWatch, leaving, pod, ready } from './support.ts';
 import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
+import { until } from '../../waiting.ts';
 
 // Tests a port forward with random sequences of events. Pods are deleted, are replaced or become unready. Clients connect and disconnect.
 // The API server rejects requests. The sockets are real, but the clock is fake.
@@ -15,11 +16,11 @@ interface Model {
   uid: string | undefined;
   leaving: string | undefined;
   next: number;
-  readonly clients: { readonly client: Client }[];
+  /** `pods` has the pods that were current at some time since the client connected. Their banners may still be on the way. */
+  readonly clients: { readonly client: Client; readonly pods: Set<string | undefined> }[];
 }
 
 interface Real {
-  readonly forward: Forward;
   readonly member: FakeMemberWatch;
   readonly clock: FakeClock;
   readonly kubelet: FakeKubelet;
@@ -46,7 +47,7 @@ const steps: Arbitrary<Step[]> = fc.array(
 );
 
 async function take(what: Step, model: Model, real: Real): Promise<void> {
-  const { member, clock, kubelet, forward } = real;
+  const { member, clock, kubelet } = real;
   const name = `uid${model.next}`;
   switch (what.do) {
     case 'leave':
@@ -78,10 +79,8 @@ async function take(what: Step, model: Model, real: Real): Promise<void> {
       return;
     case 'connect': {
       const client = new Client(real.port);
-      const before = forward.counts().connections;
-      model.clients.push({ client });
-      await until(() => client.socket.readyState !== 'opening', 'connected');
-      await until(() => forward.counts().connections > before || client.closed, 'accepted');
+      model.clients.push({ client, pods: new Set([model.uid]) });
+      await until('connected', () => client.socket.readyState !== 'opening');
       return;
     }
     case 'speak':
@@ -107,9 +106,7 @@ function servedBy(client: Client): string | undefined {
   return /^<mongodb-0\.(.*?)>/.exec(client.text)?.[1];
 }
 
-async function settle(): Promise<void> {
-  for (let i = 0; i < 3; i++) await new Promise((resolve) => setTimeout(resolve, 1));
-}
+const isWaiting = (client: Client): boolean => servedBy(client) === undefined && !client.socket.destroyed;
 
 test('keeps its port, never uses a deleted pod, and leaves nothing open after random events', async () => {
   await fc.assert(
@@ -128,30 +125,28 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
       } as const;
       const forward = new Forward({ identity, localPort: 0, member, connector: kubelet, clock });
       await forward.start();
-      const real: Real = { forward, member, clock, kubelet, port: forward.localPort };
+      const real: Real = { member, clock, kubelet, port: forward.localPort };
       const model: Model = { uid: 'uid0', leaving: undefined, next: 1, clients: [] };
       try {
         for (const one of taken) {
-          const seen = new Set(model.clients.filter(({ client }) => servedBy(client) === undefined));
           await take(one, model, real);
-          await settle();
+          for (const { client, pods } of model.clients) if (isWaiting(client)) pods.add(model.uid);
+          if (model.uid !== undefined && !kubelet.refuse)
+            await clock.advanceUntil(
+              'all clients are served',
+              () => !model.clients.some(({ client }) => isWaiting(client)),
+            );
           assert.equal(forward.localPort, real.port);
           assert.equal(forward.state.is, model.uid === undefined ? 'waiting' : 'listening');
-          for (const entry of seen) {
-            const uid = servedBy(entry.client);
-            // If this step replaced the pod, either pod may have sent the banner.
-            if (uid !== undefined && !['swap', 'come', 'go', 'leave'].includes(one.do))
-              assert.equal(uid, model.uid, 'served by the current pod');
-          }
-          for (const { client } of model.clients) {
+          for (const { client, pods } of model.clients) {
             const uid = servedBy(client);
+            if (uid !== undefined) assert.ok(pods.has(uid), `served by ${uid}, which was already deleted`);
             if (uid === undefined || uid === model.uid || client.closed || client.socket.destroyed) continue;
             if (uid === model.leaving) {
               assert.equal(client.ended, false, 'a terminating pod keeps its connections');
               continue;
             }
-            clock.advance(1_000);
-            await until(() => client.closed, `the connection to ${uid} ended with it`);
+            await clock.advanceUntil(`the connection to ${uid} ended with it`, () => client.closed, 1_000);
           }
         }
         // Finally, a ready pod serves new clients again.
@@ -159,16 +154,19 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
         member.set(ready('last'));
         clock.advance(5_000);
         const last = new Client(real.port);
-        await until(() => servedBy(last) === 'last', 'the last client is served');
+        await clock.advanceUntil('the last client is served', () => servedBy(last) === 'last');
         last.socket.destroy();
       } finally {
         for (const { client } of model.clients) client.socket.destroy();
         forward.dispose();
-        await until(() => {
-          clock.advance(5_000);
-          const { connections, websockets } = forward.counts();
-          return connections === 0 && websockets === 0;
-        }, 'everything is closed');
+        await clock.advanceUntil(
+          'everything is closed',
+          () => {
+            const { connections, websockets } = forward.counts();
+            return connections === 0 && websockets === 0;
+          },
+          5_000,
+        );
         assert.deepEqual(forward.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
         assert.equal(clock.pending, 0);
         await kubelet.stop();

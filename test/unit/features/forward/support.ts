@@ -71,14 +71,6 @@ export class Client {
   }
 }
 
-export async function until(what: () => boolean, name: string, ms = 5_000): Promise<void> {
-  const end = Date.now() + ms;
-  while (!what()) {
-    if (Date.now() > end) throw new Error(`Timed out after ${ms} ms: ${name}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
-
 /** Returns both ends of a connection. `socket` is the port forward's side. */
 export async function socketPair(): Promise<{ socket: Socket; client: Client }> {
   const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true });

@@ -1,24 +1,33 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import type { Disposable } from '../../../../src/base/disposable.ts';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import type { UserError } from '../../../../src/base/errors.ts';
 import { followLog, type LogOptions } from '../../../../src/features/logs/followLog.worker.ts';
 import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
 import { FakeLog } from './fakeLog.ts';
-import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
+import { transferElsewhere, until } from '../../waiting.ts';
 
 const pod = { context: '', namespace: 'n', name: 'web-0', uid: 'u' };
 
-/** Follows the fake pod's log. A fake clock shortens all waiting times. */
+/** A clock that skips each pause. */
+class FakeHastyClock extends FakeClock {
+  override after(ms: number, run: () => void): Disposable {
+    setImmediate(() => this.advance(ms));
+    return super.after(ms, run);
+  }
+}
+
+/** Follows the fake pod's log. */
 async function follow(log: FakeLog, options: LogOptions = {}) {
   const server = await new FakeApiServer().start();
   server.handle = log.handle;
   const client = clientFor(server.url);
-  const clock = new FakeClock();
+  const clock = new FakeHastyClock();
   const abort = new AbortController();
   const received = { text: '', ends: [] as (UserError | undefined)[] };
   const listener = {
@@ -27,7 +36,6 @@ async function follow(log: FakeLog, options: LogOptions = {}) {
     onEnd: (error: UserError | undefined) => void received.ends.push(error),
   };
   const done = followLog(client, pod, 'main', listener, abort.signal, { clock, ...options });
-  const time = setInterval(() => clock.advance(1_000), 1);
   return {
     received,
     server,
@@ -42,7 +50,6 @@ async function follow(log: FakeLog, options: LogOptions = {}) {
     async [Symbol.asyncDispose]() {
       abort.abort();
       await done;
-      clearInterval(time);
       client.dispose();
       await server[Symbol.asyncDispose]();
     },
@@ -66,11 +73,11 @@ test('keeps the order of lines if the clock was set back while the connection wa
   const log = new FakeLog();
   log.write('first', 10);
   await using followed = await follow(log);
-  await until('the line is shown', () => followed.lines().length === 1, 60_000);
+  await until('the line is shown', () => followed.lines().length === 1);
   log.disconnect();
   log.write('second', 5);
   log.write('third', 10);
-  await until('all lines are shown', () => followed.lines().length === 3, 60_000);
+  await until('all lines are shown', () => followed.lines().length === 3);
   assert.equal(followed.received.text, 'first\nsecond\nthird\n');
 });
 
@@ -78,16 +85,12 @@ test('switches an open log to short requests when a gateway turns out to hold ba
   const log = new FakeLog();
   log.write('first', 10);
   await using followed = await follow(log);
-  await until('the line is shown', () => followed.lines().length === 1, 60_000);
+  await until('the line is shown', () => followed.lines().length === 1);
   followed.client.isBuffered = true;
-  await until(
-    'it polls',
-    () => followed.server.requests.some((url) => /log\?(?!.*follow)/.test(url)),
-    60_000,
-  );
+  await until('it polls', () => followed.server.requests.some((url) => /log\?(?!.*follow)/.test(url)));
   for (const count of [1, 300]) {
     for (let i = 0; i < count; i++) log.write(`line ${log.texts.length}`, 5);
-    await until('all lines are shown', () => followed.lines().length >= log.texts.length, 60_000);
+    await until('all lines are shown', () => followed.lines().length >= log.texts.length);
   }
   assert.equal(followed.received.text, `${log.texts.join('\n')}\n`);
 });
@@ -104,7 +107,7 @@ test('never loses or repeats a line after a broken connection', async () => {
       const log = new FakeLog();
       let written = 0;
       await using followed = await follow(log, { fromStart: true });
-      const caughtUp = (): Promise<void> =>
+      const caughtUp = (): Promise<boolean> =>
         until('all lines are shown', () => followed.lines().length >= log.texts.length);
       log.write('the beginning', 0);
       await caughtUp();
@@ -209,7 +212,8 @@ test('reads the log of a crashed container only once during its back-off', async
   log.disconnect();
   await using followed = await follow(log, { range: {} });
   await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
-  await sleep(50);
+  const requests = followed.server.requests.length;
+  await until('the pod is checked again', () => followed.server.requests.length >= requests + 3);
   const crashed = 'second crash\n[Waiting for web-0: CrashLoopBackOff, exit code 137, OOMKilled…]\n';
   assert.equal(followed.received.text, crashed);
   assert.equal(followed.server.requests.filter((path) => path.includes('/log')).length, 1);
@@ -259,8 +263,7 @@ test('stops reading from the server until the listener has processed the text', 
   const onLines = (): Promise<void> => new Promise(() => undefined);
   void followLog(client, pod, 'main', { onLines, onEnd: () => undefined }, abort.signal);
   await until('the server has sent something', () => sent > 0);
-  // Wait until the server stops sending, or has sent more than the sockets can buffer.
-  for (let before = 0; sent !== before && sent < 20e6; await sleep(300)) before = sent;
+  await transferElsewhere(60e6);
   assert.ok(sent < 20e6, `the server didn't wait, and sent ${sent} bytes`);
   abort.abort();
   client.dispose();
@@ -351,11 +354,13 @@ test('shows the last lines before a restart, even if the first request for them 
   assert.ok(followed.received.text.endsWith(`panic\n${RESTARTED}\nnew\n`), followed.received.text);
 });
 
-test('shows all lines that were added to an empty log during an outage', async () => {
+test('shows all lines that were added to an empty log during an outage', async (t) => {
   const log = new FakeLog();
   await using followed = await follow(log, { tail: 2 });
+  const stream = t.mock.method(followed.client, 'stream');
   await until('the log is followed', () => log.isFollowed);
-  await sleep(50);
+  // The client has received the headers.
+  await (stream.mock.calls[0] ?? assert.fail()).result;
   log.disconnect();
   for (const text of ['a', 'b', 'c']) log.write(text, Math.floor(Date.now() / 1000));
   await until('the last line is shown', () => followed.lines().includes('c'));

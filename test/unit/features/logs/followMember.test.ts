@@ -6,8 +6,9 @@ import { followMember } from '../../../../src/features/logs/logStream.worker.ts'
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeLog } from './fakeLog.ts';
-import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { daemonSet, orphaned, pod, statefulSet } from '../../state/support.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
 
 /** Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node. Both belong to `owner`. */
 async function follow(owner: StatefulSet | DaemonSet, old: string, name: string) {
@@ -23,13 +24,15 @@ async function follow(owner: StatefulSet | DaemonSet, old: string, name: string)
   const client = clientFor(server.url);
   const session = { store, client, listed: () => isListed } as unknown as Session;
   const abort = new AbortController();
+  const clock = new FakeClock();
   let text = '';
   const ref = { context: 'c', namespace: 'shop', name: old, uid: 'a' };
   const onLines = (lines: readonly LogLine[]): void =>
     void (text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join(''));
-  const done = followMember(session, { pod: ref, container: 'main', onLines }, abort.signal);
+  const done = followMember(session, { clock, pod: ref, container: 'main', onLines }, abort.signal);
   done.catch(() => undefined);
   return {
+    clock,
     received: () => text,
     first: logs.get(old),
     list(...pods: readonly ReturnType<typeof pod>[]) {
@@ -66,12 +69,14 @@ test('follows the next pod on the same node, even if the pods are listed after t
   const set = daemonSet({ name: 'agent' });
   await using followed = await follow(set, 'agent-x1', 'agent-x2');
   followed.first?.write('old', 1);
-  await until('the log is shown', () => followed.received() === 'old\n');
+  await followed.clock.advanceUntil('the log is shown', () => followed.received() === 'old\n');
   followed.list(pod('agent-x1', set, { uid: 'a' }), pod('agent-y', set, { node: 'n2' }));
   const next = followed.replace();
   next.write('first line', 2);
   followed.list(pod('agent-y', set, { node: 'n2' }), pod('agent-x2', set, { uid: 'b' }));
-  await until("the successor's log is shown", () => followed.received().endsWith('first line\n'));
+  await followed.clock.advanceUntil("the successor's log is shown", () =>
+    followed.received().endsWith('first line\n'),
+  );
   assert.match(followed.received(), /Pod agent-x1 has ended.*\n\[Pod agent-x2 was re-created/);
 });
 
@@ -80,13 +85,15 @@ test('shows the whole log of a pod that was re-created while the connection was 
   await using followed = await follow(set, 'web-0', 'web-0');
   followed.list(pod('web-0', set, { uid: 'a' }));
   followed.first?.write('old', 1);
-  await until('the log is shown', () => followed.received() === 'old\n');
+  await followed.clock.advanceUntil('the log is shown', () => followed.received() === 'old\n');
   followed.forget();
   const next = followed.replace();
   for (let i = 0; i < 6_000; i++) next.write(`line ${i}`, 2);
-  await until('the end is noticed', () => followed.received().includes('has ended'));
+  await followed.clock.advanceUntil('the end is noticed', () => followed.received().includes('has ended'));
   followed.list(pod('web-0', set, { uid: 'b' }));
-  await until('the last line is shown', () => followed.received().endsWith('line 5999\n'));
+  await followed.clock.advanceUntil('the last line is shown', () =>
+    followed.received().endsWith('line 5999\n'),
+  );
   assert.match(followed.received(), /was re-created\.\]\nline 0\nline 1\n/);
 });
 
@@ -104,13 +111,17 @@ for (const [create, old, name] of [
       await using followed = await follow(set, old, name);
       for (const version of versions) followed.list(version);
       followed.first?.write('old', 1);
-      await until('the log is shown', () => followed.received() === 'old\n');
+      await followed.clock.advanceUntil('the log is shown', () => followed.received() === 'old\n');
       followed.applyAgain(again);
       followed.list();
       followed.replace().write('first line', 2);
-      await until('the end is noticed', () => followed.received().includes('has ended'));
+      await followed.clock.advanceUntil('the end is noticed', () =>
+        followed.received().includes('has ended'),
+      );
       followed.list(pod(name, again, { uid: 'b' }));
-      await until("the successor's log is shown", () => followed.received().endsWith('first line\n'));
+      await followed.clock.advanceUntil("the successor's log is shown", () =>
+        followed.received().endsWith('first line\n'),
+      );
     });
   }
 }
@@ -121,11 +132,13 @@ test("doesn't return to a predecessor that is still terminating on the same node
   await using followed = await follow(set, 'web-x1', 'web-x2');
   followed.list(stuck, pod('web-x1', set, { uid: 'a' }));
   followed.first?.write('old', 1);
-  await until('the log is shown', () => followed.received() === 'old\n');
+  await followed.clock.advanceUntil('the log is shown', () => followed.received() === 'old\n');
   followed.list(stuck);
   followed.replace().write('first line', 2);
-  await until('the end is noticed', () => followed.received().includes('has ended'));
+  await followed.clock.advanceUntil('the end is noticed', () => followed.received().includes('has ended'));
   followed.list(stuck, pod('web-x2', set, { uid: 'b' }));
-  await until("the successor's log is shown", () => followed.received().endsWith('first line\n'));
+  await followed.clock.advanceUntil("the successor's log is shown", () =>
+    followed.received().endsWith('first line\n'),
+  );
   assert.doesNotMatch(followed.received(), /web-x0/);
 });

@@ -1,14 +1,24 @@
 import assert from 'node:assert/strict';
-import { test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { beforeEach, test, type TestContext } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import type { Range, TextEditor } from 'vscode';
 import { commands, workspace } from '../../../support/fakeVscode.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
 
 const { LogDocument } = await import('../../../../src/features/logs/logDocument.ui.ts');
 
 const OMITTED = '[Earlier lines omitted. Pause the log to see more lines, or save it to get all lines.]';
 const numbered = (from: number, to: number): string =>
   Array.from({ length: to - from }, (_, i) => `line ${from + i}\n`).join('');
+
+let clock: FakeClock;
+beforeEach(() => void (clock = new FakeClock()));
+
+/** Lets the fake window respond, and then advances the clock. */
+async function pass(ms: number): Promise<void> {
+  await setImmediate();
+  clock.advance(ms);
+}
 
 /** A log in an editor that shows 20 lines. */
 function open() {
@@ -26,7 +36,7 @@ function open() {
       shown.top = type === undefined ? Math.max(0, start.line - 20) : start.line;
     },
   } as unknown as TextEditor;
-  const log = new LogDocument(() => {
+  const log = new LogDocument(clock, () => {
     shown.updates++;
     shown.text = log.give();
     log.processed([editor]);
@@ -39,7 +49,7 @@ function open() {
     firstLine: () => lines()[shown.top],
     scrollTo: async (line: number): Promise<void> => {
       // VS Code scrolls by itself soon after a change.
-      await sleep(50);
+      await pass(50);
       shown.top = line;
       log.scrolled(editor);
     },
@@ -51,11 +61,11 @@ test('follows new lines, and shows the latest 5,000', async () => {
   log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
   assert.equal(shown.text, numbered(0, 100));
   log.add({ text: numbered(100, 6_000) });
-  await sleep(400);
+  await pass(400);
   assert.equal(shown.text, `${OMITTED}\n${numbered(1_000, 6_000)}`);
   assert.equal(firstLine(), 'line 5980');
   log.add({ text: numbered(20_000, 20_002), starts: 'later' });
-  await sleep(400);
+  await pass(400);
   assert.equal(shown.text, `${OMITTED}\n${numbered(20_000, 20_002)}`);
   assert.equal(shown.updates, 3);
 });
@@ -64,13 +74,13 @@ test('shows new lines immediately, unless the text has just changed', async () =
   const { log, shown } = open();
   log.add({ text: 'first\n', starts: 'first', isNewView: true });
   log.add({ text: 'second\n' });
-  await sleep(50);
+  await pass(50);
   assert.equal(shown.text, 'first\n');
-  await sleep(400);
+  await pass(400);
   assert.equal(shown.text, 'first\nsecond\n');
-  await sleep(300);
+  await pass(300);
   log.add({ text: 'third\n' });
-  await sleep(50);
+  await pass(50);
   assert.equal(shown.text, 'first\nsecond\nthird\n');
 });
 
@@ -90,7 +100,7 @@ async function openBusy(t: TestContext) {
   const opened = open();
   const { log, editor } = opened;
   log.add({ text: numbered(0, 100), starts: 'first', isNewView: true });
-  await sleep(0);
+  await setImmediate();
   const queue: (() => void)[] = [];
   const reveal = editor.revealRange.bind(editor);
   editor.revealRange = (...args) =>
@@ -100,7 +110,7 @@ async function openBusy(t: TestContext) {
     });
   t.mock.method(commands, 'executeCommand', () => new Promise<void>((resolve) => queue.push(resolve)));
   const catchUp = async (): Promise<void> => {
-    for (; queue.length > 0; await sleep(0)) queue.shift()?.();
+    for (; queue.length > 0; await setImmediate()) queue.shift()?.();
   };
   return { ...opened, catchUp };
 }
@@ -119,7 +129,7 @@ test('keeps the position if requests to show the end take effect after the user 
   log.processed([editor]);
   log.processed([editor]);
   await scrollTo(0);
-  await sleep(600);
+  await pass(600);
   await catchUp();
   assert.equal(shown.top, 0);
   log.processed([editor]);
@@ -133,7 +143,7 @@ test('follows again if the user returns to the end immediately', async () => {
   await scrollTo(0);
   await scrollTo(80);
   log.add({ text: numbered(100, 110) });
-  await sleep(400);
+  await pass(400);
   assert.equal(firstLine(), 'line 90');
 });
 
@@ -173,11 +183,11 @@ test("keeps following if an editor that can't scroll beyond the last line become
 test('shows lines that arrive while the document is being opened', async () => {
   // VS Code ignores changes until the document is open.
   let update = (): unknown => undefined;
-  const log = new LogDocument(() => update());
+  const log = new LogDocument(clock, () => update());
   let text = log.give();
   log.add({ text: 'first\n', starts: 'first', isNewView: true });
   update = () => (text = log.give());
   log.processed([]);
-  await sleep(400);
+  await pass(400);
   assert.equal(text, 'first\n');
 });

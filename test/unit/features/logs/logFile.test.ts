@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  mkdtemp,
+  open,
+  type FileHandle,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -62,7 +72,7 @@ async function* failing(): AsyncGenerator<string> {
   throw new UserError({ code: 'invalid', message: 'Too slow.', remedy: 'Simplify it.' });
 }
 
-/** Permissions don't apply to root. `t.after` would switch back too late, because the `afterEach` hooks of other files run first. */
+/** Permissions don't apply to root. */
 function withoutRoot(): Disposable {
   const isRoot = process.geteuid?.() === 0;
   if (isRoot) process.seteuid?.(65_534);
@@ -100,19 +110,19 @@ test('saving needs permission to write the file, but not its folder', async (t) 
   assert.equal(await readFile(path, 'utf8'), 'later');
 });
 
-const asRoot = { skip: process.geteuid?.() === 0 ? false : 'only root can create files for other users' };
-
-test("keeps the owner of another user's file, and its text if saving fails", asRoot, async (t) => {
-  const shared = await mkdtemp(join(tmpdir(), 'kubesets-save-'));
-  t.after(() => rm(shared, { recursive: true }));
+test("writes into another user's file instead of replacing it, and keeps its text if saving fails", async (t) => {
+  const shared = await mkdtemp(join(folder, 'shared-'));
   const path = join(shared, 'x'.repeat(250));
   await writeFile(path, 'earlier');
-  await chmod(shared, 0o777);
-  await chmod(path, 0o666);
-  using _user = withoutRoot();
+  const { ino } = await stat(path);
+  // Only root can create a file for another user. For the same reason, saving can't give a new file to its owner.
+  await using file = await open(path);
+  t.mock.method(Object.getPrototypeOf(file) as FileHandle, 'chown', () =>
+    Promise.reject(Object.assign(new Error('Not permitted'), { code: 'EPERM' })),
+  );
   await assert.rejects(save(path, failing()));
   assert.equal(await readFile(path, 'utf8'), 'earlier');
   await save(path, Readable.from(['later']));
-  assert.deepEqual([(await stat(path)).uid, await readFile(path, 'utf8')], [0, 'later']);
+  assert.deepEqual([(await stat(path)).ino, await readFile(path, 'utf8')], [ino, 'later']);
   assert.equal((await readdir(shared)).length, 1);
 });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../../../../src/base/timers.ts';
 import type { LogPart, LogRange } from '../../../../src/features/logs/logs.ts';
 import { LogStream } from '../../../../src/features/logs/logStream.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { openLog } from '../../../support/logs.ts';
-import { answerStatus, clientFor, FakeApiServer, until } from '../../kube/support.ts';
+import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { daemonSet, node, pod } from '../../state/support.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
 
 /** Opens the merged log of a DaemonSet in a fake cluster. Pods with `denied` in their names have no readable log. */
 async function openSet(range: LogRange = {}) {
@@ -32,7 +32,7 @@ async function openSet(range: LogRange = {}) {
   const received = { text: '', ends: [] as unknown[] };
   const deps = {
     session: session as unknown as Session,
-    clock: systemClock,
+    clock: new FakeClock(),
     signal: abort.signal,
     send: (part: LogPart) => {
       received.text = part.starts ? part.text : received.text + part.text;
@@ -45,6 +45,7 @@ async function openSet(range: LogRange = {}) {
   const of = { set: { context: 'c', kind, namespace, name, uid }, containers: [] };
   const log = await LogStream.open(deps, openLog(of, { range }));
   return {
+    clock: deps.clock,
     log,
     session,
     received,
@@ -81,10 +82,15 @@ test('follows up to 100 pods at a time, including pods of nodes that are added l
   const { log, received, show } = opened;
   show(nodes(0, 101));
   log.start();
-  await until('100 pods are followed', () => received.text.split(' I am ').length === 101, 10_000);
+  await opened.clock.advanceUntil(
+    '100 pods are followed',
+    () => received.text.split(' I am ').length === 101,
+  );
   assert.match(received.text, /^\[Only .*100 logs are shown/m);
   show(nodes(20, 120));
-  await until('the pods of new nodes are followed', () => received.text.includes('I am agent-n119.'), 10_000);
+  await opened.clock.advanceUntil('the pods of new nodes are followed', () =>
+    received.text.includes('I am agent-n119.'),
+  );
   assert.equal(received.text.split(' I am ').length, 121);
 });
 
@@ -92,7 +98,7 @@ test("names the pods whose log can't be read, and shows the others", async () =>
   await using opened = await openSet({ since: 0, until: Date.now() });
   opened.show(['fine', 'denied']);
   opened.log.start();
-  await until('the log has ended', () => opened.received.ends.length === 1);
+  await opened.clock.advanceUntil('the log has ended', () => opened.received.ends.length === 1);
   await opened.log.flush();
   assert.match(opened.received.text, /^agent-fine I am agent-fine\.$/m);
   assert.match(opened.received.text, /^\[agent-denied: .*\]$/m);
@@ -103,9 +109,13 @@ test("follows the successor of a pod whose log can't be read", async () => {
   await using opened = await openSet();
   opened.show(['fine', 'denied']);
   opened.log.start();
-  await until('the error is shown', () => opened.received.text.includes('[agent-denied: '));
+  await opened.clock.advanceUntil('the error is shown', () =>
+    opened.received.text.includes('[agent-denied: '),
+  );
   opened.replacePods('agent-next', 'denied');
-  await until('the successor is followed', () => opened.received.text.includes('I am agent-next.'));
+  await opened.clock.advanceUntil('the successor is followed', () =>
+    opened.received.text.includes('I am agent-next.'),
+  );
   assert.doesNotMatch(opened.received.text, /agent-denied has ended/);
 });
 
@@ -113,9 +123,13 @@ test('follows each node once, even if the set is applied again or has two pods o
   await using opened = await openSet();
   opened.show(['fine', 'denied']);
   opened.log.start();
-  await until('the error is shown', () => opened.received.text.includes('[agent-denied: '));
+  await opened.clock.advanceUntil('the error is shown', () =>
+    opened.received.text.includes('[agent-denied: '),
+  );
   opened.applyAgain(['agent-b', 'agent-a'], 'denied');
-  await until('the successor is followed', () => opened.received.text.includes('I am agent-a.'));
+  await opened.clock.advanceUntil('the successor is followed', () =>
+    opened.received.text.includes('I am agent-a.'),
+  );
   await opened.log.flush();
   assert.deepEqual(opened.received.text.match(/I am agent-[ab]\.|agent-[ab] was re-created/g), [
     'agent-a was re-created',
@@ -128,16 +142,22 @@ test("follows the new set's pod while an orphan of the old set keeps running on 
   const { store } = opened.session;
   opened.show(['n1']);
   opened.log.start();
-  await until('the first pod is followed', () => opened.received.text.includes('I am agent-n1.'));
+  await opened.clock.advanceUntil('the first pod is followed', () =>
+    opened.received.text.includes('I am agent-n1.'),
+  );
   opened.replacePods('agent-old', 'n1');
-  await until('its successor is followed', () => opened.received.text.includes('I am agent-old.'));
+  await opened.clock.advanceUntil('its successor is followed', () =>
+    opened.received.text.includes('I am agent-old.'),
+  );
   const old = store.pod('agent-old') ?? assert.fail();
   const again = daemonSet({ name: 'agent', uid: 'again' });
   const orphan = { ...old, meta: { ...old.meta, owner: undefined, resourceVersion: '2' } };
   store.apply('sets', 'daemonsets', { type: 'replace', objects: [again] });
   const objects = [orphan, pod('agent-new', again, { uid: 'agent-new', node: 'n1' })];
   store.apply('pods', 'pods', { type: 'replace', objects });
-  await until('the new pod is followed', () => opened.received.text.includes('I am agent-new.'));
+  await opened.clock.advanceUntil('the new pod is followed', () =>
+    opened.received.text.includes('I am agent-new.'),
+  );
   assert.deepEqual(opened.received.ends, []);
 });
 
@@ -145,7 +165,7 @@ test('ends if no log can be read, so that the command can open it again', async 
   await using opened = await openSet();
   opened.show(['denied-1', 'denied-2']);
   opened.log.start();
-  await until('the log has ended', () => opened.received.ends.length === 1);
+  await opened.clock.advanceUntil('the log has ended', () => opened.received.ends.length === 1);
   await opened.log.flush();
   assert.equal(opened.received.text.match(/^\[agent-denied-/gm)?.length, 2);
 });
@@ -154,5 +174,5 @@ test("reports why the pods of a set can't be listed", async () => {
   await using opened = await openSet();
   Object.assign(opened.session, { listed: () => false, failure: () => ({ message: 'No permission.' }) });
   opened.log.start();
-  await until('the cause is shown', () => opened.received.text === '[No permission.]\n');
+  await opened.clock.advanceUntil('the cause is shown', () => opened.received.text === '[No permission.]\n');
 });

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { noticeLine } from '../../../../src/features/logs/followLog.worker.ts';
 import type { LogPart, LogView } from '../../../../src/features/logs/logs.ts';
 import { LogFile } from '../../../../src/features/logs/logFile.worker.ts';
 import { LogViewer } from '../../../../src/features/logs/logViewer.worker.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
+import { until } from '../../waiting.ts';
 
 const view: LogView = { filter: '', timestamps: false, paused: false };
 
@@ -21,6 +20,7 @@ async function viewer(isMerged = true) {
   };
   const shown = new LogViewer({ file, clock, isMerged, send }, view);
   return {
+    clock,
     parts,
     viewer: shown,
     write: async (...texts: readonly string[]): Promise<void> => {
@@ -44,11 +44,6 @@ async function viewer(isMerged = true) {
       let text = '';
       for await (const part of shown.all()) text += part;
       return text;
-    },
-    /** Advances the clock until a promise settles. */
-    async whilePassing(promise: Promise<unknown>): Promise<void> {
-      const timer = setInterval(() => clock.advance(1_000), 100);
-      await promise.finally(() => clearInterval(timer));
     },
     [Symbol.dispose]: () => shown.dispose(),
   };
@@ -101,13 +96,13 @@ test('filters earlier and new lines by text, regular expression and exclusion', 
 test('stops a regular expression that takes too long, without delaying anything else', async () => {
   using log = await viewer();
   await log.write(`${'a'.repeat(50)}!`);
-  const delays = monitorEventLoopDelay({ resolution: 5 });
-  delays.enable();
+  // The clock advances in this thread, so the expression would never end if it ran here.
   const shown = log.viewer.show({ ...view, filter: '/(a+)+$/' });
-  await log.whilePassing(shown);
+  await log.clock.advanceDuring(shown, 1_000);
   assert.match(log.text(), /^\[Filter: \/\(a\+\)\+\$\/\]\n\[The regular expression takes too long\. .*\]\n$/);
-  await assert.rejects(log.whilePassing(log.saved()), { message: 'The regular expression takes too long.' });
-  assert.ok(delays.max < 500e6, `${delays.max / 1e6} ms`);
+  await assert.rejects(log.clock.advanceDuring(log.saved(), 1_000), {
+    message: 'The regular expression takes too long.',
+  });
   await log.write('new');
   assert.match(log.text(), /too long.*\n$/);
   await log.viewer.show(view);
@@ -118,8 +113,9 @@ test('stops a regular expression that takes too long, without delaying anything 
 test('applies a new filter while a slow filter is still searching', async () => {
   using log = await viewer();
   await log.write(`${'a'.repeat(50)}!`);
+  const timers = log.clock.pending;
   const slow = log.viewer.show({ ...view, filter: '/(a+)+$/' });
-  await sleep(100);
+  await until('the time limit of the search starts', () => log.clock.pending > timers);
   await log.viewer.show({ ...view, filter: '/!$/' });
   await slow;
   assert.match(log.text(), /^\[Filter: \/!\$\/\]\nweb-0 a+!\n$/);

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { openLog } from '../../../support/logs.ts';
 import { TestWorker } from '../../../support/worker.ts';
-import { FakeApiServer, until } from '../../kube/support.ts';
+import { FakeApiServer } from '../../kube/support.ts';
 import { logRequests } from '../../../../src/features/logs/protocol.ts';
 import { stateRequests, streamEnded } from '../../../../src/state/protocol.ts';
+import { until } from '../../waiting.ts';
 
 test('watches the namespaces of all pods whose log is open, even if the views show other namespaces', async () => {
   await using server = await new FakeApiServer().start();

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { toolRequests } from '../../../../src/features/tools/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
-import { TestWorker } from '../../../support/worker.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
+import { FakeClock } from '../forward/fakeClock.ts';
+import { localWorker } from '../../localWorker.ts';
 
 test('tools run no credential plugin, neither for the first time nor after a failure', posix, async (t) => {
   const exec = await plugin('echo please log in >&2; exit 1');
@@ -19,7 +19,8 @@ test('tools run no credential plugin, neither for the first time nor after a fai
     contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
   };
   await writeFile(kubeconfig, JSON.stringify(config));
-  const worker = new TestWorker({ kubeconfig: [kubeconfig] }, { HOME: folder });
+  const clock = new FakeClock();
+  const worker = localWorker({ kubeconfig: [kubeconfig] }, clock, { HOME: folder });
   t.after(() => worker.dispose());
   const { client } = worker;
   const callAll = async (): Promise<void> => {
@@ -32,11 +33,16 @@ test('tools run no credential plugin, neither for the first time nor after a fai
   await callAll();
   // VS Code reloads even hidden views when a tool has created the session.
   for (const view of ['sets', 'nodes'] as const) await worker.children(view);
-  await sleep(300);
-  assert.equal(await exec.runs(), 0);
+  clock.advance(1_000);
+  // The worker logs a run before it starts the plugin, and its messages keep their order.
+  await worker.children('sets');
+  const started = (): number =>
+    worker.log.filter((line) => line.includes('Running the credential plugin')).length;
+  assert.equal(started(), 0);
   await client.show('sets', true);
   await assert.rejects(client.request(stateRequests.namespaces), /please log in/);
-  const runs = await exec.runs();
+  const runs = started();
+  assert.ok(runs > 0);
   await callAll();
-  assert.equal(await exec.runs(), runs);
+  assert.equal(started(), runs);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
 import { commands } from '../../../../src/commands.ts';
@@ -33,7 +33,7 @@ test('sends updates at least 200 ms apart, because VS Code delays updates that f
   t.mock.method(systemClock, 'now', () => clock.now());
   t.mock.method(systemClock, 'after', (ms: number, run: () => void) => clock.after(ms, run));
   const pass = async (ms: number): Promise<void> => {
-    await delay(0);
+    await setImmediate();
     clock.advance(ms);
   };
   const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
@@ -78,7 +78,10 @@ test('reports the current number of problems when the root is loaded', async () 
   assert.deepEqual(counts, [2, 0]);
 });
 
-test('lists problems first, but keeps workloads in place while their pods start', async () => {
+test('lists problems first, but keeps workloads in place while their pods start', async (t) => {
+  const clock = new FakeClock();
+  t.mock.method(systemClock, 'now', () => clock.now());
+  t.mock.method(systemClock, 'after', (ms: number, run: () => void) => clock.after(ms, run));
   const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
   const namespace = (key: string, notReady: number) => ({ kind: 'namespace', key, notReady });
   const set = (key: string, isProblem = false) => ({ kind: 'daemonset', key, unready: { isProblem } });
@@ -102,7 +105,8 @@ test('lists problems first, but keeps workloads in place while their pods start'
   const shown = async (key: string): Promise<string> =>
     (await tree.getChildren(tree.find(key))).map((node) => 'row' in node && node.row.key).join();
   const assertRootUpdated = async (): Promise<void> => {
-    await delay(500);
+    await setImmediate();
+    clock.advance(500);
     assert.ok(updates.splice(0).includes(undefined));
   };
 
@@ -122,7 +126,8 @@ test('lists problems first, but keeps workloads in place while their pods start'
   assert.equal(await shown('b'), 'web,db');
   assert.equal(await shown('db'), 'ordinal ready,ordinal failing');
   assert.equal(await shown('web'), 'nodeMember failing,nodeMember ready');
-  await delay(300);
+  await setImmediate();
+  clock.advance(500);
   assert.deepEqual(updates, []);
 });
 

@@ -4,7 +4,9 @@ import { setImmediate } from 'node:timers/promises';
 import type { Api, ApiRequest } from '../../../../src/kube/api/api.ts';
 import { listAll } from '../../../../src/kube/api/list.ts';
 
-test('receives the next page while decoding the current one', async () => {
+test('receives the next page while decoding the current one', async (t) => {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
   const steps: string[] = [];
   const json = async ({ query }: ApiRequest): Promise<object> => {
     const page = Number(query?.['continue'] ?? 1);
@@ -14,7 +16,7 @@ test('receives the next page while decoding the current one', async () => {
   };
   const trimSlowly = (page: unknown): void => {
     steps.push(`decode ${String(page)}`);
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+    now += 5;
   };
   await listAll({ client: { json } as Api, path: '/', trim: trimSlowly });
   assert.equal(

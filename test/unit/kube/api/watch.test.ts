@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import type { ServerResponse } from 'node:http';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { UserError } from '../../../../src/base/errors.ts';
 import type { Client } from '../../../../src/kube/client.ts';
 import { watchResource } from '../../../../src/kube/api/watch.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
-import { answerStatus, clientFor, FakeApiServer, until } from '../support.ts';
+import { answerStatus, clientFor, FakeApiServer } from '../support.ts';
 import type { Delta, Watched, WatchState } from '../../../../src/kube/api/types.ts';
+import { until } from '../../waiting.ts';
 
 interface Thing {
   readonly name: string;
@@ -89,13 +90,10 @@ class Bench implements AsyncDisposable {
     stream?.write(`${JSON.stringify({ type, object })}\n`);
   }
 
-  /** Advances the fake clock in steps until `is` returns true. Between the steps, network requests get real time to complete. */
-  async timeUntil(what: string, is: () => boolean, step = 1000): Promise<void> {
-    for (let i = 0; i < 400 && !is(); i++) {
-      this.clock.advance(step);
-      await sleep(5);
-    }
-    assert.ok(is(), what);
+  /** Fails unless the watch is paused until its timer fires. No request is under way then. */
+  async assertWaits(): Promise<void> {
+    await setImmediate();
+    assert.equal(this.clock.pending, 1, 'the watch still waits');
   }
 
   is(state: WatchState['is']): boolean {
@@ -163,11 +161,10 @@ test('resumes an interrupted watch from its last version or bookmark without lis
   await using bench = new Bench();
   await bench.start();
   await until('it is live', () => bench.streams.length === 1 && bench.is('live'));
-  bench.send('ADDED', thing('a', '1', '20'));
+  // Break the connection in the middle of the next line.
+  const event = JSON.stringify({ type: 'ADDED', object: thing('a', '1', '20') });
+  bench.streams[0]?.write(`${event}\n{"type":"ADDED","object":{"meta`);
   await until('the event arrives', () => bench.deltas.length === 2);
-  // Break the connection in the middle of a line.
-  bench.streams[0]?.write('{"type":"ADDED","object":{"meta');
-  await sleep(20);
   bench.streams[0]?.destroy();
   await until('it watches again', () => bench.streams.length === 2);
   assert.equal(bench.watches[1]?.get('resourceVersion'), '20');
@@ -194,10 +191,8 @@ test('lists again immediately after a 410, but waits if the 410 repeats', async 
   assert.ok(bench.is('live'));
   bench.failures = Array.from({ length: 50 }, () => ({ code: 410, reason: 'Expired' }));
   bench.streams[1]?.destroy();
-  await bench.timeUntil('it waits', () => bench.lists >= 3 && bench.is('retrying'), 100);
-  const lists = bench.lists;
-  await sleep(100);
-  assert.equal(bench.lists, lists, 'no list without a wait');
+  await bench.clock.advanceUntil('it waits', () => bench.lists >= 3 && bench.clock.pending > 0, 100);
+  await bench.assertWaits();
 });
 
 test('waits for Retry-After after a 429, and retries after a 500', async () => {
@@ -211,14 +206,14 @@ test('waits for Retry-After after a 429, and retries after a 500', async () => {
     JSON.stringify(state),
   );
   bench.clock.advance(8999);
-  await sleep(20);
+  await bench.assertWaits();
   assert.equal(bench.watches.length, 1);
   bench.clock.advance(2);
   await until('it is live', () => bench.is('live'));
   assert.equal(bench.lists, 1);
   bench.failures = [{ code: 500, reason: 'InternalError' }];
   bench.streams.at(-1)?.destroy();
-  await bench.timeUntil('it is live again', () => bench.streams.length === 2 && bench.is('live'));
+  await bench.clock.advanceUntil('it is live again', () => bench.streams.length === 2 && bench.is('live'));
 });
 
 test('hurry() retries an unreachable server immediately, but not twice in a row', async () => {
@@ -233,7 +228,7 @@ test('hurry() retries an unreachable server immediately, but not twice in a row'
   bench.streams.at(-1)?.destroy();
   await until('it waits', () => bench.is('retrying'));
   bench.watched.hurry();
-  await sleep(50);
+  await bench.assertWaits();
   assert.ok(bench.is('retrying'), "the second wait isn't shortened");
   assert.equal(bench.streams.length, 2);
 });
@@ -245,7 +240,7 @@ test("hurry() doesn't shorten a wait that the server requested", async () => {
   await until('it waits', () => bench.is('retrying'));
   bench.clock.advance(6000);
   bench.watched.hurry();
-  await sleep(50);
+  await bench.assertWaits();
   assert.equal(bench.watches.length, 1);
 });
 
@@ -286,7 +281,7 @@ test('retries at most once a minute while permission is denied', async () => {
     if (i < 7) bench.clock.advance(60_000);
   }
   bench.clock.advance(44_000);
-  await sleep(20);
+  await bench.assertWaits();
   assert.equal(bench.lists, 8);
 });
 
@@ -297,7 +292,11 @@ test('keeps its objects while a starting API server denies all requests', async 
   await until('it is live', () => bench.is('live') && bench.streams.length === 1);
   bench.failures = [403, 403, 403].map((code) => ({ code, reason: 'Forbidden' }));
   bench.streams[0]?.destroy();
-  await bench.timeUntil('it is live again', () => bench.streams.length === 2 && bench.is('live'), 500);
+  await bench.clock.advanceUntil(
+    'it is live again',
+    () => bench.streams.length === 2 && bench.is('live'),
+    500,
+  );
   assert.ok(!bench.states.some((s) => s.is === 'denied'));
   assert.deepEqual(bench.deltas, ['= a/1']);
 });
@@ -309,9 +308,9 @@ test('reports a revoked permission, and lists again after it is restored', async
   bench.failures = Array.from({ length: 4 }, () => ({ code: 403, reason: 'Forbidden' }));
   bench.list = 403;
   bench.streams[0]?.destroy();
-  await bench.timeUntil('it is denied', () => bench.is('denied'), 500);
+  await bench.clock.advanceUntil('it is denied', () => bench.is('denied'), 500);
   bench.list = [];
-  await bench.timeUntil('it is live again', () => bench.is('live'), 500);
+  await bench.clock.advanceUntil('it is live again', () => bench.is('live'), 500);
   assert.deepEqual(bench.deltas, ['=', '=']);
 });
 
@@ -321,13 +320,7 @@ test('lists regularly after only "watch" was revoked, and watches again after it
   bench.failures = Array.from({ length: 5 }, () => ({ code: 403, reason: 'Forbidden' }));
   bench.streams[0]?.destroy();
   const isPolled = (): boolean => bench.watched.state.is === 'live' && !!bench.watched.state.polled;
-  const after = async (what: string, is: () => boolean): Promise<void> => {
-    for (;;) {
-      await until(what, () => is() || bench.clock.pending > 0, 60_000);
-      if (is()) return;
-      bench.clock.advance(5_000);
-    }
-  };
+  const after = (what: string, is: () => boolean) => bench.clock.advanceUntil(what, is, 5_000);
   await after('it polls', isPolled);
   bench.list = [thing('a', '1', '5')];
   await after('the change arrives', () => bench.deltas.includes('= a/1'));
@@ -339,21 +332,21 @@ test('lists regularly after only "watch" was revoked, and watches again after it
 for (const cut of [502, 504, 'reset'] as const) {
   test(`reconnects silently after a gateway's ${cut}, and reports a repeated one`, async () => {
     await using bench = await new Bench().start();
-    await until('it is live', () => bench.is('live'), 60_000);
+    await until('it is live', () => bench.is('live'));
     // The client itself repeats a request once after a reset.
     const once = cut === 'reset' ? [cut, cut] : [cut];
     bench.cuts = [...once];
     bench.clock.advance(60_000);
     bench.streams[0]?.destroy();
-    await until('it watches again', () => bench.streams.length === 2, 60_000);
+    await until('it watches again', () => bench.streams.length === 2);
     bench.send('ADDED', thing('a', '1', '11'));
-    await until('the event arrives', () => bench.deltas.length === 2, 60_000);
+    await until('the event arrives', () => bench.deltas.length === 2);
     assert.deepEqual([bench.states.map((s) => s.is), bench.lists], [['connecting', 'live'], 1]);
 
     bench.cuts = [...once, ...once];
     bench.clock.advance(60_000);
     bench.streams[1]?.destroy();
-    await until('it reports the failure', () => bench.is('retrying'), 60_000);
+    await until('it reports the failure', () => bench.is('retrying'));
   });
 }
 
@@ -362,7 +355,7 @@ test('lists again if a gateway cuts even short watches before their headers, and
   bench.cuts = Array.from({ length: 100_000 }, () => 504);
   bench.cutAfter = 2_000;
   await bench.start();
-  await until('it lists again', () => bench.lists > 1, 60_000);
+  await until('it lists again', () => bench.lists > 1);
   assert.deepEqual(
     bench.watches.slice(0, 2).map((query) => query.get('timeoutSeconds')),
     ['360', '3'],
@@ -372,14 +365,14 @@ test('lists again if a gateway cuts even short watches before their headers, and
     ['connecting', 'live'],
   );
   bench.list = 504;
-  await until('it reports the failure', () => bench.is('retrying'), 60_000);
+  await until('it reports the failure', () => bench.is('retrying'));
 });
 
 test('switches to short watches silently when another watch finds that a gateway holds back streams', async () => {
   await using bench = await new Bench().start();
-  await until('it is live', () => bench.is('live'), 60_000);
+  await until('it is live', () => bench.is('live'));
   bench.client.isBuffered = true;
-  await until('it watches again', () => bench.streams.length === 2, 60_000);
+  await until('it watches again', () => bench.streams.length === 2);
   assert.deepEqual(
     [bench.watches[1]?.get('timeoutSeconds'), bench.states.map((s) => s.is), bench.lists],
     ['3', ['connecting', 'live'], 1],
@@ -389,14 +382,14 @@ test('switches to short watches silently when another watch finds that a gateway
 for (const isReachable of [true, false]) {
   test(`after a reconnect times out, ${isReachable ? 'suspects a gateway if the server responds' : 'suspects no gateway if the network is down'}`, async (t) => {
     await using bench = await new Bench().start();
-    await until('it is live', () => bench.is('live'), 60_000);
+    await until('it is live', () => bench.is('live'));
     t.mock.method(bench.client, 'isReachable', () => Promise.resolve(isReachable));
     t.mock.method(bench.client, 'stream', () => {
       bench.clock.advance(10_000);
       return Promise.reject(new UserError({ code: 'timeout', message: 'No response.' }));
     });
     bench.streams[0]?.destroy();
-    await until('it reports the failure', () => bench.is('retrying'), 60_000);
+    await until('it reports the failure', () => bench.is('retrying'));
     assert.equal(bench.client.isBuffered, isReachable);
   });
 }
@@ -408,10 +401,10 @@ for (const [ms, seconds] of [
   test(`asks for ${seconds} s after a short watch whose headers arrived ${ms} ms before its end`, async () => {
     await using bench = await new Bench().start();
     bench.client.isBuffered = true;
-    await until('it is live', () => bench.is('live'), 60_000);
+    await until('it is live', () => bench.is('live'));
     bench.clock.advance(ms);
     bench.streams[0]?.end();
-    await until('it watches again', () => bench.streams.length === 2, 60_000);
+    await until('it watches again', () => bench.streams.length === 2);
     assert.deepEqual(
       bench.watches.map((query) => query.get('timeoutSeconds')),
       ['3', seconds],
@@ -420,7 +413,7 @@ for (const [ms, seconds] of [
 }
 
 for (const when of ['list', 'wait', 'stream'] as const) {
-  test(`stop() during ${when} leaves no timers, sockets or late events`, async () => {
+  test(`stop() during ${when} leaves no timers, sockets or late events`, async (t) => {
     await using bench = new Bench();
     if (when === 'wait') bench.list = 500;
     await bench.start();
@@ -430,16 +423,15 @@ for (const when of ['list', 'wait', 'stream'] as const) {
     const deltas = bench.deltas.length;
     bench.watched.stop();
     bench.send('ADDED', thing('late', '9', '99'));
-    const requests = bench.server.requests.length;
-    bench.clock.advance(200_000);
-    await sleep(50);
+    const requests = [t.mock.method(bench.client, 'request'), t.mock.method(bench.client, 'stream')];
+    await until('the stream has ended', () => bench.client.counts().streams === 0);
+    await setImmediate();
     assert.equal(bench.clock.pending, 0);
-    assert.equal(bench.deltas.length, deltas);
-    assert.ok(bench.server.requests.length <= Math.max(requests, 1));
-    assert.equal(bench.watched.state.is, 'idle');
-    assert.equal(bench.client.counts().streams, 0);
     bench.client.dispose();
     await until('the server sees no connection', () => bench.server.open === 0);
+    assert.equal(bench.deltas.length, deltas);
+    for (const { mock } of requests) assert.equal(mock.callCount(), 0);
+    assert.equal(bench.watched.state.is, 'idle');
   });
 }
 

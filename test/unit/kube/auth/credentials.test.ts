@@ -3,14 +3,15 @@ import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { UserError } from '../../../../src/base/errors.ts';
 import { Credentials } from '../../../../src/kube/auth/credentials.ts';
 import { findCommand, runExecPlugin } from '../../../../src/kube/auth/execPlugin.ts';
 import type { ExecEntry, UserEntry } from '../../../../src/kube/auth/types.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { folder, plugin, posix, prints } from './plugins.ts';
-import { answerStatus, clientFor, FakeApiServer, targetFor, testCertificate, until } from '../support.ts';
+import { answerStatus, clientFor, FakeApiServer, targetFor, testCertificate } from '../support.ts';
+import { until } from '../../waiting.ts';
 
 function credentials(
   user: Partial<UserEntry>,
@@ -30,16 +31,18 @@ function credentials(
   });
 }
 
-const run = (entry: ExecEntry, timeout = 5000, signal = new AbortController().signal) =>
+const TIMEOUT = 600_000;
+
+const run = (entry: ExecEntry, onOutput?: () => void) =>
   runExecPlugin(
     entry,
     targetFor('https://h').cluster,
-    { env: { PATH: process.env['PATH'] }, timeout, ca: 'CA' },
-    signal,
+    { env: { PATH: process.env['PATH'] }, timeout: TIMEOUT, ca: 'CA', onOutput },
+    new AbortController().signal,
   );
 
-async function failure(entry: ExecEntry, timeout?: number): Promise<UserError> {
-  const error: unknown = await run(entry, timeout).then(
+async function failure(entry: ExecEntry, onOutput?: () => void): Promise<UserError> {
+  const error: unknown = await run(entry, onOutput).then(
     () => undefined,
     (e: unknown) => e,
   );
@@ -168,11 +171,12 @@ test("rejects plugin output that isn't a credential, without showing it", posix,
   assert.match((await failure(await plugin('yes | head -c 3000000'))).message, /too large/);
 });
 
-test('kills a plugin that hangs, and its child processes', posix, async () => {
+test('kills a plugin that hangs, and its child processes', posix, async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const pids = join(folder, 'pids');
   const entry = await plugin(`sleep 600 & echo $! > '${pids}'; echo waiting >&2; wait`);
-  const error = await failure(entry, 300);
-  assert.match(error.message, /no response within 0.3 s.*\nwaiting/s);
+  const error = await failure(entry, () => t.mock.timers.tick(TIMEOUT));
+  assert.match(error.message, /no response within 600 s.*\nwaiting/s);
   const child = Number(await readFile(pids, 'utf8'));
   await until('the child is gone', () => !alive(child));
 });
@@ -181,12 +185,11 @@ test('kills a plugin that hangs, and its child processes', posix, async () => {
 function alive(pid: number): boolean {
   try {
     process.kill(pid, 0);
-  } catch {
-    return false;
+    return process.platform !== 'linux' || !/\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+  } catch (error) {
+    if (['ESRCH', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
+    throw error;
   }
-  const stat = `/proc/${pid}/stat`;
-  if (!existsSync(stat)) return true;
-  return !/\) [ZX] /.test(readFileSync(stat, 'utf8'));
 }
 
 test(
@@ -194,9 +197,7 @@ test(
   posix,
   async () => {
     const clock = new FakeClock();
-    const entry = await plugin(
-      `sleep 0.2; ${prints({ token: 'T', expirationTimestamp: new Date(600_000).toISOString() })}`,
-    );
+    const entry = await plugin(prints({ token: 'T', expirationTimestamp: new Date(600_000).toISOString() }));
     const kept = credentials({ exec: entry }, clock);
     const all = await Promise.all(Array.from({ length: 8 }, () => kept.current()));
     assert.equal(new Set(all).size, 1);
@@ -241,7 +242,8 @@ test('reruns a plugin only once if several requests get a 401', posix, async () 
   }
 });
 
-test('cancels a request while a plugin hangs, and kills the plugin on dispose', posix, async () => {
+test('cancels a request while a plugin hangs, and kills the plugin on dispose', posix, async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const pids = join(folder, 'hanging');
   const entry = await plugin(`echo $$ > '${pids}'; sleep 600`);
   const client = clientFor('https://127.0.0.1:1', { exec: entry });
@@ -252,11 +254,11 @@ test('cancels a request while a plugin hangs, and kills the plugin on dispose', 
   await assert.rejects(hanging, (e: unknown) => e instanceof UserError && e.code === 'cancelled');
   // Time spent in the plugin doesn't count toward the request timeout.
   const later = client.json({ path: '/x', timeout: 50 });
-  assert.equal(await Promise.race([later, sleep(300, 'still waiting')]), 'still waiting');
+  await setImmediate();
+  t.mock.timers.tick(300);
   assert.equal(client.plugin, entry.command);
   client.dispose();
   await assert.rejects(later, (e: unknown) => e instanceof UserError && e.code === 'cancelled');
   const pid = Number(readFileSync(pids, 'utf8'));
   await until('the plugin is gone', () => !alive(pid));
-  await sleep(10);
 });

@@ -8,7 +8,8 @@ import { PluginCredential } from '../../../../src/kube/auth/pluginCredential.ts'
 import type { ExecEntry } from '../../../../src/kube/auth/types.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { folder, plugin, posix, prints } from './plugins.ts';
-import { targetFor, until } from '../support.ts';
+import { targetFor } from '../support.ts';
+import { until } from '../../waiting.ts';
 
 const MINUTE = 60_000;
 

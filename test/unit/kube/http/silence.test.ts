@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type AddressInfo, type Socket } from 'node:net';
-import { afterEach, beforeEach, test } from 'node:test';
-import { setImmediate as turn, setTimeout as delay } from 'node:timers/promises';
+import { afterEach, beforeEach, mock, test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { destroyWhenDead } from '../../../../src/kube/http/dialer.ts';
+import { destroyWhenDead, PING_INTERVAL } from '../../../../src/kube/http/dialer.ts';
 import { openWebSocket } from '../../../../src/kube/http/webSocket.ts';
-import { until } from '../support.ts';
+import { until } from '../../waiting.ts';
 
-// Pings are sent every 20 ms instead of 4 s. A paused server behaves like a dead network.
-const INTERVAL = 20;
+// A paused server behaves like a dead network.
 
 let server: WebSocketServer;
 let near: WebSocket;
@@ -37,7 +36,8 @@ beforeEach(async () => {
     checks++;
     return Promise.resolve(reachable);
   };
-  destroyWhenDead(near, socket, isReachable, INTERVAL);
+  mock.timers.enable({ apis: ['setInterval'] });
+  destroyWhenDead(near, socket, isReachable);
   await turn(); // a new WebSocket is paused for one turn of the event loop
 });
 
@@ -45,13 +45,24 @@ afterEach(() => {
   near.terminate();
   for (const client of server.clients) client.terminate();
   server.close();
+  mock.timers.reset();
 });
 
-const died = (): Promise<void> =>
-  new Promise((resolve) => (socket.destroyed ? resolve() : socket.once('close', () => resolve())));
+async function passIntervals(count: number): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    mock.timers.tick(PING_INTERVAL);
+    await turn();
+  }
+}
+
+const died = (): Promise<boolean> =>
+  until('the connection is closed', async () => {
+    await passIntervals(1);
+    return socket.destroyed;
+  });
 
 test('keeps an idle WebSocket open', async () => {
-  await delay(20 * INTERVAL);
+  for (let i = 0; i < 20; i++) await Promise.all([once(near, 'pong'), passIntervals(1)]);
   assert.equal(socket.destroyed, false);
   assert.equal(checks, 0);
 });
@@ -59,15 +70,16 @@ test('keeps an idle WebSocket open', async () => {
 test('closes a connection if the network fails during a request', async () => {
   near.send('request');
   far.pause();
-  await died();
+  await passIntervals(4);
+  assert.ok(socket.destroyed);
   assert.equal(checks, 0, 'without checking other connections');
 });
 
 test('keeps a stalled upload open while the server is reachable', async () => {
   far.pause();
   near.send(Buffer.alloc(8 << 20));
-  await until('the server is checked', () => checks > 0);
-  await delay(20 * INTERVAL);
+  await passIntervals(20);
+  assert.ok(checks > 0);
   assert.equal(socket.destroyed, false);
   reachable = false;
   await died();
@@ -76,7 +88,7 @@ test('keeps a stalled upload open while the server is reachable', async () => {
 test("doesn't close a connection while its client isn't reading", async () => {
   near.pause();
   far.send(Buffer.alloc(8 << 20));
-  await delay(20 * INTERVAL);
+  await passIntervals(20);
   assert.equal(socket.destroyed, false);
   far.pause();
   near.resume();

@@ -5,6 +5,7 @@ import { connect, type AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { openWebSocket } from '../../../../src/kube/http/webSocket.ts';
 import { createHash } from 'node:crypto';
+import { until } from '../../waiting.ts';
 
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
 
@@ -76,7 +77,7 @@ for (const [scheme, clear] of [
     assert.ok('open' in opened);
     const payload = Buffer.alloc(100, 'x');
     opened.open.send(payload);
-    while (received().length < 106) await new Promise((resolve) => setTimeout(resolve, 1));
+    await until('the frame arrives', () => received().length >= 106);
     assert.equal((received()[1] as number) & 0x80, 0x80, 'the mask bit is set, as clients must');
     assert.equal(received().readUInt32BE(2) === 0, clear);
     assert.equal(received().subarray(6).equals(payload), clear);

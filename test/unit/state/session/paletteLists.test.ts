@@ -4,9 +4,12 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { eventually, TestWorker } from '../../../support/worker.ts';
+import type { TestWorker } from '../../../support/worker.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
+import { until } from '../../waiting.ts';
+import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { localWorker } from '../../localWorker.ts';
 
 const setIn = (namespace: string): object => ({
   metadata: { uid: `web-${namespace}`, name: 'web', namespace, resourceVersion: '1' },
@@ -46,7 +49,7 @@ class Bench implements AsyncDisposable {
         contexts: [{ name: 'test', context: { cluster: 'c', user: 'u' } }],
       }),
     );
-    this.worker = new TestWorker({ kubeconfig: [file], namespaces });
+    this.worker = localWorker({ kubeconfig: [file], namespaces }, new FakeClock());
     return this;
   }
 
@@ -70,7 +73,7 @@ test('palette commands wait for the sets of newly selected namespaces', async ()
   bench.worker.settings = { ...bench.worker.settings, namespaces: ['two'] };
   await bench.worker.client.configure();
   const names = bench.names();
-  await eventually('the lists are requested', () => bench.held.length >= 3);
+  await until('the lists are requested', () => bench.held.length >= 3);
   for (const release of bench.held) release();
   assert.deepEqual(await names, ['two/web']);
 });

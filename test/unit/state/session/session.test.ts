@@ -5,8 +5,9 @@ import { formatKey } from '../../../../src/state/rows/keys.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
 import { RowService } from '../../../../src/state/session/rowService.ts';
 import { Session } from '../../../../src/state/session/session.ts';
-import { answerStatus, clientFor, FakeApiServer, targetFor, until } from '../../kube/support.ts';
+import { answerStatus, clientFor, FakeApiServer, targetFor } from '../../kube/support.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { until } from '../../waiting.ts';
 
 const set = {
   metadata: { uid: 's', name: 'web', namespace: 'shop', resourceVersion: '1' },
@@ -191,10 +192,11 @@ test('shows all namespaces again after a starting server denied access to them',
   await until("only the context's namespace is shown", () => bench.session.namespaces?.[0] === 'default');
   starting = false;
   bench.allowed = true;
-  await until('it checks the permission again', () => {
-    bench.clock.advance(500);
-    return bench.session.namespaces === undefined;
-  });
+  await bench.clock.advanceUntil(
+    'it checks the permission again',
+    () => bench.session.namespaces === undefined,
+    500,
+  );
   await until('everything is listed', () => bench.session.state.watch.is === 'live');
   assert.equal(bench.pods().length, 2);
 });

@@ -1,28 +1,31 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { constants, renameSync } from 'node:fs';
-import { mkdtemp, open, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { promises as files } from 'node:fs';
+import { mkdtemp, readFile, rename, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { syncBuiltinESMExports } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { systemClock } from '../../../../src/base/timers.ts';
+import { setImmediate } from 'node:timers/promises';
 import { Sessions } from '../../../../src/state/session/sessions.ts';
 import type { WorkerSettings } from '../../../../src/state/protocol.ts';
+import { FakeClock } from '../../features/forward/fakeClock.ts';
+import type { Check } from '../../waiting.ts';
 
 // No server listens here. The tests only check which address would be used.
 const A = 'http://127.0.0.1:1';
 const B = 'http://127.0.0.1:2';
 
+let clock: FakeClock;
 let folder: string;
 let sessions: Sessions;
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'kube-sets-sessions-'));
-  sessions = new Sessions({ env: {}, clock: systemClock, log: () => undefined });
+  clock = new FakeClock();
+  sessions = new Sessions({ env: {}, clock, log: () => undefined });
 });
 
 afterEach(async () => {
@@ -38,9 +41,20 @@ const kubeconfig = (server: string, current = 'default'): string =>
     contexts: ['default', 'other'].map((name) => ({ name, context: { cluster: 'c', user: 'u' } })),
   });
 
+let modified = 0;
+
+/** Writes a file with a new modification time. The clock of the file system may not have advanced since the last write. */
+async function save(file: string, text: string): Promise<void> {
+  await writeFile(file, text);
+  await utimes(file, ++modified, modified);
+}
+
+const noticed = (what: string, check: Check<boolean>): Promise<boolean> =>
+  clock.advanceUntil(what, check, 1_000);
+
 async function write(name: string, ...content: Parameters<typeof kubeconfig>): Promise<WorkerSettings> {
   const file = join(folder, name);
-  await writeFile(file, kubeconfig(...content));
+  await save(file, kubeconfig(...content));
   return { kubeconfig: [file], context: undefined, namespaces: undefined, forwardAddress: '127.0.0.1' };
 }
 
@@ -91,7 +105,7 @@ test('keeps a session if only the namespace of its context has changed', async (
   const first = await sessions.own();
   const [file = ''] = sessions.settings.kubeconfig;
   const text = await readFile(file, 'utf8');
-  await writeFile(file, text.replaceAll('"cluster":"c"', '"cluster":"c","namespace":"data"'));
+  await save(file, text.replaceAll('"cluster":"c"', '"cluster":"c","namespace":"data"'));
   await sessions.refresh();
   assert.equal(await sessions.own(), first, 'keeps port forwards connected');
   assert.equal(sessions.state.namespace, 'data');
@@ -178,14 +192,11 @@ for (const before of ['missing', 'malformed', 'unreachable'] as const) {
     const settings = await write('a', A);
     const [file = ''] = settings.kubeconfig;
     if (before === 'missing') await rm(file);
-    if (before === 'malformed') await writeFile(file, '{');
+    if (before === 'malformed') await save(file, '{');
     await sessions.configure(settings);
     await sessions.setVisible(true);
-    await sleep(50);
     await write('a', B);
-    const server = (): string | undefined => sessions.current?.client.server;
-    for (let i = 0; i < 1200 && server() !== B; i++) await sleep(50);
-    assert.equal(server(), B);
+    await noticed('the new server', () => sessions.current?.client.server === B);
   });
 }
 
@@ -199,8 +210,7 @@ test('offers a changed kubeconfig, and uses it only after Refresh', async () => 
   const first = await sessions.own();
   first.hasAnswered = true;
   const offers = async (expected: boolean): Promise<void> => {
-    for (let i = 0; i < 1200 && sessions.state.isOutdated !== expected; i++) await sleep(50);
-    assert.equal(sessions.state.isOutdated, expected);
+    await noticed(`isOutdated is ${expected}`, () => sessions.state.isOutdated === expected);
     assert.equal(sessions.current, first);
   };
   await offers(false);
@@ -226,15 +236,14 @@ test('offers Refresh after a login has renewed the token of an auth provider', a
   const [file = ''] = settings.kubeconfig;
   const logIn = (token: string): Promise<void> => {
     const user = { 'auth-provider': { name: 'oidc', config: { 'id-token': token } } };
-    return writeFile(file, kubeconfig(A).replace('{"token":"t"}', JSON.stringify(user)));
+    return save(file, kubeconfig(A).replace('{"token":"t"}', JSON.stringify(user)));
   };
   await logIn('old');
   await sessions.configure(settings);
   await sessions.setVisible(true);
   (await sessions.own()).hasAnswered = true;
   await logIn('renewed');
-  for (let i = 0; i < 1200 && !sessions.state.isOutdated; i++) await sleep(50);
-  assert.equal(sessions.state.isOutdated, true);
+  await noticed('Refresh is offered', () => sessions.state.isOutdated);
   await sessions.refresh();
   assert.equal(sessions.current?.target.user.authProvider?.config['id-token'], 'renewed');
 });
@@ -247,55 +256,46 @@ test("lists new contexts without Refresh if the window's own context is unchange
   const first = await sessions.own();
   first.hasAnswered = true;
   const text = await readFile(file, 'utf8');
-  await writeFile(
+  await save(
     file,
     text.replace('"contexts":[', '"contexts":[{"name":"new","context":{"cluster":"c","user":"u"}},'),
   );
   const names = async (): Promise<string> => (await sessions.contexts()).map(({ name }) => name).join();
-  for (let i = 0; i < 1200 && !(await names()).includes('new'); i++) await sleep(50);
+  await noticed('the new context', async () => (await names()).includes('new'));
   assert.equal(await names(), 'new,default,other');
   assert.deepEqual([sessions.state.isOutdated, sessions.current], [false, first]);
 });
 
-/** Replaces a file with a pipe, so that reading the file blocks until `finish` is called. */
-function makeSlow(file: string): {
-  readonly readingStarts: Promise<unknown>;
-  finish(text: string): Promise<void>;
-} {
-  const pipe = `${file}.pipe`;
-  execFileSync('mkfifo', [pipe]);
-  // The next reader must not get the old file.
-  renameSync(pipe, file);
-  const writer = (async () => {
-    // Fails until a reader has opened the pipe.
-    for (;;) {
-      const opened = await open(file, constants.O_WRONLY | constants.O_NONBLOCK).catch(() => sleep(20));
-      if (opened) return opened;
-    }
-  })();
+/** Makes the next read of any file block until `finish` is called. */
+function slowRead(t: TestContext) {
+  const read = Promise.withResolvers<string>();
+  let hasStarted = false;
+  const mocked = t.mock.method(files, 'readFile', () => {
+    hasStarted = true;
+    mocked.mock.restore();
+    syncBuiltinESMExports();
+    return read.promise;
+  });
+  syncBuiltinESMExports();
   return {
-    readingStarts: writer,
-    finish: async (text) => {
-      await (await writer).writeFile(text);
-      await (await writer).close();
-      await sleep(100);
+    started: () => noticed('the file is read', () => hasStarted),
+    /** Returns after the text was processed, which needs no further I/O. */
+    finish: async (text: string): Promise<void> => {
+      read.resolve(text);
+      await setImmediate();
     },
   };
 }
 
-const onLinux = { skip: process.platform === 'win32' && 'Windows has no named pipes' };
-
 for (const next of ['another kubeconfig was selected', 'Refresh'] as const) {
-  test(`ignores the result of reading a kubeconfig if it arrives after ${next}`, onLinux, async () => {
-    const settings = await write('a', A);
-    const [file = ''] = settings.kubeconfig;
-    await sessions.configure(settings);
+  test(`ignores the result of reading a kubeconfig if it arrives after ${next}`, async (t) => {
+    await sessions.configure(await write('a', A));
     await sessions.setVisible(true);
     (await sessions.own()).hasAnswered = true;
-    const slow = makeSlow(file);
-    await slow.readingStarts;
+    await write('a', A);
+    const slow = slowRead(t);
+    await slow.started();
     if (next === 'Refresh') {
-      await rm(file);
       await write('a', B);
       await sessions.refresh();
     } else await sessions.configure(await write('b', B));
@@ -305,14 +305,12 @@ for (const next of ['another kubeconfig was selected', 'Refresh'] as const) {
   });
 }
 
-test('uses the latest kubeconfig for a command that began before Refresh', onLinux, async () => {
+test('uses the latest kubeconfig for a command that began before Refresh', async (t) => {
   const settings = await write('a', A);
-  const [file = ''] = settings.kubeconfig;
-  const slow = makeSlow(file);
+  const slow = slowRead(t);
   await sessions.configure(settings);
   const session = sessions.of({ context: 'default' });
-  await slow.readingStarts;
-  await rm(file);
+  await slow.started();
   await write('a', B);
   await sessions.refresh();
   await slow.finish(kubeconfig(A));

@@ -4,11 +4,12 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../../../scripts/lib/paths.ts';
-import { eventually, TestWorker } from '../../../support/worker.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
+import { until } from '../../waiting.ts';
+import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { localWorker } from '../../localWorker.ts';
 
 /** Returns a kubeconfig whose plugin prints a device code, and then waits until `finish` is called. */
 async function deviceLogin(name: string): Promise<{ kubeconfig: string; finish(): Promise<void> }> {
@@ -31,14 +32,15 @@ const PROMPT = 'Open https://***@idp/?key=1&id_token=*** and enter the code ABCD
 
 test("reports a waiting plugin's message without secrets, even if no view is visible", posix, async (t) => {
   const login = await deviceLogin('device-editor');
-  const worker = new TestWorker({ kubeconfig: [login.kubeconfig] }, { HOME: folder });
+  const clock = new FakeClock();
+  const worker = localWorker({ kubeconfig: [login.kubeconfig] }, clock, { HOME: folder });
   t.after(() => worker.dispose());
   const command = assert.rejects(worker.client.request(stateRequests.namespaces), { code: 'credentials' });
-  const signIn = await eventually('the prompt', () => worker.state?.signIn, 120_000);
+  const signIn = await clock.advanceUntil('the prompt', () => worker.state?.signIn);
   assert.deepEqual(signIn, { context: 'c', text: PROMPT });
   await login.finish();
   await command;
-  await eventually('the prompt ends', () => !worker.state?.signIn, 120_000);
+  await clock.advanceUntil('the prompt ends', () => !worker.state?.signIn);
 });
 
 test("the command line prints a waiting plugin's message", posix, async (t) => {
@@ -49,7 +51,7 @@ test("the command line prints a waiting plugin's message", posix, async (t) => {
   t.after(() => login.finish().then(() => ended));
   let stderr = '';
   child.stderr.on('data', (data: Buffer) => (stderr += data.toString()));
-  await eventually('the prompt', () => stderr.endsWith('\n'), 120_000);
+  await until('the prompt', () => stderr.endsWith('\n'));
   assert.equal(stderr, `${PROMPT}\n`);
 });
 
@@ -64,11 +66,12 @@ test('reruns a failed credential plugin only after user actions', posix, async (
     contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
   };
   await writeFile(kubeconfig, JSON.stringify(config));
-  const worker = new TestWorker({ kubeconfig: [kubeconfig] }, { HOME: folder });
+  const clock = new FakeClock();
+  const worker = localWorker({ kubeconfig: [kubeconfig] }, clock, { HOME: folder });
   const { client } = worker;
   const runs = async (expected: number): Promise<void> => {
-    await eventually(`${expected} runs`, async () => (await exec.runs()) >= expected);
-    const { why } = await eventually('the view reports it', () => {
+    await until(`${expected} runs`, async () => (await exec.runs()) >= expected);
+    const { why } = await clock.advanceUntil('the view reports it', () => {
       const watch = worker.state?.watch;
       return watch?.is === 'retrying' && watch.why.code === 'credentials' && watch;
     });
@@ -78,11 +81,12 @@ test('reruns a failed credential plugin only after user actions', posix, async (
   };
   try {
     await client.show('sets', true);
-    await eventually('the plugin runs', async () => (await exec.runs()) > 0);
+    await runs(1);
     // Meanwhile, the watches retry several times and rows are requested.
     for (let i = 0; i < 8; i++) {
       await worker.children('sets');
-      await sleep(1000);
+      const logged = worker.log.length;
+      await clock.advanceUntil('a watch retries', () => worker.log.length > logged, 1_000);
     }
     await client.show('forwards', false);
     await runs(1);
@@ -91,6 +95,8 @@ test('reruns a failed credential plugin only after user actions', posix, async (
     for (const action of actions) {
       const before = await exec.runs();
       await action();
+      // Ends the longest pause of the watches.
+      clock.advance(10_000);
       await runs(before + 1);
       // A command returns only after the plugin has ended. Until then, the next action would share this run.
       await command();

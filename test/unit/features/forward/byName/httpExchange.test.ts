@@ -11,17 +11,20 @@ import {
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, test } from 'node:test';
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { WebSocketServer } from 'ws';
-import { systemClock } from '../../../../../src/base/timers.ts';
 import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
 import { FakeKubelet } from '../fakeKubelet.ts';
-import { Client, FakeMemberWatch, ready, until } from '../support.ts';
+import { Client, FakeMemberWatch, ready } from '../support.ts';
+import { until } from '../../../waiting.ts';
+import { FakeClock } from '../fakeClock.ts';
 
+let clock: FakeClock;
 let kubelet: FakeKubelet;
 let proxy: NameProxy;
 
 beforeEach(async () => {
+  clock = new FakeClock();
   kubelet = await FakeKubelet.start();
   // Each name resolves to a different pod.
   proxy = new NameProxy({
@@ -30,14 +33,14 @@ beforeEach(async () => {
     resolve: (host, port) =>
       Promise.resolve({ namespace: 'shop', member: new FakeMemberWatch(ready(host)), remotePort: port }),
     connector: kubelet,
-    clock: systemClock,
+    clock,
   });
   await proxy.start();
 });
 
 afterEach(async () => {
   proxy.dispose();
-  await until(() => proxy.counts().connections === 0 && proxy.counts().timers === 0, 'nothing is left open');
+  await until('nothing is left open', () => proxy.counts().connections === 0 && proxy.counts().timers === 0);
   await kubelet.stop();
 });
 
@@ -59,21 +62,23 @@ async function exchange(
   expected = { pod: '', client: '' },
 ): Promise<{ pod: string; client: string }> {
   const received: Buffer[] = [];
-  kubelet.behave = (stream) => stream.onData((bytes) => received.push(Buffer.from(bytes)));
+  kubelet.behave = (stream) => {
+    stream.onData((bytes) => received.push(Buffer.from(bytes)));
+    stream.onFin(() => stream.end());
+  };
   const client = new Client(proxy.localPort);
   for (const part of parts) {
     client.socket.write(part);
     await setImmediate();
   }
-  await until(() => received.length > 0 || client.ended, 'a request or a rejection');
-  await until(() => Buffer.concat(received).length >= expected.pod.length, 'the whole request');
-  if (!client.ended) await setTimeout(10);
+  await until('a request or a rejection', () => received.length > 0 || client.ended);
+  await until('the whole request', () => Buffer.concat(received).length >= expected.pod.length);
   for (const part of responses) kubelet.streams.at(-1)?.data(part);
-  await until(() => client.bytes > 0, 'a response');
-  await until(() => client.bytes >= expected.client.length, 'the whole response');
-  client.socket.write(nextRequest);
-  await setTimeout(10);
-  client.socket.resetAndDestroy();
+  await until('a response', () => client.bytes > 0);
+  await until('the whole response', () => client.bytes >= expected.client.length);
+  // The FIN follows the request, and the pod's FIN follows its data. Afterwards, nothing more can arrive.
+  client.socket.end(nextRequest);
+  await clock.advanceUntil('both sides are closed', () => client.closed && kubelet.open === 0, 1_000);
   return { pod: Buffer.concat(received).toString(), client: client.text };
 }
 

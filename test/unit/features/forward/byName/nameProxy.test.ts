@@ -4,18 +4,21 @@ import { connect } from 'node:net';
 import { afterEach, beforeEach, test } from 'node:test';
 import { SocksClient } from 'socks';
 import { UserError } from '../../../../../src/base/errors.ts';
-import { systemClock } from '../../../../../src/base/timers.ts';
 import type { ForwardLimits } from '../../../../../src/features/forward/connections.worker.ts';
 import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
 import { FakeKubelet } from '../fakeKubelet.ts';
-import { absent, Client, FakeMemberWatch, otherAddresses, ready, until } from '../support.ts';
+import { absent, Client, FakeMemberWatch, otherAddresses, ready } from '../support.ts';
+import { until } from '../../../waiting.ts';
+import { FakeClock } from '../fakeClock.ts';
 
+let clock: FakeClock;
 let kubelet: FakeKubelet;
 let proxy: NameProxy | undefined;
 let members: FakeMemberWatch[];
 let lookups: string[];
 
 beforeEach(async () => {
+  clock = new FakeClock();
   // Each stream first sends its port, and then echoes all data.
   kubelet = await FakeKubelet.start((stream) => {
     stream.data(`<${stream.port}>`);
@@ -32,10 +35,10 @@ afterEach(async () => {
   await kubelet.stop();
   if (!stopped) return;
   await until(
-    () => stopped.counts().connections === 0 && stopped.counts().timers === 0,
     'nothing is left open',
+    () => stopped.counts().connections === 0 && stopped.counts().timers === 0,
   );
-  await until(() => stopped.counts().websockets === 0, 'no WebSocket is left open');
+  await until('no WebSocket is left open', () => stopped.counts().websockets === 0);
   assert.equal(stopped.counts().listeners, 0);
 });
 
@@ -57,7 +60,7 @@ async function start(
       return { namespace: 'shop', member: found, remotePort: port };
     },
     connector: kubelet,
-    clock: systemClock,
+    clock,
     ...(limits ? { limits } : {}),
   });
   await proxy.start();
@@ -68,7 +71,7 @@ async function start(
 async function exchange(bytes: Buffer | string, enough = Infinity): Promise<Buffer> {
   const client = new Client(proxy?.localPort ?? 0);
   client.socket.write(bytes);
-  await until(() => client.closed || client.ended || client.bytes >= enough, 'a response', 8_000);
+  await until('a response', () => client.closed || client.ended || client.bytes >= enough);
   client.socket.destroy();
   return Buffer.concat(client.chunks);
 }
@@ -89,10 +92,10 @@ test('connects SOCKS5 clients to a pod by name, with and without a password', as
     const received: Buffer[] = [];
     socket.on('data', (data: Buffer) => received.push(data)).resume();
     socket.write('ping');
-    await until(() => Buffer.concat(received).toString() === '<27017>ping', 'an echo');
+    await until('an echo', () => Buffer.concat(received).toString() === '<27017>ping');
     assert.equal(proxy?.connections, 1);
     socket.resetAndDestroy();
-    await until(() => members.at(-1)?.disposed === true, 'the member is released');
+    await until('the member is released', () => members.at(-1)?.disposed === true);
     proxy?.dispose();
   }
 });
@@ -195,7 +198,7 @@ test('limits the size and duration of a handshake, and the number of waiting cli
   assert.match((await exchange(long)).toString(), /^HTTP\/1\.1 431 /);
   const slow = Array.from({ length: 110 }, () => new Client(proxy?.localPort ?? 0));
   for (const { socket } of slow) socket.write(Buffer.of(5, 9));
-  await until(() => slow.every(({ closed }) => closed), 'slow clients are disconnected');
+  await clock.advanceUntil('slow clients are disconnected', () => slow.every(({ closed }) => closed));
   const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
   assert.equal(length, 16);
 });
@@ -203,22 +206,24 @@ test('limits the size and duration of a handshake, and the number of waiting cli
 test("idle clients don't lock others out", async () => {
   const started = await start();
   const idle = Array.from({ length: 100 }, () => new Client(started.localPort));
-  await until(() => started.counts().connections === 100, 'idle clients are connected');
+  await until('idle clients are connected', () => started.counts().connections === 100);
   const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
   assert.equal(length, 16);
-  await until(() => idle.some(({ closed }) => closed), 'an idle client is disconnected');
+  await until('an idle client is disconnected', () => idle.some(({ closed }) => closed));
 });
 
 test("waits for the pod, and returns an error if it doesn't become ready", async () => {
   await start(undefined, { wait: 300 }, () => new FakeMemberWatch(absent("pod mongodb-0 isn't ready")));
   const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
   const waiting = exchange(request, 16);
-  await until(() => members.length === 1, 'a waiting client');
+  await until('a waiting client', () => members.length === 1);
   members[0]?.set(ready('b'));
   assert.equal((await waiting).subarray(12).toString(), '<80>');
-  assert.equal((await exchange(request))[3], 4);
+  assert.equal((await clock.advanceDuring(exchange(request)))[3], 4);
   assert.match(proxy?.lastError ?? '', /pod mongodb-0 isn't ready/);
-  const text = (await exchange('CONNECT mongodb-0.mongodb:80 HTTP/1.1\r\n\r\n')).toString();
+  const text = (
+    await clock.advanceDuring(exchange('CONNECT mongodb-0.mongodb:80 HTTP/1.1\r\n\r\n'))
+  ).toString();
   assert.match(text, /^HTTP\/1\.1 504 /);
 });
 
@@ -227,12 +232,12 @@ test('resets connections when their pod is replaced or the proxy is closed', asy
   const request = Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]);
   const clients = [new Client(proxy?.localPort ?? 0), new Client(proxy?.localPort ?? 0)] as const;
   for (const { socket } of clients) socket.write(request);
-  await until(() => clients.every(({ bytes }) => bytes === 16), 'two connections');
+  await until('two connections', () => clients.every(({ bytes }) => bytes === 16));
   members[0]?.set(ready('b'));
-  await until(() => clients.some(({ error }) => error === 'ECONNRESET'), 'the first one ends');
+  await clock.advanceUntil('the first one ends', () => clients.some(({ error }) => error === 'ECONNRESET'));
   assert.equal(clients.filter(({ closed }) => closed).length, 1);
   proxy?.close('Another server');
-  await until(() => clients.every(({ error }) => error === 'ECONNRESET'), 'both end');
+  await until('both end', () => clients.every(({ error }) => error === 'ECONNRESET'));
   assert.deepEqual(proxy?.state, { is: 'closed', why: 'Another server' });
 });
 

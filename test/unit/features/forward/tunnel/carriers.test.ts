@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { UserError } from '../../../../../src/base/errors.ts';
 import type { Carrier, CarrierEvents } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
@@ -8,7 +9,9 @@ import { Carriers } from '../../../../../src/features/forward/tunnel/carriers.wo
 import { podConnector } from '../../../../../src/features/forward/tunnel/podConnector.worker.ts';
 import { FakeClock } from '../fakeClock.ts';
 import { FakeKubelet, PairStream } from '../fakeKubelet.ts';
-import { pod, until } from '../support.ts';
+import type { FakeSpdySession } from '../fakeSpdy.ts';
+import { pod } from '../support.ts';
+import { until } from '../../../waiting.ts';
 
 const never = new AbortController().signal;
 
@@ -39,7 +42,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   carriers.dispose();
-  await until(() => carriers.open === 0 && kubelet.sockets === 0, 'nothing is left open');
+  await until('nothing is left open', () => carriers.open === 0 && kubelet.sockets === 0);
   assert.equal(clock.pending, 0, 'no timer is left');
   await kubelet.stop();
 });
@@ -56,13 +59,19 @@ async function connect(
   return { carrier, events, stream };
 }
 
+/** Waits until the client has processed everything that the kubelet has sent. A WebSocket keeps the order, so the pong comes later. */
+async function processed({ ws }: FakeSpdySession): Promise<void> {
+  ws.ping();
+  await once(ws, 'pong');
+}
+
 /** Waits until the kubelet has echoed all pings. After that, the tunnels can be reused. */
 const echoed = async (times: number): Promise<void> => {
   await until(
-    () => kubelet.sessions.reduce((sum, session) => sum + session.pings.length, 0) === 5 * times,
     'echoes',
+    () => kubelet.sessions.reduce((sum, session) => sum + session.pings.length, 0) === 5 * times,
   );
-  await new Promise((resolve) => setTimeout(resolve, 10));
+  await Promise.all(kubelet.sessions.map(processed));
 };
 
 test('reuses a tunnel for connections to any port', async () => {
@@ -70,7 +79,7 @@ test('reuses a tunnel for connections to any port', async () => {
     const { carrier, events, stream } = await connect('a', 1000 + round);
     assert.equal(stream.port, 1000 + round);
     carrier.write(Buffer.from('ping'));
-    await until(() => events.text === 'ping', 'echo');
+    await until('echo', () => events.text === 'ping');
     if (endedBy === 'client') carrier.close();
     else if (endedBy === 'pod') stream.end();
     else if (endedBy === "client's FIN") {
@@ -80,9 +89,9 @@ test('reuses a tunnel for connections to any port', async () => {
       stream.end();
       carrier.finish();
     }
-    await until(() => events.end !== '', endedBy);
+    await until(endedBy, () => events.end !== '');
     assert.equal(events.end, 'ended');
-    await until(() => stream.closed, "the kubelet's side closes");
+    await until("the kubelet's side closes", () => stream.closed);
     await echoed(round + 1);
   }
   assert.equal(kubelet.sessions.length, 1);
@@ -94,7 +103,7 @@ test('never shares a tunnel between simultaneous connections', async () => {
   blocked.stream.data(Buffer.alloc(8 << 20));
   const other = await connect();
   other.carrier.write(Buffer.from('through'));
-  await until(() => other.events.text === 'through', 'echo');
+  await until('echo', () => other.events.text === 'through');
   assert.equal(kubelet.sessions.length, 2);
   assert.equal(blocked.events.text, '');
 });
@@ -108,22 +117,22 @@ test('discards remaining data of the previous connection in a tunnel', async () 
   const next = await connect();
   assert.equal(kubelet.sessions.length, 1);
   next.carrier.write(Buffer.from('new'));
-  await until(() => next.events.text !== '', 'echo');
+  await until('echo', () => next.events.text !== '');
   assert.equal(next.events.text, 'new');
 });
 
 test("reports the pod's FIN after 500 ms, and still sends data to the pod", async () => {
   const { carrier, events, stream } = await connect();
   stream.session.data(stream.dataId, 'bye', true);
-  await until(() => events.text === 'bye' && clock.pending === 1, 'data');
+  await until('data', () => events.text === 'bye' && clock.pending === 1);
   assert.equal(events.podEnded, false, 'an error may follow');
   clock.advance(500);
   assert.equal(events.podEnded, true);
   carrier.write(Buffer.from('still here'));
-  await until(() => stream.received === 10, 'the pod still reads');
+  await until('the pod still reads', () => stream.received === 10);
   assert.equal(events.end, '');
   stream.session.data(stream.errorId, '', true);
-  await until(() => events.end === 'ended', 'the end');
+  await until('the end', () => events.end === 'ended');
 });
 
 test('reports an error that arrives after the end of the data', async () => {
@@ -131,7 +140,7 @@ test('reports an error that arrives after the end of the data', async () => {
   stream.session.data(stream.dataId, '', true);
   stream.session.data(stream.errorId, 'connection refused');
   stream.session.reset(stream.errorId);
-  await until(() => events.end !== '', 'the end');
+  await until('the end', () => events.end !== '');
   assert.equal(events.errors, 'connection refused');
   assert.equal(events.podEnded, false);
 });
@@ -139,8 +148,8 @@ test('reports an error that arrives after the end of the data', async () => {
 test("doesn't reuse a tunnel after an error from the kubelet", async () => {
   const { events, stream } = await connect();
   stream.error('no such sandbox');
-  await until(() => events.end !== '', 'the end');
-  await until(() => carriers.open === 0, 'closed');
+  await until('the end', () => events.end !== '');
+  await until('closed', () => carriers.open === 0);
   assert.equal(events.errors, 'no such sandbox');
   await connect();
   assert.equal(kubelet.sessions.length, 2);
@@ -155,9 +164,9 @@ for (const [name, cut] of [
   test(`reports a broken connection as lost, not as ended, if the server ${name}`, async () => {
     const { events, stream } = await connect();
     stream.data('half a');
-    await until(() => events.text !== '', 'data');
+    await until('data', () => events.text !== '');
     cut(stream);
-    await until(() => events.end !== '', 'the end');
+    await until('the end', () => events.end !== '');
     assert.equal(events.end, 'lost');
   });
 }
@@ -166,21 +175,21 @@ test('if a tunnel accepts no more streams, closes it when its connection ends', 
   const { carrier, events, stream } = await connect();
   stream.session.goAway();
   stream.data('on');
-  await until(() => events.text === 'on', 'the connection continues');
+  await until('the connection continues', () => events.text === 'on');
   carrier.close();
-  await until(() => carriers.open === 0, 'closed');
+  await until('closed', () => carriers.open === 0);
 });
 
 test('keeps at most four idle tunnels, for 30 s', async () => {
   const all = await Promise.all([1, 2, 3, 4, 5, 6].map(() => connect()));
   assert.equal(carriers.open, 6);
   for (const { carrier } of all) carrier.close();
-  await until(() => carriers.open === 4, 'two are closed');
-  await until(() => clock.pending === 4, 'four are idle');
+  await until('two are closed', () => carriers.open === 4);
+  await until('four are idle', () => clock.pending === 4);
   clock.advance(29_999);
   await connect();
   clock.advance(1);
-  await until(() => carriers.open === 1, 'the unused ones are closed');
+  await until('the unused ones are closed', () => carriers.open === 1);
 });
 
 test('reuses a tunnel only after the kubelet has finished the previous connection', async () => {
@@ -189,9 +198,9 @@ test('reuses a tunnel only after the kubelet has finished the previous connectio
   carrier.close();
   await connect();
   assert.equal(kubelet.sessions.length, 2);
-  await until(() => clock.pending === 1, 'waiting for the echoes');
+  await until('waiting for the echoes', () => clock.pending === 1);
   clock.advance(5_000);
-  await until(() => carriers.open === 1, 'closed');
+  await until('closed', () => carriers.open === 1);
 });
 
 test("sends no more than the kubelet can buffer while the pod isn't reading", async () => {
@@ -201,15 +210,15 @@ test("sends no more than the kubelet can buffer while the pod isn't reading", as
   let frames = 1;
   while (carrier.write(Buffer.from('.'))) frames++;
   assert.ok(frames > 10 && frames < 40, `${frames} frames, but a kubelet's worker buffers 50`);
-  await until(() => session.pings.length === 5, 'pings');
+  await until('pings', () => session.pings.length === 5);
   for (const id of session.pings.slice(0, 4)) session.ping(id);
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await processed(session);
   assert.equal(carrier.hasRoom, false, 'one worker still waits for the pod');
   session.ping(session.pings[4] as number);
-  await until(() => carrier.hasRoom, 'the pod reads again');
+  await until('the pod reads again', () => carrier.hasRoom);
   session.echo = true;
   for (const id of session.pings.slice(5)) session.ping(id);
-  await until(() => events.text.length === frames, 'everything arrives');
+  await until('everything arrives', () => events.text.length === frames);
 });
 
 test('replaces a dead tunnel after 2 s', async () => {
@@ -218,11 +227,11 @@ test('replaces a dead tunnel after 2 s', async () => {
   await echoed(1);
   stream.session.reply = false;
   const next = connect();
-  await until(() => stream.session.streams.size === 4, 'a new stream');
+  await until('a new stream', () => stream.session.streams.size === 4);
   clock.advance(2_000);
   const { events, carrier: second } = await next;
   second.write(Buffer.from('x'));
-  await until(() => events.text === 'x', 'served');
+  await until('served', () => events.text === 'x');
   assert.equal(kubelet.sessions.length, 2);
 });
 
@@ -233,10 +242,10 @@ test('leaves nothing open when connecting is cancelled', async () => {
   stream.session.reply = false;
   const abort = new AbortController();
   const attempt = carriers.connect(pod('a'), 27017, abort.signal);
-  await until(() => stream.session.streams.size === 4, 'a new stream');
+  await until('a new stream', () => stream.session.streams.size === 4);
   abort.abort(new Error('cancelled'));
   await assert.rejects(attempt, /cancelled/);
-  await until(() => carriers.open === 0, 'closed');
+  await until('closed', () => carriers.open === 0);
 });
 
 test('closes the tunnels to a deleted pod', async () => {
@@ -246,11 +255,11 @@ test('closes the tunnels to a deleted pod', async () => {
   carriers.keepOnly('a');
   assert.equal(carriers.open, 1);
   carriers.keepOnly('b');
-  await until(() => carriers.open === 0 && kubelet.sockets === 0, 'closed');
+  await until('closed', () => carriers.open === 0 && kubelet.sockets === 0);
   carriers.warm(pod('b'));
   carriers.keepOnly('c');
   await connect('c');
-  await until(() => carriers.open === 1 && kubelet.sockets === 1, 'the tunnel to b is closed');
+  await until('the tunnel to b is closed', () => carriers.open === 1 && kubelet.sockets === 1);
   assert.equal(kubelet.streams.at(-1)?.pod, 'mongodb-0.c');
 });
 
@@ -259,7 +268,7 @@ test('opens a tunnel in advance for the first connection', async () => {
   const early = await connect();
   assert.equal(kubelet.sessions.length, 1);
   carriers.warm(pod('a'));
-  await until(() => carriers.open === 2 && clock.pending === 1, 'another one');
+  await until('another one', () => carriers.open === 2 && clock.pending === 1);
   assert.equal(kubelet.streams.length, 1);
   carriers.warm(pod('a'));
   await connect();
@@ -281,7 +290,7 @@ test('uses channels if the server rejects tunnels but accepts channels', async (
   const events = new RecordedEvents();
   carrier.start(events);
   carrier.write(Buffer.from('by channel'));
-  await until(() => events.text === 'by channel', 'echo');
+  await until('echo', () => events.text === 'by channel');
   assert.equal(kubelet.streams[0]?.protocol, 'channel');
   assert.equal(kubelet.hasTunnels, false);
   assert.equal(carriers.open, 1);

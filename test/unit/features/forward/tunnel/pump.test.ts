@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { systemClock } from '../../../../../src/base/timers.ts';
 import type { Carrier } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
 import { Carriers, ChannelCarrier } from '../../../../../src/features/forward/tunnel/carriers.worker.ts';
-import { countingClock, type CountingClock } from '../../../../../src/features/forward/counting.worker.ts';
 import { Pump, type PumpOptions } from '../../../../../src/features/forward/tunnel/pump.worker.ts';
 import { FakeClock } from '../fakeClock.ts';
 import { FakeKubelet, type FakeStream, type Protocol } from '../fakeKubelet.ts';
-import { pod, socketPair, until, type Client } from '../support.ts';
+import { pod, socketPair, type Client } from '../support.ts';
+import { transferElsewhere, until } from '../../../waiting.ts';
 
 const MiB = 1 << 20;
 const never = new AbortController().signal;
@@ -16,11 +15,11 @@ const never = new AbortController().signal;
 for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
   describe(`a pump over a ${protocol}`, () => {
     let kubelet: FakeKubelet;
-    let clock: CountingClock;
+    let clock: FakeClock;
     let carriers: Carriers;
     beforeEach(async () => {
       kubelet = await FakeKubelet.start(undefined, protocol);
-      clock = countingClock(systemClock);
+      clock = new FakeClock();
       carriers = new Carriers(kubelet, 'ns', clock);
     });
     afterEach(() => kubelet.stop());
@@ -34,28 +33,27 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       if (behave) kubelet.behave = behave;
       const { socket, client } = await socketPair();
       const pump = new Pump(socket, await connect(), { clock, ...options });
-      await until(() => kubelet.streams.length > 0, 'a stream');
+      await until('a stream', () => kubelet.streams.length > 0);
       return { pump, client, stream: kubelet.streams.at(-1) as FakeStream };
     }
 
     async function assertNothingLeft(pump: Pump, client: Client): Promise<void> {
-      await pump.done;
+      await clock.advanceDuring(pump.done, 500);
       client.socket.destroy();
       carriers.dispose();
-      await until(() => kubelet.open === 0 && carriers.open === 0, 'all connections are closed');
+      await until('all connections are closed', () => kubelet.open === 0 && carriers.open === 0);
       assert.equal(clock.pending, 0, 'no timer is left');
     }
 
     test('leaves nothing open after the client and the pod have closed', async () => {
       const { pump, client, stream } = await start();
       client.socket.write('hello');
-      await until(() => client.text === 'hello', 'echo');
+      await until('echo', () => client.text === 'hello');
       let finReceived = false;
       stream.onFin(() => (finReceived = true));
       client.socket.end();
-      await until(
-        () => (protocol === 'tunnel' ? finReceived : clock.pending === 1),
-        "waiting for the pod's end",
+      await until("waiting for the pod's end", () =>
+        protocol === 'tunnel' ? finReceived : clock.pending === 1,
       );
       stream.end();
       assert.deepEqual(await pump.done, { by: 'pod' });
@@ -64,7 +62,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
 
     test('delivers data that the pod sends first', async () => {
       const { pump, client } = await start((stream) => stream.data('220 ready\n'));
-      await until(() => client.text === '220 ready\n', 'greeting');
+      await until('greeting', () => client.text === '220 ready\n');
       pump.destroy();
       assert.deepEqual(await pump.done, { by: 'owner' });
       await assertNothingLeft(pump, client);
@@ -84,10 +82,10 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       client.socket.pause();
       const chunk = Buffer.alloc(MiB);
       for (let i = 0; i < 96; i++) stream.data(chunk);
-      await new Promise((resolve) => setTimeout(resolve, 300));
+      await transferElsewhere(96 * MiB);
       assert.ok(stream.ws.bufferedAmount > 60 * MiB, `${96 - stream.ws.bufferedAmount / MiB} MiB were read`);
       client.socket.resume();
-      await until(() => client.bytes === 96 * MiB, 'all data', 20_000);
+      await until('all data', () => client.bytes === 96 * MiB);
       pump.destroy();
       await assertNothingLeft(pump, client);
     });
@@ -104,11 +102,11 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         }
       };
       send();
-      await new Promise((resolve) => setTimeout(resolve, 300));
+      await transferElsewhere(96 * MiB);
       assert.ok(sent < 48 * MiB, `${sent / MiB} MiB were accepted from the client`);
       stream.onData(() => undefined);
       stream.ws.resume();
-      await until(() => stream.received === total, 'all data', 20_000);
+      await until('all data', () => stream.received === total);
       pump.destroy();
       await assertNothingLeft(pump, client);
     });
@@ -118,23 +116,22 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       const sent = Buffer.alloc(8 * MiB);
       for (let i = 0; i < sent.length; i += 4) sent.writeUInt32LE(i, i);
       client.socket.write(sent);
-      await until(() => client.bytes === sent.length, 'echo', 20_000);
+      await until('echo', () => client.bytes === sent.length);
       assert.ok(Buffer.concat(client.chunks).equals(sent));
       pump.destroy();
       await assertNothingLeft(pump, client);
     });
 
     test("delivers a response after the client's FIN", async () => {
-      const { pump, client } = await start((stream) =>
-        stream.onData(() =>
-          setTimeout(() => {
-            stream.data('late');
-            stream.end();
-          }, 50),
-        ),
-      );
+      let halfClosed = false;
+      const { pump, client, stream } = await start((opened) => opened.onData(() => undefined), {
+        onHalfClose: () => (halfClosed = true),
+      });
       client.socket.end('question');
-      await until(() => client.ended, 'the end');
+      await until('the question and the FIN', () => halfClosed && stream.received > 0);
+      stream.data('late');
+      stream.end();
+      await until('the end', () => client.ended);
       assert.equal(client.text, 'late');
       assert.deepEqual(await pump.done, { by: 'pod' });
       await assertNothingLeft(pump, client);
@@ -143,22 +140,19 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
     if (protocol === 'channel')
       test('closes a half-closed connection if the pod is silent for too long', async () => {
         let halfClosed = 0;
-        const time = new FakeClock();
         const { pump, client, stream } = await start(undefined, {
-          clock: time,
           silence: 120,
           onHalfClose: () => halfClosed++,
         });
         client.socket.end();
-        await until(() => halfClosed === 1, 'FIN seen');
+        await until('FIN seen', () => halfClosed === 1);
         for (const expected of ['.', '..', '...']) {
-          time.advance(119);
+          clock.advance(119);
           stream.data('.');
-          await until(() => client.text === expected, "the pod's data restarts the limit");
+          await until("the pod's data restarts the limit", () => client.text === expected);
         }
-        time.advance(120);
+        clock.advance(120);
         assert.deepEqual(await pump.done, { by: 'client' });
-        assert.equal(time.pending, 0);
         await assertNothingLeft(pump, client);
       });
 
@@ -166,11 +160,12 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       test("resets the connection if the pod doesn't respond to the client's FIN", async () => {
         const { pump, client, stream } = await start(undefined, { silence: 80 });
         client.socket.end();
-        await until(() => stream.fin, 'FIN');
+        await until('FIN', () => stream.fin);
+        clock.advance(80);
         assert.deepEqual(await pump.done, { by: 'client' });
-        await until(() => client.closed, 'the client sees the end');
+        await until('the client sees the end', () => client.closed);
         assert.equal(client.error, 'ECONNRESET');
-        await until(() => stream.closed, "the kubelet's side closes");
+        await until("the kubelet's side closes", () => stream.closed);
         await assertNothingLeft(pump, client);
       });
 
@@ -178,24 +173,23 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       test("forwards the client's FIN immediately, or after the silence limit if a response is pending", async () => {
         for (const responsePending of [false, true]) {
           let halfClosed = false;
-          const time = new FakeClock();
           const { pump, client, stream } = await start(
             (opened) => opened.onData(() => responsePending || opened.data('!')),
-            { clock: time, silence: 150, onHalfClose: () => (halfClosed = true) },
+            { silence: 150, onHalfClose: () => (halfClosed = true) },
           );
           client.socket.write('?');
-          await until(() => stream.received === 1 && (responsePending || client.bytes === 1), 'request');
+          await until('request', () => stream.received === 1 && (responsePending || client.bytes === 1));
           client.socket.end();
-          await until(() => halfClosed, 'FIN seen');
+          await until('FIN seen', () => halfClosed);
           if (responsePending) {
-            time.advance(149);
+            clock.advance(149);
             // The tunnel keeps the order, so a FIN that was sent would arrive before the pong.
             stream.ws.ping();
             await once(stream.ws, 'pong');
             assert.ok(!stream.fin, 'FIN is held back');
-            time.advance(1);
+            clock.advance(1);
           }
-          await until(() => stream.fin, 'FIN');
+          await until('FIN', () => stream.fin);
           stream.end();
           assert.deepEqual(await pump.done, { by: 'pod' });
           client.socket.destroy();
@@ -210,10 +204,10 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
     ] as const) {
       test(`delivers all data after the pod's side closes ${name}`, async () => {
         const { pump, client, stream } = await start((opened) => opened.data('last words'));
-        await until(() => client.bytes > 0, 'last words');
+        await until('last words', () => client.bytes > 0);
         close(stream);
-        assert.equal((await pump.done).by, by);
-        await until(() => client.ended || client.closed, 'the client sees the end');
+        await until('the client sees the end', () => client.ended || client.closed);
+        assert.equal((await clock.advanceDuring(pump.done, 500)).by, by);
         assert.equal(client.text, 'last words');
         assert.equal(
           client.error,
@@ -234,7 +228,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         message: 'dial tcp4 127.0.0.1:27017: connect: connection refused',
         answered: false,
       });
-      await until(() => client.closed, 'reset');
+      await until('reset', () => client.closed);
       assert.equal(client.error, 'ECONNRESET');
       await assertNothingLeft(pump, client);
     });
@@ -245,7 +239,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         opened.error('broken');
         if (opened.protocol === 'channel') opened.end();
       });
-      await until(() => client.closed, 'reset, without waiting for silence');
+      await until('reset, without waiting for silence', () => client.closed);
       assert.equal((await pump.done).by, 'error');
       assert.equal(client.error, 'ECONNRESET');
       await assertNothingLeft(pump, client);
@@ -253,7 +247,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
 
     test("closes the connection after an error, even if the kubelet doesn't close it", async () => {
       const { pump, client } = await start((stream) => stream.error('no'));
-      assert.equal((await pump.done).by, 'error');
+      assert.equal((await clock.advanceDuring(pump.done)).by, 'error');
       await assertNothingLeft(pump, client);
     });
 
@@ -263,11 +257,11 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         if (full) {
           client.socket.pause();
           for (let i = 0; i < 32; i++) stream.data(Buffer.alloc(MiB));
-          await new Promise((resolve) => setTimeout(resolve, 50));
+          await transferElsewhere(32 * MiB);
         }
         client.socket.resetAndDestroy();
-        assert.deepEqual(await pump.done, { by: 'client' });
-        await until(() => stream.closed, "the kubelet's side closes");
+        assert.deepEqual(await clock.advanceDuring(pump.done), { by: 'client' });
+        await until("the kubelet's side closes", () => stream.closed);
         await assertNothingLeft(pump, client);
       });
     }
@@ -275,7 +269,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
     test("ends after the client's RST without waiting for the kubelet's confirmation", async () => {
       const { pump, client, stream } = await start((opened) => opened.ws.pause());
       client.socket.resetAndDestroy();
-      assert.deepEqual(await pump.done, { by: 'client' });
+      assert.deepEqual(await clock.advanceDuring(pump.done), { by: 'client' });
       stream.ws.resume();
       await assertNothingLeft(pump, client);
     });
@@ -305,7 +299,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         client.socket.destroy();
       }
       carriers.dispose();
-      await until(() => kubelet.open === 0 && carriers.open === 0, 'all closed');
+      await until('all closed', () => kubelet.open === 0 && carriers.open === 0);
       assert.equal(clock.pending, 0);
     });
   });

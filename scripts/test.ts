@@ -191,7 +191,7 @@ const noCluster = (): Promise<NodeJS.ProcessEnv> => Promise.resolve({});
 /** Runs test files. If several calls wait for a core, the one with the lowest `rank` gets it. */
 function runFiles(
   files: readonly string[],
-  options: Pick<NodeTestOptions, 'lanes' | 'shareProcess' | 'limit' | 'testLimit' | 'live'>,
+  options: Pick<NodeTestOptions, 'lanes' | 'limit' | 'testLimit' | 'live'>,
   rank = 0,
 ): Promise<Counts> {
   return nodeTests(files, {
@@ -236,8 +236,6 @@ async function unit(): Promise<Counts> {
   await requirePackage();
   return runFiles(unitFiles(), {
     lanes: Array.from({ length: lanes }, () => noCluster),
-    // Node filters a suite by name before its file has loaded, so --grep needs a process for each file.
-    shareProcess: grep === undefined,
   });
 }
 

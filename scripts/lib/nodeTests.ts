@@ -11,8 +11,6 @@ export interface NodeTestOptions {
   readonly grep?: string | undefined;
   /** One function for each process that may run in parallel. It is called once, before the first file, and returns the environment. */
   readonly lanes: readonly (() => Promise<NodeJS.ProcessEnv>)[];
-  /** If true, each lane runs a fixed share of the files in one process, which is faster for short tests. */
-  readonly shareProcess?: boolean;
   /** The time limit for a process in ms, if the usual one is too short. */
   readonly limit?: number;
   /** The same for a single test. */
@@ -27,18 +25,10 @@ export interface NodeTestOptions {
   readonly progress: (line: string) => void;
 }
 
-/** Runs test files in the given order. Paths are relative to the repository root. */
+/** Runs test files in the given order, each in its own process, so that no file can affect another. Paths are relative to the repository root. */
 export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Counts> {
   const { lanes, job, progress } = options;
-  const waiting = options.shareProcess
-    ? lanes.map((_, lane) => ({
-        name: `part ${lane + 1}`,
-        args: [
-          join(import.meta.dirname, 'oneProcess.ts'),
-          ...files.filter((_, i) => i % lanes.length === lane),
-        ],
-      }))
-    : files.map((file) => ({ name: basename(file), args: [file] }));
+  const waiting = [...files];
   const total = waiting.length;
   const counts: Counts[] = [];
   const work = async (prepare: () => Promise<NodeJS.ProcessEnv>): Promise<void> => {
@@ -48,11 +38,11 @@ export async function nodeTests(files: readonly string[], options: NodeTestOptio
       if (!next) return;
       env ??= await prepare();
       const began = performance.now();
-      const made = await runProcess(next.name, next.args, env, options);
+      const made = await runProcess(next, env, options);
       counts.push(made);
       const seconds = ((performance.now() - began) / 1000).toFixed(1);
       const result = made.failed > 0 ? `${made.failed} FAILED` : `${made.passed} passed`;
-      progress(`${next.name}: ${result}, ${seconds} s (${counts.length} of ${total})`);
+      progress(`${basename(next)}: ${result}, ${seconds} s (${counts.length} of ${total})`);
     };
     while (waiting.length > 0) await job(runNext);
   };
@@ -64,8 +54,7 @@ export async function nodeTests(files: readonly string[], options: NodeTestOptio
 
 /** Runs a script with tests. Omits `--test`, so that the output is complete when the process exits. */
 async function runProcess(
-  name: string,
-  what: readonly string[],
+  file: string,
   env: NodeJS.ProcessEnv,
   options: NodeTestOptions,
 ): Promise<Counts> {
@@ -83,7 +72,7 @@ async function runProcess(
       `--test-reporter=${new URL('countReporter.ts', import.meta.url).href}`,
       `--test-reporter-destination=${counts}`,
       ...(options.grep ? [`--test-name-pattern=${options.grep}`] : []),
-      ...what,
+      file,
     ],
     { cwd: root, env, limit: options.limit ?? limit, output: options.live ? undefined : options.output },
   );
@@ -95,7 +84,7 @@ async function runProcess(
       .filter(Boolean)
       .map((line) => JSON.parse(line) as Counted),
     code,
-    name,
+    basename(file),
     options.output,
   );
 }

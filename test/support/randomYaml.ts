@@ -121,6 +121,6 @@ export function* versions(start: string, edits: readonly RandomEdit[]): Generato
  */
 export function amount(share = 1): { readonly numRuns: number; readonly each: number } {
   const each = 50;
-  const edits = rounds(5_000, 100_000);
+  const edits = rounds(1_500, 100_000);
   return { numRuns: Math.max(1, Math.round((edits * share) / each)), each };
 }

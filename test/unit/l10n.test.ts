@@ -3,16 +3,18 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { l10nBundle, textsOf } from '../../scripts/l10nBundle.ts';
 
+const current = l10nBundle();
+
 test('l10n/bundle.l10n.json is current (run scripts/l10nBundle.ts to update it)', () => {
   const bundle = readFileSync(new URL('../../l10n/bundle.l10n.json', import.meta.url), 'utf8');
-  const [actual, expected] = [bundle, l10nBundle()].map((text) => JSON.parse(text) as Record<string, string>);
+  const [actual, expected] = [bundle, current].map((text) => JSON.parse(text) as Record<string, string>);
   // Comparing only the differences keeps the error message short.
   const only = (a = {}, b = {}): string[] => Object.keys(a).filter((key) => !(key in b));
   assert.deepEqual(
     { missing: only(expected, actual), stale: only(actual, expected) },
     { missing: [], stale: [] },
   );
-  assert.ok(bundle.replaceAll('\r\n', '\n') === l10nBundle(), 'the order or formatting differs');
+  assert.ok(bundle.replaceAll('\r\n', '\n') === current, 'the order or formatting differs');
 });
 
 test('finds only texts that are passed to l10n.t or vscode.l10n.t', () => {
@@ -31,7 +33,7 @@ test('rejects texts that are translated when their module loads', () => {
 });
 
 test('all texts number their placeholders from {0} without gaps', () => {
-  for (const text of Object.keys(JSON.parse(l10nBundle()) as object)) {
+  for (const text of Object.keys(JSON.parse(current) as object)) {
     const numbers = new Set([...text.matchAll(/\{(\d+)\}/g)].map((match) => Number(match[1])));
     assert.deepEqual(
       [...numbers].sort(),

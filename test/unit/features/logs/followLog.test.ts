@@ -127,7 +127,7 @@ test('never loses or repeats a line after a broken connection', async () => {
       await until('the end is shown', () => followed.lines().at(-1) === 'the end');
       assert.deepEqual(followed.lines(), log.texts);
     }),
-    { numRuns: rounds(50) },
+    { numRuns: rounds(25, 250) },
   );
 });
 

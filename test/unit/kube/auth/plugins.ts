@@ -8,7 +8,6 @@ import type { ExecEntry } from '../../../../src/kube/auth/types.ts';
 export const posix = { skip: process.platform === 'win32' ? 'needs a POSIX shell' : false };
 
 export const folder = await mkdtemp(join(tmpdir(), 'kubesets-credentials-'));
-// Several test files in one process can share this folder.
 process.once('exit', () => rmSync(folder, { recursive: true }));
 
 let count = 0;

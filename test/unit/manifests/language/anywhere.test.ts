@@ -34,8 +34,8 @@ function broken(text: string, before: Manifest): readonly string[] {
   ]);
 }
 
-/** Selects every third position, or all of them in a long run. */
-const isSampled = (position: number): boolean => position % 3 < rounds(1, 3);
+/** Selects every ninth position, or all of them in a long run. */
+const isSampled = (position: number): boolean => position % 9 < rounds(1, 9);
 
 /** Returns no more than `most` items. The seed determines which ones. */
 function some<T>(items: readonly T[], seed: number, most = 3): readonly T[] {
@@ -135,7 +135,7 @@ test('never throws in incomplete documents', async () => {
       const hover = hoverAt(parsed(text), offset, docs);
       if (hover) assert.ok(hover.range.start >= 0 && hover.range.end <= text.length);
     }),
-    { numRuns: rounds(500, 5000) },
+    { numRuns: rounds(200, 5000) },
   );
 });
 

@@ -4,13 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { expectedFiles, findingsOf, fixedText, folder, lintFixtures } from '../../../support/lintFixtures.ts';
 
-const fixtures = lintFixtures();
+const fixtures = lintFixtures().map((fixture) => ({ ...fixture, expected: expectedFiles(fixture) }));
 
-for (const fixture of fixtures) {
-  const { name, text } = fixture;
-
+for (const { name, text, expected } of fixtures) {
   test(`${name}: findings and the result of Fix all are unchanged (node scripts/lintFixtures.ts --update)`, () => {
-    for (const [file, now] of expectedFiles(fixture)) {
+    for (const [file, now] of expected) {
       assert.equal(now, readFileSync(join(folder, file), 'utf8'), file);
     }
   });
@@ -49,7 +47,7 @@ function correct(name: string): string {
 
 test('the folder contains no files of removed fixtures', () => {
   const known = new Set(
-    fixtures.flatMap((fixture) => [`${fixture.name}.yaml`, ...expectedFiles(fixture).keys()]),
+    fixtures.flatMap(({ name, expected }) => [`${name}.yaml`, ...expected.keys()]),
   );
   assert.deepEqual(
     readdirSync(folder).filter((file) => !known.has(file)),

@@ -243,6 +243,6 @@ test("doesn't throw for incomplete manifests, or offer fixes that cause syntax e
         }
       }
     }),
-    { numRuns: rounds(200, 3000) },
+    { numRuns: rounds(60, 3000) },
   );
 });

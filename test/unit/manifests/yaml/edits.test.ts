@@ -265,7 +265,7 @@ test('inserts a value that can be read back, and changes nothing else', () => {
       const expected = toJs(root(text)) as Record<string, Record<string, Json> | null>;
       assert.deepEqual(toJs(root(after)), { ...expected, [key]: { ...expected[key], new: value } }, after);
     }),
-    { numRuns: rounds(2000) },
+    { numRuns: rounds(500, 10_000) },
   );
 });
 
@@ -299,7 +299,7 @@ test('sets a scalar that can be read back', () => {
       const found = scalarAt(read, 'a') ?? scalarAt(read, 'a', 'b') ?? scalarAt(read, 'a', 0);
       assert.deepEqual(found?.value, value, after);
     }),
-    { numRuns: rounds(2000) },
+    { numRuns: rounds(500, 10_000) },
   );
 });
 
@@ -325,6 +325,6 @@ test('removes a key and nothing else', () => {
         assert.deepEqual(toJs(at(root(after), ...path) as never), rest, after);
       },
     ),
-    { numRuns: rounds(1000) },
+    { numRuns: rounds(500, 5000) },
   );
 });

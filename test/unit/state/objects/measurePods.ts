@@ -1,4 +1,4 @@
-// Posts the bytes that a trimmed pod retains. Runs in a thread, because other tests leave garbage in the heap of the process.
+// Posts the bytes that a trimmed pod retains. Runs in a thread, because the test runner allocates in the main heap.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { parentPort, workerData } from 'node:worker_threads';

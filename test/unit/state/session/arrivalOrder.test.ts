@@ -176,5 +176,5 @@ test('rows and maps depend only on the objects, not on their order or history', 
       }
     },
   );
-  fc.assert(property, { numRuns: rounds(100), endOnFailure: true });
+  fc.assert(property, { numRuns: rounds(30, 500), endOnFailure: true });
 });

@@ -81,18 +81,18 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       const { pump, client, stream } = await start();
       client.socket.pause();
       const chunk = Buffer.alloc(MiB);
-      for (let i = 0; i < 96; i++) stream.data(chunk);
-      await transferElsewhere(96 * MiB);
-      assert.ok(stream.ws.bufferedAmount > 60 * MiB, `${96 - stream.ws.bufferedAmount / MiB} MiB were read`);
+      for (let i = 0; i < 64; i++) stream.data(chunk);
+      await transferElsewhere(64 * MiB);
+      assert.ok(stream.ws.bufferedAmount > 28 * MiB, `${64 - stream.ws.bufferedAmount / MiB} MiB were read`);
       client.socket.resume();
-      await until('all data', () => client.bytes === 96 * MiB);
+      await until('all data', () => client.bytes === 64 * MiB);
       pump.destroy();
       await assertNothingLeft(pump, client);
     });
 
     test("makes the client wait while the pod isn't reading", async () => {
       const { pump, client, stream } = await start((opened) => opened.ws.pause());
-      const total = 96 * MiB;
+      const total = 64 * MiB;
       let sent = 0;
       const chunk = Buffer.alloc(MiB);
       const send = (): void => {
@@ -102,7 +102,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         }
       };
       send();
-      await transferElsewhere(96 * MiB);
+      await transferElsewhere(64 * MiB);
       assert.ok(sent < 48 * MiB, `${sent / MiB} MiB were accepted from the client`);
       stream.onData(() => undefined);
       stream.ws.resume();

@@ -53,11 +53,7 @@ export async function nodeTests(files: readonly string[], options: NodeTestOptio
 }
 
 /** Runs a script with tests. Omits `--test`, so that the output is complete when the process exits. */
-async function runProcess(
-  file: string,
-  env: NodeJS.ProcessEnv,
-  options: NodeTestOptions,
-): Promise<Counts> {
+async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTestOptions): Promise<Counts> {
   const temp = await mkdtemp(join(tmpdir(), 'kube-sets-counts-'));
   const counts = join(temp, 'counts');
   // The limits for a test and for its process, in ms. A process that exceeds its limit counts as failed.

@@ -17,8 +17,7 @@ const anything: unknown = new Proxy(function () {}, {
   construct: () => anything as object,
 });
 
-// Loads the whole extension a second time with a fake VS Code API. The suffix `?fake` separates these modules from those of other tests in
-// this process.
+// Loads the whole extension with a fake VS Code API. The suffix `?fake` marks the modules that get it.
 const src = join(import.meta.dirname, '../../src');
 const texts = readdirSync(src, { recursive: true, encoding: 'utf8' })
   .filter((file) => file.endsWith('.ts'))

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel } from 'node:worker_threads';
 import { CancellationToken } from 'vscode-jsonrpc';
+import { root } from '../../scripts/lib/paths.ts';
 import { connectTo } from '../../src/rpc/connection.ts';
 import { request, type Request } from '../../src/rpc/messages.ts';
 import { RequestRouter } from '../../src/rpc/requestRouter.ts';
@@ -12,7 +14,7 @@ import { FakeClock } from './features/forward/fakeClock.ts';
 
 type Exported = Request<never, unknown> | Record<string, Request<never, unknown>>;
 
-const files = globSync(`${import.meta.dirname}/../../src/**/protocol.ts`);
+const files = globSync('src/**/protocol.ts', { cwd: root }).map((file) => join(root, file));
 const modules = await Promise.all(files.map((file) => import(pathToFileURL(file).href) as Promise<object>));
 const exported = modules
   .flatMap((module) => Object.values(module) as Exported[])

@@ -22,18 +22,21 @@ export async function until<T>(what: string, check: Check<T>): Promise<T> {
   throw new Error(`Waited in vain: ${what}`);
 }
 
+/** The number of bytes that Node.js reads from a socket at a time. */
+const READ_SIZE = 64 << 10;
+
 /**
- * A barrier for tests of backpressure. Transfers `bytes` over another loopback connection in the same event loop. By then, a connection
- * that nothing holds back has transferred about as much.
+ * A barrier for tests of backpressure. Resolves when a loopback connection in this process has had the chance to transfer `bytes`.
+ * Counts round trips on another connection instead of time: each one lets every socket read at least once.
  */
-export async function transferElsewhere(bytes: number): Promise<void> {
-  const server = createServer((socket) => socket.resume());
+export async function chanceToTransfer(bytes: number): Promise<void> {
+  const server = createServer((socket) => socket.pipe(socket));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
-  const chunk = Buffer.alloc(1 << 20);
-  for (let sent = 0; sent < bytes; sent += chunk.length) {
-    if (!socket.write(chunk)) await once(socket, 'drain');
+  for (let read = 0; read < bytes; read += READ_SIZE) {
+    socket.write('.');
+    await once(socket, 'data');
   }
-  await once(socket.end().resume(), 'close');
+  await once(socket.end(), 'close');
   server.close();
 }

@@ -9,7 +9,7 @@ import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/fe
 import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready } from './support.ts';
-import { transferElsewhere, until } from '../../waiting.ts';
+import { chanceToTransfer, until } from '../../waiting.ts';
 
 const identity: ForwardIdentity = {
   context: 'kind',
@@ -147,7 +147,7 @@ test('delivers all data of a deleted pod to a slow client, then resets the conne
   client.socket.pause();
   const size = 32 << 20;
   for (let sent = 0; sent < size; sent += 1 << 20) kubelet.streams[0]?.data(Buffer.alloc(1 << 20));
-  await transferElsewhere(size);
+  await chanceToTransfer(size);
   member.set(absent());
   clock.advance(1_500);
   client.socket.resume();

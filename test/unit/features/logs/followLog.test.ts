@@ -10,7 +10,7 @@ import { FakeLog } from './fakeLog.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
-import { transferElsewhere, until } from '../../waiting.ts';
+import { chanceToTransfer, until } from '../../waiting.ts';
 
 const pod = { context: '', namespace: 'n', name: 'web-0', uid: 'u' };
 
@@ -263,7 +263,7 @@ test('stops reading from the server until the listener has processed the text', 
   const onLines = (): Promise<void> => new Promise(() => undefined);
   void followLog(client, pod, 'main', { onLines, onEnd: () => undefined }, abort.signal);
   await until('the server has sent something', () => sent > 0);
-  await transferElsewhere(60e6);
+  await chanceToTransfer(60e6);
   assert.ok(sent < 20e6, `the server didn't wait, and sent ${sent} bytes`);
   abort.abort();
   client.dispose();

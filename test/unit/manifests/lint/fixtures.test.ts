@@ -46,9 +46,7 @@ function correct(name: string): string {
 }
 
 test('the folder contains no files of removed fixtures', () => {
-  const known = new Set(
-    fixtures.flatMap(({ name, expected }) => [`${name}.yaml`, ...expected.keys()]),
-  );
+  const known = new Set(fixtures.flatMap(({ name, expected }) => [`${name}.yaml`, ...expected.keys()]));
   assert.deepEqual(
     readdirSync(folder).filter((file) => !known.has(file)),
     [],

@@ -57,7 +57,14 @@ test('every rule has a section in docs/rules and vice versa', () => {
 for (const { code, severity, basis } of [...rules, yamlSyntax]) {
   const docs = documented.get(code) as RuleDocs;
   const beside: LintOptions = docs.before === undefined ? {} : { before: parse(docs.before) };
-  const find = (text: string, options: LintOptions = {}) => findWith(text, [], { ...beside, ...options });
+  const known = new Map<string, readonly Finding[]>();
+  /** Lints each text only once, because the tests of a rule ask for the same texts many times. */
+  const find = (text: string, options: LintOptions = {}): readonly Finding[] => {
+    const key = JSON.stringify([text, options]);
+    const findings = known.get(key) ?? findWith(text, [], { ...beside, ...options });
+    known.set(key, findings);
+    return findings;
+  };
   /** Returns the codes of findings. Ignores hints and missing references, because the examples are short. */
   const codes = (text: string): string[] =>
     find(text)

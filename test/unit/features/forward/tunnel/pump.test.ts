@@ -7,7 +7,7 @@ import { Pump, type PumpOptions } from '../../../../../src/features/forward/tunn
 import { FakeClock } from '../fakeClock.ts';
 import { FakeKubelet, type FakeStream, type Protocol } from '../fakeKubelet.ts';
 import { pod, socketPair, type Client } from '../support.ts';
-import { transferElsewhere, until } from '../../../waiting.ts';
+import { chanceToTransfer, until } from '../../../waiting.ts';
 
 const MiB = 1 << 20;
 const never = new AbortController().signal;
@@ -82,7 +82,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       client.socket.pause();
       const chunk = Buffer.alloc(MiB);
       for (let i = 0; i < 64; i++) stream.data(chunk);
-      await transferElsewhere(64 * MiB);
+      await chanceToTransfer(64 * MiB);
       assert.ok(stream.ws.bufferedAmount > 28 * MiB, `${64 - stream.ws.bufferedAmount / MiB} MiB were read`);
       client.socket.resume();
       await until('all data', () => client.bytes === 64 * MiB);
@@ -102,7 +102,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         }
       };
       send();
-      await transferElsewhere(64 * MiB);
+      await chanceToTransfer(64 * MiB);
       assert.ok(sent < 48 * MiB, `${sent / MiB} MiB were accepted from the client`);
       stream.onData(() => undefined);
       stream.ws.resume();
@@ -257,7 +257,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         if (full) {
           client.socket.pause();
           for (let i = 0; i < 32; i++) stream.data(Buffer.alloc(MiB));
-          await transferElsewhere(32 * MiB);
+          await chanceToTransfer(32 * MiB);
         }
         client.socket.resetAndDestroy();
         assert.deepEqual(await clock.advanceDuring(pump.done), { by: 'client' });

@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel } from 'node:worker_threads';
 import { CancellationToken } from 'vscode-jsonrpc';
-import { systemClock } from '../../src/base/timers.ts';
+import { root } from '../../scripts/lib/paths.ts';
 import { connectTo } from '../../src/rpc/connection.ts';
 import { request, type Request } from '../../src/rpc/messages.ts';
 import { RequestRouter } from '../../src/rpc/requestRouter.ts';
 import { serve } from '../../src/serve.ts';
+import { FakeClock } from './features/forward/fakeClock.ts';
 
 type Exported = Request<never, unknown> | Record<string, Request<never, unknown>>;
 
-const files = globSync(`${import.meta.dirname}/../../src/**/protocol.ts`);
+const files = globSync('src/**/protocol.ts', { cwd: root }).map((file) => join(root, file));
 const modules = await Promise.all(files.map((file) => import(pathToFileURL(file).href) as Promise<object>));
 const exported = modules
   .flatMap((module) => Object.values(module) as Exported[])
@@ -32,7 +34,7 @@ test('serves every declared request, and rejects a second handler for it', (t) =
   const { port1 } = new MessageChannel();
   t.after(() => port1.close());
   const router = new RequestRouter(connectTo(port1));
-  const served = serve(router, {}, systemClock);
+  const served = serve(router, {}, new FakeClock());
   t.after(() => served.dispose());
   assert.ok(requests.length > 30);
   for (const { method } of requests)

@@ -158,6 +158,7 @@ export const commands = {
   connectByName: {
     load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).connectByName,
     rows: (row) => isSetRow(row) || row.kind === 'namespace',
+    inTitle: true,
   },
   openNamesTerminal: {
     load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).openNamesTerminal,

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { pendingWork } from './base/pendingWork.ts';
 import { systemClock } from './base/timers.ts';
 import { commands } from './commands.ts';
 import type { ServerDiagnostics } from './features/editor/diagnostics/serverDiagnostics.ui.ts';
@@ -13,7 +14,7 @@ import { Views } from './features/tree/views.ui.ts';
 import { Choices } from './host/choices.ts';
 import { ClusterIds } from './host/clusterIds.ts';
 import { permissionsOf } from './host/command.ts';
-import { yamlScheme } from './host/contributions.ts';
+import { whenIdleCommand, yamlScheme } from './host/contributions.ts';
 import { LiveCluster } from './host/liveCluster.ts';
 import { registerCommands } from './host/registerCommands.ts';
 import { Settings } from './host/settings.ts';
@@ -25,17 +26,11 @@ import { SavedSets } from './operations/volumes/savedSets.ui.ts';
 import type { WorkerThread } from './rpc/thread.ts';
 import { clusterIdAssigned } from './state/protocol.ts';
 
-/** For tests. */
-export interface Internals {
-  readonly worker: WorkerClient;
-  readonly lintLoaded: () => boolean;
-}
-
 /**
  * Creates and connects the parts. The worker starts later, with the first visible view or cluster command.
- * `activate` returns an API only in tests, because any installed extension could use it to access the cluster.
+ * `activate` returns no API, because any installed extension could use it to access the cluster.
  */
-export function activate(context: vscode.ExtensionContext): Internals | undefined {
+export function activate(context: vscode.ExtensionContext): void {
   if (vscode.l10n.bundle) l10n.config({ contents: vscode.l10n.bundle });
   const register = <T extends vscode.Disposable>(part: T): T => {
     context.subscriptions.push(part);
@@ -103,9 +98,10 @@ export function activate(context: vscode.ExtensionContext): Internals | undefine
   };
   let loading = savedSets.unfinished.length > 0 ? load() : undefined;
   const deps = () => (loading ??= load());
-  register(registerCommands(commands, { deps, chosenRows: () => views.chosenRows('sets'), log }));
-  if (context.extensionMode !== vscode.ExtensionMode.Test) return undefined;
-  return { worker, lintLoaded: () => editor.lintLoaded };
+  register(registerCommands(commands, { deps, views, log }));
+  register(
+    vscode.commands.registerCommand(whenIdleCommand, () => pendingWork.whenIdle(() => worker.whenIdle())),
+  );
 }
 
 /**

@@ -1,8 +1,9 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import * as l10n from '@vscode/l10n';
+import { pendingWork } from './base/pendingWork.ts';
 import { systemClock } from './base/timers.ts';
 import { connectTo } from './rpc/connection.ts';
-import { exit } from './rpc/messages.ts';
+import { exit, idle } from './rpc/messages.ts';
 import { RequestRouter } from './rpc/requestRouter.ts';
 import { serve } from './serve.ts';
 
@@ -22,5 +23,6 @@ process.on('uncaughtException', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'UND_ERR_SOCKET') throw error;
   router.log('warn', `A connection broke: ${error.stack ?? error.message}`);
 });
+router.on(idle, () => pendingWork.whenIdle());
 router.onNotification(exit, () => process.exit());
 connection.listen();

@@ -29,6 +29,8 @@ export interface Command<Deps = never> {
   readonly single?: true;
   /** Hides the command in the menus of rows unless this context key is set. */
   readonly context?: `kubesets.${string}`;
+  /** Marks a command for rows that is also a button in a view's title. Without a row, it must ask for its target. */
+  readonly inTitle?: true;
   /** Hides a command that needs arguments from the palette. */
   readonly palette?: false;
   /** Hides a command that can change the cluster in read-only contexts. */

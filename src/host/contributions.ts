@@ -10,6 +10,9 @@ export type CommandName = NameIn<keyof typeof texts>;
 
 export type CommandId = `kubesets.${CommandName}`;
 
+/** An internal command for tests. It resolves when the extension has no pending work, returns nothing, and starts nothing. */
+export const whenIdleCommand = '_kubesets.whenIdle';
+
 /** The URI scheme for documents in a diff view. These documents are read-only and aren't linted. */
 export const diffScheme = 'kubesets-diff';
 

@@ -1,13 +1,20 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
-import { entriesOf, type Commands } from './command.ts';
+import { entriesOf, type Command, type Commands } from './command.ts';
+import type { CommandName } from './contributions.ts';
 import { showError } from './errors.ts';
+
+interface RowSource {
+  /** Returns the rows to which a keyboard shortcut in a view applies. */
+  chosenRows(view: 'sets'): Promise<readonly unknown[]>;
+  /** Asks the user to choose among the rows that offer a command. */
+  askForRows(command: CommandName, canPickMany: boolean): Promise<readonly unknown[]>;
+}
 
 interface Options<Deps> {
   /** Returns the dependencies. The compiler checks that they include what each command declares. */
   deps(): Promise<Deps>;
-  /** Returns the rows to which a keyboard shortcut in the Sets view applies. */
-  chosenRows(): Promise<readonly unknown[]>;
+  readonly views: RowSource;
   readonly log: vscode.LogOutputChannel;
 }
 
@@ -17,13 +24,12 @@ export function registerCommands<Deps>(
   options: Options<Deps>,
 ): Disposable {
   const store = new DisposableStore();
-  for (const [name, { load }] of entriesOf<Deps>(commands)) {
+  for (const [name, command] of entriesOf<Deps>(commands)) {
     store.add(
       vscode.commands.registerCommand(`kubesets.${name}`, async (...args: unknown[]) => {
         try {
-          const [run, deps] = await Promise.all([load(), options.deps()]);
-          // Keybindings pass the name of their view instead of rows.
-          const rows = args[0] === 'sets' ? await options.chosenRows() : undefined;
+          const [run, deps] = await Promise.all([command.load(), options.deps()]);
+          const rows = await missingRows(name, command, args, options.views);
           return await run(deps, ...(rows ? [rows[0], rows] : args));
         } catch (error) {
           void showError(error, options.log);
@@ -33,4 +39,21 @@ export function registerCommands<Deps>(
     );
   }
   return store;
+}
+
+/** Returns the rows of a command if its arguments lack them. */
+function missingRows(
+  name: CommandName,
+  command: Command,
+  args: readonly unknown[],
+  views: RowSource,
+): Promise<readonly unknown[]> | undefined {
+  const [clicked, selected] = args;
+  // Keybindings pass the name of their view instead of rows.
+  if (clicked === 'sets') return views.chosenRows(clicked);
+  if (!command.rows && !command.remedy) return undefined;
+  // VS Code passes undefined for a row that is gone, or whose parent it is reloading. The palette passes no arguments.
+  if (Array.isArray(selected) && selected.includes(undefined)) return views.askForRows(name, !command.single);
+  if (args.length > 0 && clicked === undefined && !command.inTitle) return views.askForRows(name, false);
+  return undefined;
 }

@@ -4,7 +4,8 @@ import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import { UserError, type ErrorData } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
-import { exit, logged, type Notification, type Request } from '../rpc/messages.ts';
+import { pendingWork } from '../base/pendingWork.ts';
+import { exit, idle, logged, type Notification, type Request } from '../rpc/messages.ts';
 import type { WorkerThread } from '../rpc/thread.ts';
 import { stateRequests, type ViewName, type WorkerSettings } from '../state/protocol.ts';
 
@@ -68,9 +69,18 @@ export class WorkerClient implements Disposable {
   }
 
   /** @throws UserError from the worker */
-  async request<R>(type: Request<void, R>): Promise<R>;
-  async request<P, R>(type: Request<P, R>, params: P, token?: CancellationToken): Promise<R>;
-  async request<P, R>(type: Request<P, R>, params?: P, token?: CancellationToken): Promise<R> {
+  request<R>(type: Request<void, R>): Promise<R>;
+  request<P, R>(type: Request<P, R>, params: P, token?: CancellationToken): Promise<R>;
+  request<P, R>(type: Request<P, R>, params?: P, token?: CancellationToken): Promise<R> {
+    return pendingWork.track(this.#send(type, params, token));
+  }
+
+  /** Resolves when the worker has no pending work, and its earlier messages have arrived. Doesn't start the worker. */
+  async whenIdle(): Promise<void> {
+    if (this.running) await this.#send(idle);
+  }
+
+  async #send<P, R>(type: Request<P, R>, params?: P, token?: CancellationToken): Promise<R> {
     const { connection } = await this.start();
     try {
       return await (params === undefined

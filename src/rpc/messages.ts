@@ -18,5 +18,8 @@ export const notification = <P>(method: string): Notification<P> => ({ method })
 /** Worker to main: a line for the extension's log. */
 export const logged = notification<{ level: Parameters<Log>[0]; message: string }>('log');
 
+/** Main to worker: responds when the worker has no pending work. */
+export const idle = request<void, void>('idle');
+
 /** Main to worker: resets open connections, then ends the thread. */
 export const exit = notification<void>('exit');

@@ -27,7 +27,6 @@ journey(
     await window.row('web-1').waitFor();
     await window.milestone('causes');
 
-    await window.afterReloads();
     const twistie = window.row(namespace).locator('.monaco-tl-twistie');
     await twistie.click();
     await window.row('web').waitFor({ state: 'detached' });

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FrameLocator, Locator, Page } from 'playwright-core';
+import { whenIdleCommand } from '../../src/host/contributions.ts';
 import type { Bridge } from './bridge.ts';
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 const whole = (text: string): RegExp => new RegExp(`^\\s*${escaped(text)}\\s*$`);
+
+/** The quick pick in which Kube Sets asks for a row that VS Code hasn't passed to a command. */
+const rowQuestion = ':has(input[placeholder="Select the row that you clicked"])';
 
 /** Repeats `look` until it no longer throws. Throws its last error after `timeout` ms. */
 export async function eventually<T>(look: () => Promise<T>, timeout = 60_000): Promise<T> {
@@ -27,6 +31,8 @@ export async function eventually<T>(look: () => Promise<T>, timeout = 60_000): P
 export class Driver {
   readonly page: Page;
   readonly bridge: Bridge;
+  /** The label of the row whose command was clicked last. */
+  #clicked: string | undefined;
 
   constructor(page: Page, bridge: Bridge) {
     this.page = page;
@@ -48,34 +54,50 @@ export class Driver {
   }
 
   /**
-   * Waits until the views have stopped loading rows. While VS Code reloads the parent of a row, it passes no row to commands, and closes
-   * its tooltip. A pending update starts such a reload within 420 ms.
+   * Waits until Kube Sets has handled all earlier input: no request, update of a view, lint pass or rendering is pending. The cluster may
+   * still change, so first wait for the state that you expect.
    */
-  async afterReloads(): Promise<void> {
-    await this.page.waitForFunction(
-      `(() => {
-      if (window.lastReload === undefined) {
-        window.lastReload = performance.now();
-        const { send } = WebSocket.prototype;
-        WebSocket.prototype.send = function (data) {
-          if (new TextDecoder().decode(data).includes('$getChildren')) window.lastReload = performance.now();
-          send.call(this, data);
-        };
+  async idle(): Promise<void> {
+    // VS Code asks for the children of an expanded row in a timer.
+    await this.#afterTimers(0);
+    await this.bridge.run(async ({ commands, extensions }, command) => {
+      if (extensions.getExtension('kube-sets.kube-sets')?.isActive) await commands.executeCommand(command);
+    }, whenIdleCommand);
+  }
+
+  /** Remembers the clicked row. Whether Kube Sets asks for it depends on the cluster's timing, so the answer is given in the background. */
+  #remember(label: string): void {
+    if (this.#clicked === undefined) void this.#answerRowQuestions();
+    this.#clicked = label;
+  }
+
+  async #answerRowQuestions(): Promise<void> {
+    const question = this.page.locator(`.quick-input-widget:visible${rowQuestion}`);
+    try {
+      for (;;) {
+        await question.waitFor({ timeout: 0 });
+        const label = whole(this.#clicked ?? '');
+        await question
+          .locator('input')
+          .first()
+          .fill(this.#clicked ?? '');
+        await question.locator('.label-name', { hasText: label }).first().click();
+        await question.waitFor({ state: 'hidden' });
       }
-      return performance.now() - window.lastReload > 700;
-    })()`,
-      undefined,
-      { polling: 50 },
-    );
+    } catch (error) {
+      if (!this.page.isClosed()) throw error;
+    }
   }
 
   /** The text field of the command palette, a quick pick or an input box. */
   get input(): Locator {
-    return this.page.locator('.quick-input-widget:visible input').first();
+    return this.page.locator(`.quick-input-widget:visible:not(${rowQuestion}) input`).first();
   }
 
   get choices(): Locator {
-    return this.page.locator('.quick-input-widget:visible .quick-input-list .monaco-list-row');
+    return this.page.locator(
+      `.quick-input-widget:visible:not(${rowQuestion}) .quick-input-list .monaco-list-row`,
+    );
   }
 
   /**
@@ -199,14 +221,22 @@ export class Driver {
   }
 
   /** Expands a collapsed row. Its children may still be loading: use {@link eventually}. */
-  async expand(label: string, level?: number): Promise<void> {
+  expand(label: string, level?: number): Promise<void> {
+    return this.#setExpanded(label, true, level);
+  }
+
+  collapse(label: string, level?: number): Promise<void> {
+    return this.#setExpanded(label, false, level);
+  }
+
+  async #setExpanded(label: string, isExpanded: boolean, level: number | undefined): Promise<void> {
     const rows = `.pane .monaco-list-row[aria-expanded]${level === undefined ? '' : `[aria-level="${level}"]`}`;
     // Checks and clicks in one step. Otherwise, the click would collapse a row that the extension has just expanded.
     await this.page.waitForFunction(
       `(() => {
       const row = [...document.querySelectorAll(${JSON.stringify(rows)})]
         .find((row) => row.querySelector('.label-name')?.textContent === ${JSON.stringify(label)});
-      if (row?.ariaExpanded === 'false')
+      if (row?.ariaExpanded === '${String(!isExpanded)}')
         row.querySelector('.monaco-tl-twistie').dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 1 }));
       return row !== undefined;
     })()`,
@@ -229,12 +259,12 @@ export class Driver {
     await this.menuItem(label).waitFor();
     // VS Code ignores clicks in the first 100 ms.
     await this.#afterTimers(100);
-    await this.afterReloads();
     await this.menuItem(label).click();
   }
 
   /** Selects an item of a row's context menu. An open menu doesn't change, so first wait for the state of the row that the item needs. */
   async menu(label: string, item: string, view = 'Sets'): Promise<void> {
+    this.#remember(label);
     await this.row(label, view).click({ button: 'right' });
     await this.clickMenuItem(item);
   }
@@ -243,7 +273,9 @@ export class Driver {
   async inline(label: string, title: string, view = 'Sets'): Promise<void> {
     const row = this.row(label, view);
     await row.waitFor();
-    await this.afterReloads();
+    this.#remember(label);
+    // VS Code replaces the buttons when it updates the row.
+    await this.idle();
     await row.hover();
     await row.getByRole('button', { name: title }).click();
   }
@@ -344,14 +376,7 @@ export class Driver {
       });
       assert.match(titles.join('\n'), typeof title === 'string' ? new RegExp(escaped(title)) : title);
     });
-    // The linter follows an edit after 100 ms, and VS Code passes its findings on after another 50 ms.
-    await this.bridge.run(
-      ({ languages }) =>
-        new Promise<void>((resolve) => {
-          const quiet = setTimeout(() => resolve(void listener.dispose()), 400);
-          const listener = languages.onDidChangeDiagnostics(() => quiet.refresh());
-        }),
-    );
+    await this.idle();
     // 250 ms after the cursor or the findings have changed, VS Code asks for code actions again, and cancels a menu that is opening.
     await this.#afterTimers(250);
     // If a menu was open before, VS Code applies that request 500 ms later, which cancels the menu, too.

@@ -98,7 +98,6 @@ journey(
     await window.row('data-db-1').waitFor();
     // The repaired set moves to the end.
     await eventually(async () => assert.equal((await window.labels()).at(-1), 'queue-0'));
-    await window.afterReloads();
     await window.menu('data-db-1', 'Replace Volume');
     const question = 'Replace volume data-db-1 of pod db-1?';
     assert.equal((await window.dialog('Cancel')).message, question);

@@ -93,7 +93,6 @@ journey('reveal', 'reveals a set while its namespace is being expanded', {}, asy
   await cluster.create('reveal', statefulSet('queue', 1));
   await window.openView('Kube Sets');
   await window.until('queue', '1/1 ready');
-  await window.afterReloads();
   await window.row('reveal').locator('.monaco-tl-twistie').click();
   await cluster.create('reveal', statefulSet('new', 0));
   await window.until('reveal', '2 sets');
@@ -104,7 +103,6 @@ journey('reveal', 'reveals a set while its namespace is being expanded', {}, asy
   await window.expand('reveal');
   await gate.reached();
   const revealed = window.command('kubesets.revealSet', set);
-  await window.afterReloads();
   await delay(500);
   await gate.release();
   await revealed;
@@ -122,9 +120,7 @@ journey(
     await cluster.create('folded', statefulSet('blog', 1, { image: 'busybox:1.36' }));
     await window.openView('Kube Sets');
     await window.until('blog', '1/1 ready');
-    // VS Code loses a collapse during a reload, and the set's new state starts one.
     await window.until('folded', /^1 set$/);
-    await window.afterReloads();
     await window.row('folded').locator('.monaco-tl-twistie').click();
     await window.row('blog').waitFor({ state: 'detached' });
     await window.openFile('sets.yaml');

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import type { ExtensionContext } from 'vscode';
 import type * as Extension from '../../src/extension.ts';
 import type * as Forwards from '../../src/features/forward/forwardClient.ts';
+import type * as Worker from '../../src/host/workerClient.ts';
 import { stateRequests } from '../../src/state/protocol.ts';
 
 /** A fake for any value. Its properties, return values and instances are the fake itself. Iterating over it yields nothing. */
@@ -33,7 +34,6 @@ Object.assign(globalThis, {
     workspace: anythingWith({ isTrusted: false }),
     // Don't load translations, because other tests in this process would use them, too.
     l10n: anythingWith({ bundle: undefined }),
-    ExtensionMode: { Test: 3 },
     // Some editors have no API for language models.
     lm: undefined,
   },
@@ -54,22 +54,22 @@ registerHooks({
 const url = `${pathToFileURL(join(src, 'extension.ts')).href}?fake`;
 const { activate } = (await import(url)) as typeof Extension;
 
-const context = (extensionMode: number): ExtensionContext =>
+const context = (): ExtensionContext =>
   ({
-    extensionMode,
     subscriptions: [],
     workspaceState: anything,
     globalState: { get: () => undefined },
   }) as unknown as ExtensionContext;
 
 test('exports nothing to other extensions', () => {
-  const [production, development] = [1, 2];
-  assert.equal(activate(context(production)), undefined);
-  assert.equal(activate(context(development)), undefined);
+  assert.equal(activate(context()), undefined);
 });
 
 test('starts no worker in Restricted Mode, even on request', async () => {
-  const worker = activate(context(3))?.worker;
+  const { WorkerClient } = (await import(new URL('host/workerClient.ts?fake', url).href)) as typeof Worker;
+  const activated = context();
+  activate(activated);
+  const worker = activated.subscriptions.find((part) => part instanceof WorkerClient);
   assert.ok(worker);
   for (const request of [
     stateRequests.where,
@@ -90,7 +90,7 @@ test("doesn't start saved port forwards on activation", async (t) => {
   const spies = (['start', 'restore'] as const).map((name) => t.mock.method(ForwardClient.prototype, name));
   const saved = [['id', { identity: { context: 'kind' }, localPort: 8080 }]];
   const get = t.mock.fn((key: string) => (key === 'forwards' ? saved : undefined));
-  activate({ ...context(1), workspaceState: { get } } as unknown as ExtensionContext);
+  activate({ ...context(), workspaceState: { get } } as unknown as ExtensionContext);
   await setImmediate();
   assert.ok(get.mock.calls.some((call) => call.arguments[0] === 'forwards'));
   for (const spy of spies) assert.equal(spy.mock.callCount(), 0);

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
 import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
@@ -50,7 +51,9 @@ class VisiblePages implements Disposable {
     const request = (): void => {
       if (this.#queries.length > 0) this.#update.request();
     };
-    this.#update = this.#store.add(new Coalescer(clock, INTERVAL, () => this.#flush()));
+    this.#update = this.#store.add(
+      new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()),
+    );
     this.#tick = this.#store.add(new DeadlineTimer(clock, request));
     this.#store.add(sessions.onDidChange(request));
     this.#store.add(sessions.onDidReplace(request));

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { systemClock } from '../../base/timers.ts';
 import type { Choices } from '../../host/choices.ts';
 import type { Commands } from '../../host/command.ts';
@@ -44,7 +45,6 @@ export interface Editor extends Disposable {
   manifests(): Iterable<ManifestFile>;
   readonly runtimeErrors: Linter['runtimeErrors'];
   readonly lintText: Linter['lintText'];
-  readonly lintLoaded: boolean;
   readonly renderings: RenderingsLoader;
 }
 
@@ -62,7 +62,14 @@ export function registerEditor(deps: EditorDeps): Editor {
   const status = store.add(new LintStatus(linter));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
   store.add(
-    registerDiagnostics({ documents, linter, status, workspace, clock: systemClock, ruleDocs: ruleUri }),
+    registerDiagnostics({
+      documents,
+      linter,
+      status,
+      workspace,
+      clock: pendingWork.trackTimers(systemClock),
+      ruleDocs: ruleUri,
+    }),
   );
   store.add(registerQuickFixes({ linter, status, clock: systemClock }));
   const language = new LanguageLoader({
@@ -87,9 +94,6 @@ export function registerEditor(deps: EditorDeps): Editor {
     lintText: (uri, text) => linter.lintText(uri, text),
     renderings,
     server: store.add(new ServerDiagnostics()),
-    get lintLoaded() {
-      return loader.code !== undefined;
-    },
     dispose: () => store.dispose(),
   };
 }

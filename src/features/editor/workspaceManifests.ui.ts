@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { Emitter } from '../../base/emitter.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
@@ -34,13 +35,14 @@ export class WorkspaceManifests implements vscode.Disposable {
     if (this.#watcher || this.#disposed) return;
     const watcher = vscode.workspace.createFileSystemWatcher(pattern);
     this.#watcher = watcher;
-    const again = (uri: vscode.Uri): void => void this.#read(uri).then(() => this.#changed.fire());
+    const again = (uri: vscode.Uri): void =>
+      void pendingWork.track(this.#read(uri)).then(() => this.#changed.fire());
     watcher.onDidCreate(again);
     watcher.onDidChange(again);
     watcher.onDidDelete((uri) => {
       if (this.#files.delete(uri.toString())) this.#changed.fire();
     });
-    this.#reading = this.#readAll();
+    this.#reading = pendingWork.track(this.#readAll());
   }
 
   async ready(): Promise<void> {

@@ -7,6 +7,7 @@ import type { Forwards } from './registry.worker.ts';
 import { advertisedPorts } from './servers.worker.ts';
 import { SetForwards } from './setForwards.worker.ts';
 import type { Disposable } from '../../base/disposable.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
 import type { RowChange } from '../../state/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
@@ -82,7 +83,7 @@ class ForwardRows implements Disposable {
 
   constructor(sources: Sources, clock: Clock, send: (changes: readonly RowChange[]) => void) {
     this.#sources = sources;
-    this.#push = new Coalescer(clock, 100, () => {
+    this.#push = new Coalescer(pendingWork.trackTimers(clock), 100, () => {
       const before = this.#pushed;
       const rows = this.all();
       this.#pushed = new Map(rows.map((row) => [row.key, JSON.stringify(row)]));

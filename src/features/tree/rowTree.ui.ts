@@ -1,7 +1,10 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, systemClock } from '../../base/timers.ts';
+import { poll } from '../../base/waiting.ts';
 import { contextValueOf, type Access, type Commands } from '../../host/command.ts';
+import type { CommandName } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import {
@@ -26,6 +29,8 @@ export interface RowNode {
   isFirst?: boolean;
   /** Whether VS Code has dropped the children, as it does for each update, and hasn't asked for them again. */
   isDropped?: boolean;
+  /** Whether VS Code has reported a collapse or an expansion since it dropped the children. */
+  isToggled?: boolean;
 }
 
 export interface ActionNode {
@@ -36,10 +41,18 @@ export type TreeNode = RowNode | ActionNode;
 
 /** VS Code shows updates only after 200 ms without another update, so this interval must be longer. */
 const UPDATE_INTERVAL = 220;
-/** How long (ms) VS Code may need to show the rows that it has loaded. */
-const RELOAD_MS = 1_000;
 
-/** Displays rows from the worker and updates only those that change. */
+/** An element that is in no tree. `reach` is called when VS Code asks for its parent. See `#reloaded`. */
+interface Marker {
+  readonly reach: () => void;
+}
+
+/**
+ * Displays rows from the worker and updates only those that change.
+ *
+ * For each update, VS Code forgets the descendants of the row and loads them again. Until then, it drops their events, omits them from the
+ * selection, and passes undefined to their commands. Therefore, only one update runs at a time, and is followed by a repair.
+ */
 export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #view: ViewName;
   readonly #worker: WorkerClient;
@@ -48,26 +61,24 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #changed = new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>();
   /** The keys of the rows whose children are being loaded. */
   readonly #loading: string[] = [];
-  /** When children were last loaded (ms). */
-  #loadedAt = -Infinity;
-  #reveals = 0;
+  #treeView: vscode.TreeView<TreeNode> | undefined;
+  /** Whether an update or the work of {@link whileCurrent} is running. */
+  #isLocked = false;
   readonly #nodes = new Map<string, RowNode>();
   /** The keys of each row's children. '' is the root. */
   readonly #childKeys = new Map<string, readonly string[]>();
   /** Collapsed rows. VS Code keeps their children, but the worker no longer updates them. */
   readonly #collapsed = new Set<string>();
+  /** The rows that were expanded since the last update began. */
+  readonly #justExpanded = new Set<RowNode>();
   readonly #store = new DisposableStore();
   readonly #rootLoaded = new vscode.EventEmitter<void>();
   /** The rows to update next. `undefined` stands for all rows. */
   readonly #outdated = new Set<TreeNode | undefined>();
   readonly #updates: Coalescer = this.#store.add(
-    new Coalescer(systemClock, UPDATE_INTERVAL, () => {
-      // VS Code would queue the updates without merging them, and each makes it forget the rows that it is loading or revealing.
-      if (this.isLoading || this.#reveals > 0) return this.#updates.request();
-      const nodes = [...this.#outdated].filter((node) => node !== undefined);
-      const all = this.#outdated.has(undefined);
-      this.#outdated.clear();
-      this.#changed.fire(all ? undefined : nodes);
+    new Coalescer(pendingWork.trackTimers(systemClock), UPDATE_INTERVAL, () => {
+      if (this.#lock()) this.#unlockAfter(this.#reload()).catch(this.#onFailure);
+      else this.#updates.request();
     }),
   );
   readonly onDidChangeTreeData = this.#changed.event;
@@ -89,16 +100,37 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#store.add(worker.onDidDie(() => this.reset()));
   }
 
+  /** Creates the view that shows this tree. */
+  createView(id: string): vscode.TreeView<TreeNode> {
+    const view = this.#store.add(
+      vscode.window.createTreeView<TreeNode>(id, { treeDataProvider: this, canSelectMany: true }),
+    );
+    this.#treeView = view;
+    this.#store.add(view.onDidCollapseElement(({ element }) => 'row' in element && this.collapsed(element)));
+    this.#store.add(view.onDidExpandElement(({ element }) => 'row' in element && this.expanded(element)));
+    this.#store.add(view.onDidChangeVisibility(() => this.#update(...this.#outdated)));
+    return view;
+  }
+
   async getChildren(node?: TreeNode): Promise<TreeNode[]> {
-    if (node && 'action' in node) return [];
+    if (!node) return this.#children(undefined);
+    if ('action' in node) return [];
+    // VS Code asks only for the children of expanded rows, but the user may have collapsed the row since it decided to.
+    if (!node.isToggled) this.#collapsed.delete(node.row.key);
+    node.isDropped = false;
+    const children = await this.#children(node);
+    // The request has made the worker update the children again.
+    if (this.#collapsed.has(node.row.key)) this.#collapse(node);
+    return children;
+  }
+
+  async #children(node: RowNode | undefined): Promise<TreeNode[]> {
     // Don't start the worker here: VS Code requests rows even for hidden views.
     if (!node && !this.#worker.running) {
       this.#loaded(0);
       return [];
     }
     const key = node?.row.key ?? '';
-    this.#collapsed.delete(key);
-    if (node) node.isDropped = false;
     // If VS Code asks twice, as it does to reveal a row, it discards the first answer and shows no children.
     if (this.#loading.includes(key)) this.#update(node);
     this.#loading.push(key);
@@ -109,7 +141,6 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       });
       this.#setChildKeys(key, rows.map(rowId));
       const nodes = rows.map((row) => this.#node(row, node));
-      if (node) node.isDropped = false;
       if (!node) this.#loaded(rows.length);
       if (!node && rows.length === 0) return [...this.#actions];
       this.#update(...this.#unsortedParents([node]));
@@ -120,22 +151,87 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       return node ? [] : [...this.#actions];
     } finally {
       this.#loading.splice(this.#loading.indexOf(key), 1);
-      this.#loadedAt = systemClock.now();
     }
   }
 
-  get isLoading(): boolean {
-    return this.#loading.length > 0;
+  /** Runs `work` while VS Code has all rows and they are current. Holds back updates until it ends. */
+  async whileCurrent<T>(work: () => T | PromiseLike<T>): Promise<T> {
+    // An event at the end of a load would be too early: VS Code hasn't received the rows by then.
+    await poll(() => this.#lock(), { clock: pendingWork.trackTimers(systemClock), interval: 20 });
+    return this.#unlockAfter(this.#reload().then(work));
   }
 
-  /** Holds back updates while VS Code reveals a row. */
-  async revealing(reveal: Thenable<void>): Promise<void> {
-    this.#reveals++;
+  /** Takes the lock, unless it is taken or rows are being loaded. */
+  #lock(): boolean {
+    if (this.#isLocked || this.#loading.length > 0) return false;
+    this.#isLocked = true;
+    return true;
+  }
+
+  async #unlockAfter<T>(work: Promise<T>): Promise<T> {
     try {
-      await reveal;
+      return await pendingWork.track(work);
     } finally {
-      this.#reveals--;
+      this.#isLocked = false;
     }
+  }
+
+  /** Shows the outdated rows. Those of a hidden view wait, because VS Code would load them later without reporting the end. */
+  async #reload(): Promise<void> {
+    const view = this.#treeView;
+    if (this.#outdated.size === 0 || view?.visible === false) return;
+    const nodes = [...this.#outdated].filter((node) => node !== undefined);
+    const all = this.#outdated.has(undefined);
+    this.#outdated.clear();
+    this.#justExpanded.clear();
+    this.#changed.fire(all ? undefined : nodes);
+    if (!view) return;
+    await this.#reloaded(view);
+    await this.#repair(view);
+  }
+
+  /**
+   * Resolves when VS Code has shown all updates. There is no event for that, but `reveal` waits for it before it asks for the parent of its
+   * element. A marker gets no answer, so nothing is revealed.
+   */
+  #reloaded(view: vscode.TreeView<TreeNode | Marker>): Promise<void> {
+    return new Promise((reach, reject) => void view.reveal({ reach }).then(reach, reject));
+  }
+
+  /** Restores the collapses and expansions that were lost during a reload. */
+  async #repair(view: vscode.TreeView<TreeNode>): Promise<void> {
+    const isOpen = (node: RowNode): boolean => view.visible && this.#isExpanded(node) && this.#isShown(node);
+    for (const node of this.#nodes.values()) {
+      if (!node.isDropped || node.isToggled || !isOpen(node)) continue;
+      // VS Code hasn't asked for the children, so it has dropped the event of a collapse. If not, the update makes it ask.
+      this.#collapse(node);
+      this.#update(node);
+    }
+    // When VS Code shows the reloaded rows, it silently collapses those that the user has expanded in the meantime.
+    for (const node of [...this.#justExpanded]) {
+      const exists = this.#nodes.get(rowId(node.row)) === node;
+      if (exists && isOpen(node)) await view.reveal(node, { select: false, expand: true });
+    }
+  }
+
+  #isExpanded({ row, isToggled }: RowNode): boolean {
+    if (!row.expandable || this.#collapsed.has(row.key)) return false;
+    return isToggled === true || this.#childKeys.has(row.key) || startsExpanded(row);
+  }
+
+  #isShown({ parent }: RowNode): boolean {
+    return !parent || (this.#isExpanded(parent) && this.#isShown(parent));
+  }
+
+  /** Returns the rows whose menu or buttons offer a command, except those below collapsed rows. */
+  offering(command: CommandName): readonly RowNode[] {
+    return [...this.#nodes.values()].filter(
+      (node) => this.#isShown(node) && this.#contextValue(node.row).split(/[ :]/).includes(command),
+    );
+  }
+
+  #contextValue(row: Row): string {
+    return contextValueOf(this.#commands, commandRow(row), this.#access, rowCause(row));
   }
 
   #arrange(nodes: RowNode[]): RowNode[] {
@@ -166,6 +262,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   getTreeItem(node: TreeNode): vscode.TreeItem {
     if ('action' in node) return actionItem(node.action);
     node.isDropped = true;
+    node.isToggled = false;
     const p = present(node.row);
     const item = new vscode.TreeItem(
       p.label,
@@ -178,12 +275,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     item.id = rowId(node.row);
     item.description = p.description;
     item.iconPath = new vscode.ThemeIcon(p.icon, p.color ? new vscode.ThemeColor(p.color) : undefined);
-    item.contextValue = contextValueOf(
-      this.#commands,
-      commandRow(node.row),
-      this.#access,
-      rowCause(node.row),
-    );
+    item.contextValue = this.#contextValue(node.row);
     item.accessibilityInformation = { label: p.accessibilityLabel };
     item.tooltip = p.tooltip.join('\n');
     if (this.#commands.showDetails.rows?.(commandRow(node.row))) {
@@ -193,7 +285,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return item;
   }
 
-  getParent(node: TreeNode): RowNode | undefined {
+  getParent(node: TreeNode | Marker): RowNode | undefined | Promise<never> {
+    if ('reach' in node) return new Promise(() => node.reach());
     return 'action' in node ? undefined : node.parent;
   }
 
@@ -205,20 +298,22 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#update(undefined);
   }
 
-  collapsed({ row: { key } }: RowNode): void {
+  collapsed(node: RowNode): void {
+    node.isToggled = true;
+    this.#collapse(node);
+  }
+
+  #collapse({ row: { key } }: RowNode): void {
     this.#collapsed.add(key);
     this.#worker.notify(rowCollapsed, { view: this.#view, key });
   }
 
   /** Reloads the children, which weren't updated while the row was collapsed. */
-  expanded(node: RowNode, expandAgain: () => void): void {
-    // When VS Code has reloaded a row, it collapses the children that the user expanded in the meantime.
-    if (this.isLoading || systemClock.now() - this.#loadedAt < RELOAD_MS) expandAgain();
-    const { key } = node.row;
-    // VS Code loads dropped children by itself. If an update overtakes them, it shows them, but can neither expand nor update them.
-    if (this.#collapsed.delete(key) && !node.isDropped) this.#update(node);
-    else
-      systemClock.after(RELOAD_MS, () => node.isDropped && !this.#collapsed.has(key) && this.#update(node));
+  expanded(node: RowNode): void {
+    node.isToggled = true;
+    this.#justExpanded.add(node);
+    // VS Code loads dropped children by itself.
+    if (this.#collapsed.delete(node.row.key) && !node.isDropped) this.#update(node);
   }
 
   /** Shows actions while there are no rows. */
@@ -266,7 +361,11 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   async load(path: readonly string[]): Promise<RowNode | undefined> {
     let node: RowNode | undefined;
     for (const key of path) {
-      if (!this.#nodes.has(key)) await this.getChildren(node);
+      if (!this.#nodes.has(key)) {
+        await this.#children(node);
+        // VS Code may have older children, and the worker won't report the difference anymore.
+        if (this.#nodes.has(key)) this.#update(node);
+      }
       node = this.#nodes.get(key);
       if (!node) return undefined;
     }

@@ -3,12 +3,13 @@ import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import type { Commands } from '../../host/command.ts';
-import { viewIds, type Problem } from '../../host/contributions.ts';
+import { viewIds, type CommandName, type Problem } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { type ConnectionState, type ViewName, connectionChanged, rowsChanged } from '../../state/protocol.ts';
 import { formatKey } from '../../state/rows/keys.ts';
 import { actionsFor } from './actions.ts';
+import { askForRows } from './askForRows.ui.ts';
 import { connectionText, type ConnectionText } from './connectionText.ts';
 import { RowTree, type RowNode, type TreeNode } from './rowTree.ui.ts';
 import { notifyOfSignIns } from './signInPrompt.ui.ts';
@@ -36,7 +37,6 @@ export class Views implements Disposable {
   #connection: ConnectionState | undefined;
   #notice: string | undefined;
   #onlyProblems = false;
-  #isRevealing = false;
   #ticker: NodeJS.Timeout | undefined;
   #noticeTimer: NodeJS.Timeout | undefined;
   #connecting: NodeJS.Timeout | undefined;
@@ -100,22 +100,42 @@ export class Views implements Disposable {
    * method finds the focused row by toggling its selection.
    */
   async chosenRows(name: ViewName): Promise<readonly RowNode[]> {
-    const view = this.#trees.get(name)?.view;
-    const before = view?.selection ?? [];
-    await vscode.commands.executeCommand('list.toggleSelection');
-    const after = view?.selection ?? [];
-    const focused = after.find((node) => !before.includes(node));
-    if (view && focused) await view.reveal(focused, { select: true, focus: true });
-    else if (after.length < before.length) await vscode.commands.executeCommand('list.toggleSelection');
-    return (focused ? [focused] : before).filter((node) => 'row' in node);
+    const entry = this.#trees.get(name);
+    if (!entry) return [];
+    const { tree, view } = entry;
+    return tree.whileCurrent(async () => {
+      const before = view.selection;
+      await vscode.commands.executeCommand('list.toggleSelection');
+      const after = view.selection;
+      const focused = after.find((node) => !before.includes(node));
+      if (focused) await view.reveal(focused, { select: true, focus: true });
+      else if (after.length < before.length) await vscode.commands.executeCommand('list.toggleSelection');
+      return (focused ? [focused] : before).filter((node) => 'row' in node);
+    });
+  }
+
+  /** Asks the user to choose among the visible rows that offer a command. Selected rows come first. */
+  async askForRows(command: CommandName, canPickMany: boolean): Promise<readonly RowNode[]> {
+    const visible = [...this.#trees.values()].filter(({ view }) => view.visible);
+    const byView = await Promise.all(
+      visible.map(({ tree, view }) =>
+        tree.whileCurrent(() => {
+          const selection = new Set(view.selection);
+          return tree.offering(command).map((node) => ({ node, isSelected: selection.has(node) }));
+        }),
+      ),
+    );
+    const candidates = byView.flat().sort((a, b) => Number(b.isSelected) - Number(a.isSelected));
+    return askForRows(candidates, canPickMany);
   }
 
   /** Selects a row if its view is visible and its parent has been expanded. */
   async reveal(name: ViewName, key: string): Promise<void> {
     const entry = this.#trees.get(name);
-    if (!entry) return;
-    const node = entry.tree.find(key);
-    if (node && entry.view.visible) await entry.view.reveal(node, { select: true, focus: false });
+    await entry?.tree.whileCurrent(async () => {
+      const node = entry.tree.find(key);
+      if (node && entry.view.visible) await entry.view.reveal(node, { select: true, focus: false });
+    });
   }
 
   /** Selects and expands a set. Returns false if it doesn't appear within a few seconds. */
@@ -127,37 +147,32 @@ export class Views implements Disposable {
     const entry = this.#trees.get('sets');
     if (!entry) return false;
     if (this.#onlyProblems) this.showOnlyProblems(false);
-    const node = await poll(
-      () => entry.view.visible && !entry.tree.isLoading && entry.tree.load(path),
-      ROW_POLLING,
-    );
+    const { tree, view } = entry;
+    const node = await poll(() => view.visible && tree.load(path), ROW_POLLING);
     if (!node) return false;
-    this.#isRevealing = true;
-    try {
-      await entry.tree.revealing(entry.view.reveal(node, { select: true, focus: false, expand: true }));
-    } finally {
-      this.#isRevealing = false;
-    }
+    await tree.whileCurrent(() => view.reveal(node, { select: true, focus: false, expand: true }));
     return true;
   }
 
   /** Expands sets when they appear, except in namespaces that the user has collapsed. Stops waiting after a few seconds. */
   async openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> {
     const entry = this.#trees.get('sets');
+    if (!entry) return;
     if (this.#onlyProblems) this.showOnlyProblems(false);
+    const { tree, view } = entry;
     const pending = new Set(sets);
-    await poll(async () => {
+    const expand = async (): Promise<boolean> => {
       for (const set of pending) {
         const namespace = formatKey({ kind: 'namespace', context: set.context, name: set.namespace });
-        if (entry?.tree.isCollapsed(namespace)) pending.delete(set);
-        const node = pending.has(set) && entry?.view.visible ? entry.tree.findSet(set) : undefined;
-        // VS Code doesn't report a collapse during a reload, but then it doesn't ask for the children either.
-        if (!node || node.parent?.isDropped) continue;
-        await entry?.tree.revealing(entry.view.reveal(node, { select: false, focus: false, expand: true }));
+        if (tree.isCollapsed(namespace)) pending.delete(set);
+        const node = pending.has(set) && view.visible ? tree.findSet(set) : undefined;
+        if (!node) continue;
+        await view.reveal(node, { select: false, focus: false, expand: true });
         pending.delete(set);
       }
       return pending.size === 0;
-    }, ROW_POLLING);
+    };
+    await poll(() => tree.whileCurrent(expand), ROW_POLLING);
   }
 
   #create(name: ViewName): void {
@@ -165,9 +180,7 @@ export class Views implements Disposable {
     const tree = this.#store.add(
       new RowTree(name, worker, commands, (error) => log.error(`${name}: ${String(error)}`)),
     );
-    const view = this.#store.add(
-      vscode.window.createTreeView(viewIds[name], { treeDataProvider: tree, canSelectMany: true }),
-    );
+    const view = tree.createView(viewIds[name]);
     this.#trees.set(name, { tree, view });
     this.#store.add(tree.onDidLoadRoot(() => this.#update()));
     this.#store.add(view.onDidChangeVisibility((e) => this.#visible(name, e.visible)));
@@ -176,17 +189,6 @@ export class Views implements Disposable {
         // VS Code doesn't reload a hidden view, but the badge needs the current namespaces.
         if (name === 'sets' && e.view === name && !view.visible) void tree.getChildren();
       }),
-    );
-    this.#store.add(view.onDidCollapseElement((e) => 'row' in e.element && tree.collapsed(e.element)));
-    const expand = (node: RowNode) => (): void => {
-      // Revealing the parent of a row could scroll that row out of view.
-      if (this.#isRevealing) return;
-      tree
-        .revealing(view.reveal(node, { select: false, expand: true }))
-        .catch((error: unknown) => log.warn(String(error)));
-    };
-    this.#store.add(
-      view.onDidExpandElement(({ element }) => 'row' in element && tree.expanded(element, expand(element))),
     );
     if (view.visible) this.#visible(name, true);
   }

@@ -1,3 +1,4 @@
+import { pendingWork } from '../../base/pendingWork.ts';
 import { DeadlineTimer, Coalescer, type Clock } from '../../base/timers.ts';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
@@ -146,7 +147,9 @@ export class RowService implements Disposable {
   constructor(session: Session, clock: Clock, log: Log) {
     this.#session = session;
     this.#clock = clock;
-    this.#push = this.#store.add(new Coalescer(clock, INTERVAL, () => this.#flush()));
+    this.#push = this.#store.add(
+      new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()),
+    );
     this.recorder = this.#store.add(new PodRecorder(session.store, clock));
     this.#investigations = this.#store.add(new Investigations(session, clock, log));
     const measured = (): void => {

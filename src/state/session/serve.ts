@@ -1,4 +1,5 @@
 import { UserError } from '../../base/errors.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer } from '../../base/timers.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
@@ -18,7 +19,7 @@ export function serveState(
   deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,
 ): () => void {
   const push = disposables.add(
-    new Coalescer(clock, 100, () => {
+    new Coalescer(pendingWork.trackTimers(clock), 100, () => {
       const { current, state, settings } = sessions;
       const isProtected =
         !!current && matchesContext(settings.protectedContexts ?? [], current.target.context);

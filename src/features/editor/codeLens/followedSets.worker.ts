@@ -1,3 +1,4 @@
+import { pendingWork } from '../../../base/pendingWork.ts';
 import { DeadlineTimer, Coalescer } from '../../../base/timers.ts';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { NamedSet } from '../../../state/protocol.ts';
@@ -29,7 +30,9 @@ class FollowedSets implements Disposable {
 
   constructor(deps: Services) {
     this.#deps = deps;
-    this.#update = this.#store.add(new Coalescer(deps.clock, INTERVAL, () => this.#send()));
+    this.#update = this.#store.add(
+      new Coalescer(pendingWork.trackTimers(deps.clock), INTERVAL, () => this.#send()),
+    );
     this.#deadline = this.#store.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
     const ask = (): void => {
       if (this.#sets.length > 0) this.#update.request();

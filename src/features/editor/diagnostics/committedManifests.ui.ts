@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
+import { pendingWork } from '../../../base/pendingWork.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
 
 // A part of the API of VS Code's Git extension (extensions/git/src/api/git.d.ts, version 1).
@@ -62,7 +63,7 @@ export class CommittedManifests implements Disposable {
     // Use the previous version until the new one has been read.
     const next: Committed = { commit, manifest: known?.manifest };
     this.#files.set(uri.toString(), next);
-    void this.#read(repository, uri, next);
+    void pendingWork.track(this.#read(repository, uri, next));
     return next.manifest;
   }
 
@@ -88,7 +89,7 @@ export class CommittedManifests implements Disposable {
 
   async #logErrors(work: Promise<void>): Promise<void> {
     try {
-      await work;
+      await pendingWork.track(work);
     } catch (error) {
       this.#log(
         `Can't compare manifests with the last commit, because the Git extension failed: ${String(error)}`,

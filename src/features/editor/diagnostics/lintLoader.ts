@@ -1,5 +1,6 @@
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
+import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type * as code from './lintCode.ts';
 
@@ -36,7 +37,7 @@ export class LintLoader implements Disposable {
 
   /** Loads the code once. If loading fails, logs an error and returns undefined. */
   load(): Promise<LintCode | undefined> {
-    return (this.#loading ??= this.#load());
+    return (this.#loading ??= pendingWork.track(this.#load()));
   }
 
   async #load(): Promise<LintCode | undefined> {

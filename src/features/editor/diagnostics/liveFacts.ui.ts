@@ -1,5 +1,6 @@
 import type { Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
+import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { ClusterFacts } from '../../../manifests/lint/facts.ts';
@@ -104,7 +105,9 @@ export class LiveFacts implements Disposable {
     const fact: Fact = { request, value: undefined, used };
     this.#known.set(key, fact);
     this.#pending.add(fact);
-    this.#request ??= this.#deps.clock.after(REQUEST_DELAY, () => this.#requestPending());
+    this.#request ??= pendingWork
+      .trackTimers(this.#deps.clock)
+      .after(REQUEST_DELAY, () => this.#requestPending());
     return undefined;
   }
 

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { Emitter, type Event } from '../../../base/emitter.ts';
+import { pendingWork } from '../../../base/pendingWork.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { chartOf } from './chartFiles.ui.ts';
@@ -45,9 +46,12 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   };
   const followVisible = (): void => {
     if (worker.running)
-      for (const { document } of vscode.window.visibleTextEditors) void follow(document, false);
+      for (const { document } of vscode.window.visibleTextEditors)
+        void pendingWork.track(follow(document, false));
   };
-  store.add(vscode.workspace.onDidSaveTextDocument((document) => void follow(document, true)));
+  store.add(
+    vscode.workspace.onDidSaveTextDocument((document) => void pendingWork.track(follow(document, true))),
+  );
   store.add(vscode.window.onDidChangeVisibleTextEditors(followVisible));
   store.add(cluster.onDidChange(followVisible));
   const refreshed = store.add(new vscode.EventEmitter<vscode.Uri>());

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { hasCode, UserError } from '../../../base/errors.ts';
+import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
@@ -99,7 +100,8 @@ export class Rendering implements vscode.Disposable {
   #start(work: (token: vscode.CancellationToken) => Promise<unknown>): void {
     this.dispose();
     const running = (this.#running = new vscode.CancellationTokenSource());
-    this.#done = work(running.token)
+    this.#done = pendingWork
+      .track(work(running.token))
       .then(undefined, (error: unknown) => {
         if (!running.token.isCancellationRequested && !hasCode(error, 'cancelled')) this.#deps.failed(error);
       })

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { hasCode, UserError } from '../../../base/errors.ts';
+import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { Choices } from '../../../host/choices.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
@@ -106,7 +107,7 @@ export class Renderings implements Disposable {
     for (const entry of this.#entries.values()) {
       if (!uses(entry.rendering, file)) continue;
       entry.delay?.dispose();
-      entry.delay = this.#deps.clock.after(DELAY, () => entry.rendering.update());
+      entry.delay = pendingWork.trackTimers(this.#deps.clock).after(DELAY, () => entry.rendering.update());
     }
   }
 

@@ -126,49 +126,43 @@ test('lists problems first, but keeps workloads in place while their pods start'
   assert.deepEqual(updates, []);
 });
 
-test('expands a row again only if rows have just been loaded', async (t) => {
-  let now = 5_000;
-  t.mock.method(systemClock, 'now', () => now);
-  const never = () => ({ dispose: () => undefined });
-  const worker = {
-    running: true,
-    request: () => Promise.resolve([setIn('shop')]),
-    on: never,
-    onDidDie: never,
-  };
-  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
-  await tree.getChildren();
-  const again: number[] = [];
-  for (now of [5_999, 6_000]) tree.expanded(tree.find('shop') ?? assert.fail(), () => again.push(now));
-  assert.deepEqual(again, [5_999]);
-});
-
-test('reloads an expanded row only if VS Code has old children, or has lost them', async (t) => {
+test('reloads an expanded row only if VS Code has old children', async (t) => {
   const clock = new FakeClock();
   t.mock.method(systemClock, 'now', () => clock.now());
   t.mock.method(systemClock, 'after', (ms: number, run: () => void) => clock.after(ms, run));
+  const { tree, node } = await treeWithNamespace();
+  let updates = 0;
+  tree.onDidChangeTreeData(() => void updates++);
+  tree.collapsed(node);
+  tree.getTreeItem(node);
+  tree.expanded(node);
+  await tree.getChildren(node);
+  clock.advance(5_000);
+  assert.equal(updates, 0, 'VS Code loads dropped children itself');
+  tree.collapsed(node);
+  tree.expanded(node);
+  clock.advance(5_000);
+  assert.equal(updates, 1);
+});
+
+test("keeps a collapse that overtakes VS Code's request for the children", async () => {
+  const { tree, node } = await treeWithNamespace();
+  tree.getTreeItem(node);
+  tree.collapsed(node);
+  await tree.getChildren(node);
+  assert.equal(tree.isCollapsed('shop'), true);
+  // VS Code has dropped the event of an expansion.
+  tree.getTreeItem(node);
+  await tree.getChildren(node);
+  assert.equal(tree.isCollapsed('shop'), false);
+});
+
+async function treeWithNamespace() {
   const never = () => ({ dispose: () => undefined });
   const namespace = { kind: 'namespace', key: 'shop', name: 'shop', expandable: true, sets: 0, notReady: 0 };
   const request = (_: unknown, { key }: { key: string }) => Promise.resolve(key === '' ? [namespace] : []);
   const worker = { running: true, request, notify: () => undefined, on: never, onDidDie: never };
   const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
-  let updates = 0;
-  tree.onDidChangeTreeData(() => void updates++);
   await tree.getChildren();
-  const node = tree.find('shop') ?? assert.fail();
-  await tree.getChildren(node);
-  const load = () => tree.getChildren(node);
-  const refresh = () => tree.getTreeItem(node);
-  const updatesAfter = async (before: (() => unknown)[], after: (() => unknown)[]): Promise<number> => {
-    updates = 0;
-    tree.collapsed(node);
-    for (const step of before) await step();
-    tree.expanded(node, () => undefined);
-    for (const step of after) await step();
-    clock.advance(5_000);
-    return updates;
-  };
-  assert.equal(await updatesAfter([], []), 1, 'VS Code shows the old children');
-  assert.equal(await updatesAfter([refresh], [load]), 0, 'VS Code loads the children itself');
-  assert.equal(await updatesAfter([refresh], [load, refresh]), 1, 'an update has overtaken the children');
-});
+  return { tree, node: tree.find('shop') ?? assert.fail() };
+}

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Command } from '../../../src/host/command.ts';
+import { commands, fake } from '../../support/fakeVscode.ts';
+
+const { registerCommands } = await import('../../../src/host/registerCommands.ts');
+const { askForRows } = await import('../../../src/features/tree/askForRows.ui.ts');
+
+const rows = (): boolean => true;
+
+/** Runs a command, and returns the arguments that it receives. If it asks for rows, the answer is `a`, or `a` and `b`. */
+function received(command: Omit<Command, 'load'>, ...args: readonly unknown[]): unknown {
+  let result: unknown;
+  Object.assign(commands, {
+    registerCommand: (_: string, run: (...all: readonly unknown[]) => unknown) => (result = run(...args)),
+  });
+  const load = () => Promise.resolve((_: unknown, ...all: readonly unknown[]) => all);
+  registerCommands({ restartSet: { ...command, load } } as never, {
+    deps: () => Promise.resolve({}),
+    views: {
+      chosenRows: () => assert.fail(),
+      askForRows: (_, canPickMany) => Promise.resolve(canPickMany ? ['a', 'b'] : ['a']),
+    },
+    log: {} as never,
+  });
+  return result;
+}
+
+test('asks for the rows that VS Code has lost, instead of using the remaining ones', async () => {
+  assert.deepEqual(await received({ rows }, undefined, undefined), ['a', ['a']]);
+  assert.deepEqual(await received({ remedy: rows }, undefined), ['a', ['a']]);
+  assert.deepEqual(await received({ rows }, undefined, ['other', undefined]), ['a', ['a', 'b']]);
+  assert.deepEqual(await received({ rows }, 'b', [undefined, 'b']), ['a', ['a', 'b']]);
+  assert.deepEqual(await received({ rows, single: true }, undefined, ['other', undefined]), ['a', ['a']]);
+});
+
+test("doesn't ask if a command has its rows, or runs from the palette or a view's title", async () => {
+  assert.deepEqual(await received({ rows }, 'b', ['b', 'c']), ['b', ['b', 'c']]);
+  assert.deepEqual(await received({ rows }), []);
+  assert.deepEqual(await received({}, undefined), [undefined]);
+  assert.deepEqual(await received({ rows, inTitle: true }, undefined), [undefined]);
+});
+
+test('never takes the only remaining row for one that is gone', async () => {
+  fake.reset();
+  const row = { kind: 'namespace', key: 'shop', name: 'shop', sets: 0, notReady: 0 };
+  const only = { node: { row, parent: undefined } as never, isSelected: true };
+  await assert.rejects(askForRows([only], false), { code: 'cancelled' });
+  await assert.rejects(askForRows([], false), /no longer exists/);
+});

@@ -31,7 +31,7 @@ atEnd(window.close);
 await window.openView('Kube Sets');
 await window.row('kafka').click();
 await window.webview.getByRole('columnheader', { name: 'CPU' }).waitFor({ timeout: 180_000 });
-for (const theme of ['Dark Modern', 'Light Modern', 'Dark High Contrast']) {
+for (const theme of ['Dark Modern', 'Light Modern', 'Dark High Contrast'] as const) {
   await window.theme(theme);
   for (const [name, set, cause] of INCIDENTS) {
     await show(set, cause, name === 'crash-loop' ? 'ledger-1' : undefined);

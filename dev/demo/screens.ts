@@ -218,7 +218,7 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
   await sleep(400);
   await window.screenshot('restart');
 
-  for (const theme of ['Dark High Contrast', 'Light High Contrast']) {
+  for (const theme of ['Dark High Contrast', 'Light High Contrast'] as const) {
     await window.theme(theme);
     await window.screenshot('contrast');
     await window.hover('orders-0');

@@ -1,14 +1,18 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
 import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 
 // Runs VS Code as a server (npm's code-server), which is installed into this folder when it is first needed.
 
 const folder = import.meta.dirname;
 const modules = join(folder, 'node_modules');
 const vscode = join(modules, 'code-server/lib/vscode');
+const serverMain = join(vscode, 'out/server-main.js');
+const bundledNode = join(folder, `../../node_modules/node-linux-${process.arch}/bin/node`);
+const node = existsSync(bundledNode) ? bundledNode : process.execPath;
 
 /** Settings that prevent notifications and make terminals readable in tests, for both desktop and server. */
 const quiet = {
@@ -105,9 +109,8 @@ export async function startServer(options: {
 }): Promise<Server> {
   await installHost((line) => console.error(line));
   const token = randomUUID();
-  const bundled = join(folder, `../../node_modules/node-linux-${process.arch}/bin/node`);
   const args = [
-    ...['--require', join(folder, 'guard.cjs'), join(vscode, 'out/server-main.js')],
+    ...['--require', join(folder, 'guard.cjs'), serverMain],
     ...['--host', '127.0.0.1', '--port', String(options.port ?? 0), '--connection-token', token],
     ...['--accept-server-license-terms', '--telemetry-level', 'off', '--disable-update-check'],
     ...[
@@ -121,7 +124,7 @@ export async function startServer(options: {
   ];
   // Keep the sockets in the temporary folder. `{}` disables the extension gallery and its requests.
   const own = { EXTENSIONS_GALLERY: '{}', TMPDIR: options.temp, XDG_RUNTIME_DIR: options.temp };
-  const child = spawn(existsSync(bundled) ? bundled : process.execPath, args, {
+  const child = spawn(node, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
     env: { ...process.env, ...own, ...options.env },
@@ -139,6 +142,24 @@ export async function startServer(options: {
     await stop();
     throw error;
   }
+}
+
+/** Installs a VSIX with the server's own `--install-extension`. It registers the extensions that are linked by then, and no later ones. */
+export async function installExtension(
+  vsix: string,
+  userDataDir: string,
+  extensionsDir: string,
+): Promise<void> {
+  if (!existsSync(vsix)) throw new Error(`Can't find ${vsix}. Run "npm run package".`);
+  await installHost((line) => console.error(line));
+  const args = [
+    serverMain,
+    `--install-extension=${vsix}`,
+    `--user-data-dir=${userDataDir}`,
+    `--server-data-dir=${userDataDir}`,
+    `--extensions-dir=${extensionsDir}`,
+  ];
+  await promisify(execFile)(node, args, { env: { ...process.env, EXTENSIONS_GALLERY: '{}' } });
 }
 
 /** Installs an extension under development by linking to its folder. The link has the name that VS Code expects. */

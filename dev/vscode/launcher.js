@@ -1,11 +1,18 @@
 #!/usr/bin/env node
-// Replaces the desktop's `code` executable: accepts its arguments, and exits with the suite's exit code.
+// Replaces the desktop's `code` executable: accepts its arguments, and installs a package or runs a suite.
 import process from 'node:process';
+import { installExtension } from './host.ts';
 import { openWindow } from './window.ts';
 
 const argv = process.argv.slice(2);
 const all = (name) => argv.filter((a) => a.startsWith(`--${name}=`)).map((a) => a.slice(name.length + 3));
 let opened;
+
+const [vsix] = all('install-extension');
+if (vsix) {
+  await installExtension(vsix, all('user-data-dir')[0], all('extensions-dir')[0]);
+  process.exit(0);
+}
 
 process.stdout.on('error', () => {}); // the reader may exit first
 process.stderr.on('error', () => {});

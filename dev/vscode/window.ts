@@ -4,13 +4,15 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { format } from 'node:util';
 import { chromium, type Browser, type Page } from 'playwright-core';
-import { linkBuiltIns, linkExtension, profile, startServer, type Server } from './host.ts';
+import { installExtension, linkBuiltIns, linkExtension, profile, startServer, type Server } from './host.ts';
 
 export interface WindowOptions {
   /** The folder or .code-workspace file to open. By default, an empty window. */
   readonly folder?: string | undefined;
   /** The root folders of extensions in development. */
   readonly extensions?: readonly string[];
+  /** A package to install. */
+  readonly vsix?: string;
   /** A test runner to load in the extension host. If this is set, VS Code rejects modal dialogs and hides notifications. */
   readonly suite?: string | undefined;
   readonly userDataDir?: string | undefined;
@@ -97,6 +99,7 @@ async function prepare(options: WindowOptions, temp: string): Promise<string[]> 
   if (!options.suite) {
     for (const extension of options.extensions ?? []) await linkExtension(extension, extensionsDir);
   }
+  if (options.vsix) await installExtension(options.vsix, userDataDir, extensionsDir);
   return [
     ...['--user-data-dir', userDataDir, '--extensions-dir', extensionsDir, '--reconnection-grace-time', '5'],
     ...(options.restricted ? [] : ['--disable-workspace-trust']),

@@ -1,8 +1,8 @@
-import { readFile, readdir, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-
-const root = join(import.meta.dirname, '../..');
+import manifest from '../../package.json' with { type: 'json' };
+import { root } from '../../scripts/lib/paths.ts';
 
 /** Keeps the original paths in `import.meta`, because test libraries use them to find their files. */
 const originalPaths: Plugin = {
@@ -18,18 +18,25 @@ const originalPaths: Plugin = {
   },
 };
 
-/** Bundles the runner and the suites as CommonJS, because not every extension host runs TypeScript. Returns the runner's path. */
-export async function bundleSuites(): Promise<string> {
-  const outdir = join(root, '.cache/integration');
+/** VS Code runs tests only for an extension in development. This one is empty, so that Kube Sets can be installed like any other. */
+const stub = {
+  name: 'stub',
+  publisher: 'kube-sets-tests',
+  version: '1.0.0',
+  engines: { vscode: manifest.engines.vscode },
+};
+
+/**
+ * Creates an empty extension in `outdir` that contains the runner and the test files, as CommonJS because not every extension host runs
+ * TypeScript. Returns the runner's path.
+ */
+export async function bundleTests(files: readonly string[], outdir: string): Promise<string> {
   await rm(outdir, { recursive: true, force: true });
-  const here = join(root, 'test/integration');
-  const suites = (await readdir(join(here, 'suite'))).filter((file) => file.endsWith('.test.ts'));
-  if (suites.length === 0) throw new Error('test/integration/suite contains no tests');
   await build({
     absWorkingDir: root,
     entryPoints: [
-      { in: join(here, 'index.ts'), out: 'index' },
-      ...suites.map((file) => ({ in: join(here, 'suite', file), out: `suite/${file.replace(/\.ts$/, '')}` })),
+      { in: join(import.meta.dirname, 'index.ts'), out: 'index' },
+      ...files.map((file) => ({ in: file, out: `suite/${basename(file, '.ts')}` })),
     ],
     outdir,
     outExtension: { '.js': '.cjs' },
@@ -42,5 +49,6 @@ export async function bundleSuites(): Promise<string> {
     plugins: [originalPaths],
     logLevel: 'warning',
   });
+  await writeFile(join(outdir, 'package.json'), JSON.stringify(stub));
   return join(outdir, 'index.cjs');
 }

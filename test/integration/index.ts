@@ -15,7 +15,9 @@ export async function run(): Promise<void> {
   const grep = process.env['KUBESETS_SUITE_GREP'];
   const mocha = new Mocha({ ui: 'bdd', color: false, timeout: 30_000, ...(grep ? { grep } : {}) });
   const suites = join(__dirname, 'suite');
-  for (const file of readdirSync(suites)) if (file.endsWith('.test.cjs')) mocha.addFile(join(suites, file));
+  // An extension activates once in each window, so only the first file can observe it. All others can run in any order.
+  const rank = (file: string): number => (file === 'activation.test.cjs' ? 0 : 1);
+  for (const file of readdirSync(suites).sort((a, b) => rank(a) - rank(b))) mocha.addFile(join(suites, file));
   const failed = await new Promise<number>((resolve) => {
     const failing: string[] = [];
     const runner = mocha.run((failures) => {

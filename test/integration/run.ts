@@ -1,14 +1,23 @@
-import { createWriteStream } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { createWriteStream, globSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { downloadAndUnzipVSCode, runTests, TestRunFailedError } from '@vscode/test-electron';
+import { promisify } from 'node:util';
+import {
+  downloadAndUnzipVSCode,
+  resolveCliPathFromVSCodeExecutablePath,
+  runTests,
+  TestRunFailedError,
+} from '@vscode/test-electron';
 import type { Counts } from '../../scripts/lib/outcome.ts';
+import { cache, packagePath, root } from '../../scripts/lib/paths.ts';
 import { hostSupport, profile } from '../../dev/vscode/host.ts';
 import { browserPath } from '../../dev/vscode/window.ts';
-import { bundleSuites } from './bundle.ts';
+import { bundleTests } from './bundle.ts';
 
-const root = join(import.meta.dirname, '../..');
+/** Starts VS Code as a server, with the arguments of the desktop version. */
+const launcher = join(root, 'dev/vscode/launcher.js');
 
 export type Host =
   | { readonly is: 'vscode'; readonly executable: string; readonly what: string }
@@ -32,14 +41,16 @@ const downloadTimeout = 15_000;
 
 /**
  * Returns the VS Code to test with. Uses `VSCODE_EXECUTABLE` if it is set. Otherwise, downloads the desktop version, and falls back to the
- * server if that fails. Set `VSCODE_TEST_HOST` to `desktop` or `server` to force either one.
+ * server if that fails or there is no display. Set `VSCODE_TEST_HOST` to `desktop` or `server` to force either one.
  */
 export async function findHost(): Promise<Host> {
   const given = process.env['VSCODE_EXECUTABLE'];
   if (given) return { is: 'vscode', executable: given, what: given };
   const requested = process.env['VSCODE_TEST_HOST'];
-  let why = 'VSCODE_TEST_HOST is "server"';
-  if (requested !== 'server') {
+  const hasDisplay =
+    process.platform !== 'linux' || Boolean(process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY']);
+  let why = requested === 'server' ? 'VSCODE_TEST_HOST is "server"' : 'there is no display';
+  if (requested !== 'server' && hasDisplay) {
     try {
       const executable = await downloadAndUnzipVSCode({ version: 'stable', timeout: downloadTimeout });
       return { is: 'vscode', executable, what: 'desktop VS Code' };
@@ -49,7 +60,9 @@ export async function findHost(): Promise<Host> {
   }
   const support = hostSupport();
   if (requested === 'desktop' || !support.ok) {
-    const remedy = 'Set VSCODE_EXECUTABLE to an installed VS Code.';
+    const remedy = hasDisplay
+      ? 'Set VSCODE_EXECUTABLE to an installed VS Code.'
+      : 'Run the tests with xvfb-run.';
     return { is: 'none', why: support.ok ? why : `${why}. ${support.why}`, remedy };
   }
   if (!browserPath()) {
@@ -61,7 +74,7 @@ export async function findHost(): Promise<Host> {
   }
   return {
     is: 'vscode',
-    executable: join(root, 'dev/vscode/launcher.js'),
+    executable: launcher,
     what: `VS Code as a server, because ${why}`,
   };
 }
@@ -83,16 +96,50 @@ function follow(file: string, say: (text: string) => void): () => Promise<void> 
   };
 }
 
-/** Runs the integration tests in test/integration/suite. Streams the report to `say`. Ignores VS Code's exit code. */
-export async function runIntegration(options: {
+/** Installs the package with VS Code's command line. `profileArgs` name the folders for user data and extensions. */
+async function installPackage(executable: string, profileArgs: readonly string[]): Promise<void> {
+  const cli = executable === launcher ? launcher : resolveCliPathFromVSCodeExecutablePath(executable);
+  const args = [`--install-extension=${packagePath}`, ...profileArgs];
+  // In WSL, the command line would wait for an answer.
+  const env = { ...process.env, DONT_PROMPT_WSL_INSTALL: '1' };
+  const run = promisify(execFile);
+  // On Windows, it is a batch file, which only a shell can run.
+  if (process.platform !== 'win32') await run(cli, args, { env });
+  else await run([cli, ...args].map((arg) => `"${arg}"`).join(' '), { env, shell: true });
+}
+
+export interface RunOptions {
+  /** The result of {@link findHost}. */
   readonly executable: string;
   readonly grep?: string | undefined;
+  /** Receives the report while the tests run. */
   readonly say?: (text: string) => void;
-}): Promise<Counts> {
+}
+
+/** Runs the tests in test/integration/suite, which need no cluster. The package must have been built. */
+export function runIntegration(options: RunOptions): Promise<Counts> {
+  const suite = join(import.meta.dirname, 'suite');
+  const files = globSync('*.test.ts', { cwd: suite }).map((file) => join(suite, file));
+  if (files.length === 0) throw new Error('test/integration/suite contains no tests');
+  return runInVsCode('integration', files, options);
+}
+
+/**
+ * Installs the package in a new profile, and runs test files in its extension host. Ignores VS Code's exit code. `name` is the folder in
+ * test/artifacts that receives the log.
+ */
+export async function runInVsCode(
+  name: string,
+  files: readonly string[],
+  options: RunOptions & { readonly env?: Readonly<Record<string, string>> },
+): Promise<Counts> {
   const { say = (text) => void process.stdout.write(text) } = options;
-  const runner = await bundleSuites();
-  const temp = await mkdtemp(join(tmpdir(), 'kube-sets-integration-'));
-  const artifacts = join(root, 'test/artifacts/integration');
+  // The tests import packages, so they must be below node_modules' folder.
+  const stub = join(cache, name);
+  const runner = await bundleTests(files, stub);
+  // On macOS, VS Code's socket in this folder must have a short path.
+  const temp = await mkdtemp(join(tmpdir(), 'kube-sets-'));
+  const artifacts = join(root, 'test/artifacts', name);
   await mkdir(artifacts, { recursive: true });
   const log = createWriteStream(join(artifacts, 'vscode.log'));
   const report = join(temp, 'report.txt');
@@ -101,21 +148,24 @@ export async function runIntegration(options: {
   await mkdir(folder);
   const stop = follow(report, say);
   let ending = 'VS Code exited';
+  let output: string;
   try {
+    const profileArgs = [
+      `--user-data-dir=${await profile(join(temp, 'user'), plain)}`,
+      `--extensions-dir=${join(temp, 'extensions')}`,
+    ];
+    await installPackage(options.executable, profileArgs);
     await runTests({
       vscodeExecutablePath: options.executable,
-      extensionDevelopmentPath: root,
+      extensionDevelopmentPath: stub,
       extensionTestsPath: runner,
-      launchArgs: [
-        folder,
-        `--user-data-dir=${await profile(join(temp, 'user'), plain)}`,
-        `--extensions-dir=${join(temp, 'extensions')}`,
-      ],
+      launchArgs: [folder, ...profileArgs],
       extensionTestsEnv: {
         // Prevents access to the user's own clusters in ~/.kube/config.
         KUBECONFIG: join(temp, 'no-kubeconfig'),
         KUBESETS_SUITE_REPORT: report,
         ...(options.grep ? { KUBESETS_SUITE_GREP: options.grep } : {}),
+        ...options.env,
       },
       stdout: log,
       stderr: log,
@@ -126,9 +176,9 @@ export async function runIntegration(options: {
   } finally {
     await stop();
     log.end();
+    output = await readFile(report, 'utf8');
+    await rm(temp, { recursive: true, force: true, maxRetries: 5 });
   }
-  const output = await readFile(report, 'utf8');
-  await rm(temp, { recursive: true, force: true, maxRetries: 5 });
   const closing = /^(\d+) passed, (\d+) failed, (\d+) skipped\n$/m.exec(output);
   if (closing) {
     const failures = [...output.matchAll(/^✖ (.+)$/gm)].map(
@@ -141,7 +191,7 @@ export async function runIntegration(options: {
       failures,
     };
   }
-  const why = `${ending} before the tests completed. See test/artifacts/integration/vscode.log.`;
+  const why = `${ending} before the tests completed. See test/artifacts/${name}/vscode.log.`;
   say(`${why}\n`);
   return { passed: 0, failed: 1, skipped: 0, failures: [why] };
 }

@@ -3,6 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { ensureBinaries } from '../../dev/cluster/binaries.ts';
 import { type Cluster, startCluster } from '../../dev/cluster/cluster.ts';
+import { packagePath } from '../../scripts/lib/paths.ts';
 import { helmFolder } from '../support/helm.ts';
 import { type JourneyWindow, noWindow, openWindow } from './window.ts';
 
@@ -66,6 +67,7 @@ async function windowFor({ newWindow }: JourneyOptions): Promise<JourneyWindow> 
   const { kubectl } = await ensureBinaries(console.error);
   return (sharedWindow = await openWindow({
     name: 'journeys',
+    vsix: packagePath,
     lean: true,
     settings: plain,
     restricted: newWindow === 'restricted',

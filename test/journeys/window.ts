@@ -19,6 +19,14 @@ const patience = 60_000;
 /** How long VS Code may take to start, in ms. */
 const startup = 120_000;
 
+/** The class that the workbench gets from each color theme. */
+const themeClasses = {
+  'Dark Modern': 'vs-dark',
+  'Light Modern': 'vs',
+  'Dark High Contrast': 'hc-black',
+  'Light High Contrast': 'hc-light',
+};
+
 interface Parts {
   readonly window: Window;
   readonly bridge: Bridge;
@@ -72,7 +80,12 @@ export class JourneyWindow extends Driver {
   /** Like {@link milestone}, but in several color themes. */
   async milestoneInThemes(name: string): Promise<void> {
     if (!process.env['KUBESETS_SCREENSHOTS']) return;
-    for (const theme of ['Light Modern', 'Dark High Contrast', 'Light High Contrast', 'Dark Modern']) {
+    for (const theme of [
+      'Light Modern',
+      'Dark High Contrast',
+      'Light High Contrast',
+      'Dark Modern',
+    ] as const) {
       await this.theme(theme);
       await this.screenshot(`${name}-${theme.toLowerCase().replaceAll(' ', '-')}`);
     }
@@ -110,12 +123,12 @@ export class JourneyWindow extends Driver {
     return logs;
   }
 
-  async theme(name: string): Promise<void> {
+  async theme(name: keyof typeof themeClasses): Promise<void> {
     await this.palette('Preferences: Color Theme');
     await this.input.fill(name);
     await this.choose(name);
     await this.page.locator('.quick-input-widget').first().waitFor({ state: 'hidden' });
-    await this.page.waitForTimeout(500);
+    await this.page.locator(`.monaco-workbench.${themeClasses[name]}`).waitFor();
   }
 
   async resizeSidebar(width: number): Promise<void> {
@@ -134,7 +147,8 @@ export class JourneyWindow extends Driver {
     const tooltip = this.page.locator('.monaco-hover:visible').first();
     await tooltip.waitFor({ state: 'hidden' });
     await this.row(label, view).waitFor();
-    await this.afterReloads();
+    // VS Code closes the tooltip when it updates the row.
+    await this.idle();
     await this.row(label, view).hover();
     await tooltip.waitFor();
     return tooltip.innerText();
@@ -142,11 +156,11 @@ export class JourneyWindow extends Driver {
 }
 
 /**
- * Opens VS Code in a window with the extension from `dist`. `name` is the folder for its screenshots and logs in test/artifacts. Without
- * `folder`, it opens an empty one. The caller closes the window.
+ * Opens VS Code in a window with the extension from `vsix`, or else from `dist`. `name` is the folder for its screenshots and logs in
+ * test/artifacts. Without `folder`, it opens an empty one. The caller closes the window.
  */
 export async function openWindow(
-  options: Pick<WindowOptions, 'folder' | 'settings' | 'env' | 'restricted' | 'lean'> & {
+  options: Pick<WindowOptions, 'folder' | 'settings' | 'env' | 'restricted' | 'lean' | 'vsix'> & {
     readonly name: string;
   },
 ): Promise<JourneyWindow> {
@@ -165,7 +179,7 @@ export async function openWindow(
     window = await openVsCode({
       ...options,
       folder,
-      extensions: [root, bridgeExtension],
+      extensions: options.vsix ? [bridgeExtension] : [root, bridgeExtension],
       env: { KUBECONFIG: kubeconfig, KUBESETS_BRIDGE: socket, ...options.env },
       // Otherwise, an editor that takes the focus late closes the palette.
       settings: { 'workbench.quickOpen.closeOnFocusLost': false, ...options.settings },

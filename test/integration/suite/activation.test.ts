@@ -1,54 +1,62 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
+import { Session } from 'node:inspector';
 import { join } from 'node:path';
 import { describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import type { Internals } from '../../../src/extension.ts';
+import { root } from '../../../scripts/lib/paths.ts';
 import { openText } from '../../support/openText.ts';
+import { extension, idle, until } from '../extension.ts';
 
-// Test files run in alphabetical order. This one must be first, before another test opens a view.
+/** Returns whether the extension host has loaded the file with the linter's code. */
+function isLinterLoaded(): boolean {
+  const urls: string[] = [];
+  const session = new Session();
+  session.connect();
+  session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
+  // In its own thread, the debugger reports all scripts before this call returns.
+  session.post('Debugger.enable');
+  session.disconnect();
+  return urls.some((url) => url.includes('/dist/extension-lintCode-'));
+}
+
+function threads(): number {
+  return (process.report.getReport() as { readonly workers: readonly unknown[] }).workers.length;
+}
+
+// index.ts runs this file first.
 describe('activation', () => {
-  const extension = (): vscode.Extension<Internals> => {
-    const found = vscode.extensions.getExtension<Internals>('kube-sets.kube-sets');
-    assert.ok(found, 'the extension is not installed');
-    return found;
-  };
-
-  it('activates with a YAML file, but loads the linter only for manifests', async () => {
-    const content = 'services:\n  web:\n    image: web:1\n';
-    await openText(content);
-    for (let tries = 0; !extension().isActive && tries < 100; tries++) {
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    assert.ok(extension().isActive, 'a YAML file activates it');
-    await new Promise((resolve) => setTimeout(resolve, 1000));
-    assert.equal(extension().exports.lintLoaded(), false);
-  });
-
   it('activates with a manifest, without a worker', async () => {
-    const threads = process.getActiveResourcesInfo().filter((kind) => kind === 'MessagePort').length;
+    assert.equal(extension().isActive, false);
+    const threadsBefore = threads();
+
+    await openText('services:\n  web:\n    image: web:1\n');
+    await until('a YAML file activates the extension', () => extension().isActive);
+    await idle();
+    assert.equal(isLinterLoaded(), false, "other YAML files don't load the linter");
+
     const { document } = await openText('apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: web\n');
-    for (let tries = 0; !extension().isActive && tries < 100; tries++) {
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    assert.ok(extension().isActive, 'a YAML file activates it');
-    // If a worker were started by mistake, it would be running by the time of the first findings.
-    while (vscode.languages.getDiagnostics(document.uri).length === 0)
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    assert.equal(extension().exports.lintLoaded(), true, 'the first manifest loads the linter');
     const lenses = await vscode.commands.executeCommand<unknown[]>(
       'vscode.executeCodeLensProvider',
       document.uri,
     );
-    assert.ok(lenses.length > 0, 'there are lenses');
-    assert.equal(extension().exports.worker.running, false);
-    const after = process.getActiveResourcesInfo().filter((kind) => kind === 'MessagePort').length;
-    assert.ok(after <= threads, `no thread was started (${threads} ports before, ${after} after)`);
+    await idle();
+    assert.equal(isLinterLoaded(), true);
+    assert.notDeepEqual(vscode.languages.getDiagnostics(document.uri), []);
+    assert.notDeepEqual(lenses, []);
+    assert.equal(threads(), threadsBefore);
+
+    await vscode.commands.executeCommand('kubesets.refresh');
+    assert.equal(threads(), threadsBefore + 1, 'a cluster command starts the worker');
+  });
+
+  it('runs from the installed package, and exports nothing', async () => {
+    assert.match(extension().extensionUri.path, /\/extensions\/kube-sets\.kube-sets-[\d.]+$/);
+    assert.equal(await extension().activate(), undefined);
   });
 
   it("doesn't contain code that reads a kubeconfig or opens a socket", async () => {
-    const { extensionPath } = extension();
-    const meta = JSON.parse(await readFile(join(extensionPath, 'dist/meta.json'), 'utf8')) as {
+    const meta = JSON.parse(await readFile(join(root, 'dist/meta.json'), 'utf8')) as {
       readonly extension: { readonly inputs: Readonly<Record<string, unknown>> };
     };
     const inputs = Object.keys(meta.extension.inputs);
@@ -62,8 +70,7 @@ describe('activation', () => {
   });
 
   it('loads rules and tools on demand', async () => {
-    const { extensionPath } = extension();
-    const { extension: meta } = JSON.parse(await readFile(join(extensionPath, 'dist/meta.json'), 'utf8')) as {
+    const { extension: meta } = JSON.parse(await readFile(join(root, 'dist/meta.json'), 'utf8')) as {
       readonly extension: {
         readonly outputs: Readonly<
           Record<

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
 import { openText } from '../../support/openText.ts';
+import { closeEditors, extension, until } from '../extension.ts';
 
 const set = `apiVersion: apps/v1
 kind: StatefulSet
@@ -37,14 +38,13 @@ spec:
 
 describe('completion and hover', () => {
   before(async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
   });
 
   afterEach(async () => {
     const section = vscode.workspace.getConfiguration('kubesets.completion');
     await section.update('fields', undefined, vscode.ConfigurationTarget.Global);
-    await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
-    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
+    await closeEditors();
   });
 
   /** Opens the text in an editor. The marker `¦` indicates a position and is removed first. */
@@ -101,11 +101,11 @@ describe('completion and hover', () => {
   it('completes kind: Stat to a StatefulSet', async () => {
     const { document } = await open('kind: Stat¦');
     await vscode.commands.executeCommand('editor.action.triggerSuggest');
-    for (const end = Date.now() + 10_000; !/kind: StatefulSet\n/.test(document.getText());) {
-      assert.ok(Date.now() < end, document.getText());
+    // No API reports that the list is open. Until then, this command does nothing.
+    await until('the suggestion is inserted', async () => {
       await vscode.commands.executeCommand('acceptSelectedSuggestion');
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+      return document.getText().includes('kind: StatefulSet\n');
+    });
     assert.match(document.getText(), /^apiVersion: v1\nkind: Service\nmetadata:\n {2}name: /);
     assert.match(document.getText(), /\n {2}template:\n {4}metadata:\n/);
   });
@@ -117,19 +117,15 @@ describe('completion and hover', () => {
 
   it('explains a field on hover', async () => {
     const { document, position } = await open(set.replace('serviceName: db', 'service¦Name: db'));
-    let text = '';
-    // The provider is registered for the file's language, which VS Code detects a little later.
-    for (const end = Date.now() + 10_000; text === '' && Date.now() < end;) {
-      const hovers = await vscode.commands.executeCommand<vscode.Hover[]>(
-        'vscode.executeHoverProvider',
-        document.uri,
-        position,
-      );
-      text = hovers
-        .flatMap(({ contents }) => contents)
-        .map((part) => (part instanceof vscode.MarkdownString ? part.value : ''))
-        .join('\n');
-    }
+    const hovers = await vscode.commands.executeCommand<vscode.Hover[]>(
+      'vscode.executeHoverProvider',
+      document.uri,
+      position,
+    );
+    const text = hovers
+      .flatMap(({ contents }) => contents)
+      .map((part) => (part instanceof vscode.MarkdownString ? part.value : ''))
+      .join('\n');
     assert.match(text, /\*\*serviceName\*\* · `string`/);
     assert.match(text, /`db-2\.db\.data\.svc\.cluster\.local`/);
   });

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { after, afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
 import { diffScheme } from '../../../src/host/contributions.ts';
 import { DiffDocuments } from '../../../src/operations/apply/diffDocuments.ui.ts';
 import { openText } from '../../support/openText.ts';
+import { closeEditors, extension, until } from '../extension.ts';
 
 const manifest = `apiVersion: v1
 kind: Namespace
@@ -28,10 +30,10 @@ describe('code lenses', () => {
   const settings = vscode.workspace.getConfiguration('kubesets');
 
   before(async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
   });
 
-  afterEach(() => vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor'));
+  afterEach(closeEditors);
 
   after(() => settings.update('codeLens.enabled', undefined, vscode.ConfigurationTarget.Global));
 
@@ -70,22 +72,13 @@ describe('comparisons', () => {
 
   before(() => (documents = new DiffDocuments()));
   after(() => documents.dispose());
-  afterEach(() => vscode.commands.executeCommand('workbench.action.closeAllEditors'));
-
-  async function input(): Promise<unknown> {
-    const end = Date.now() + 10_000;
-    for (;;) {
-      const found = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
-      if (found || Date.now() > end) return found;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  }
+  afterEach(closeEditors);
 
   it('open one object in a diff editor', async () => {
     await documents.show('x', [{ object: object('mongodb'), comparison }]);
-    const shown = await input();
+    await until('the editor', () => vscode.window.tabGroups.activeTabGroup.activeTab?.label === 'x');
+    const shown = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
     assert.ok(shown instanceof vscode.TabInputTextDiff);
-    assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'x');
     const sides = await Promise.all(
       [shown.original, shown.modified].map((uri) => vscode.workspace.openTextDocument(uri)),
     );
@@ -104,7 +97,6 @@ describe('comparisons', () => {
       { object: object('a'), comparison },
       { object: object('b'), comparison: fresh },
     ]);
-    const end = Date.now() + 10_000;
     const state = (): unknown => [
       vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith('all'),
       ...['a', 'b'].map((name) =>
@@ -115,9 +107,6 @@ describe('comparisons', () => {
       ),
     ];
     const wanted = [true, ['a: 1\n', 'a: 2\n'], ['', 'a: 2\n']];
-    while (JSON.stringify(state()) !== JSON.stringify(wanted) && Date.now() < end) {
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    assert.deepEqual(state(), wanted);
+    await until('both objects', () => isDeepStrictEqual(state(), wanted));
   });
 });

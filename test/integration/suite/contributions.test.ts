@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
+import { extension } from '../extension.ts';
 
 interface Manifest {
   readonly contributes: {
@@ -15,10 +16,8 @@ describe('contributions', () => {
   let contributes: Manifest['contributes'];
 
   before(async () => {
-    const extension = vscode.extensions.getExtension('kube-sets.kube-sets');
-    assert.ok(extension, 'the extension is not installed');
-    ({ contributes } = extension.packageJSON as Manifest);
-    await extension.activate();
+    ({ contributes } = extension().packageJSON as Manifest);
+    await extension().activate();
   });
 
   it('registers all commands of package.json', async () => {
@@ -29,7 +28,10 @@ describe('contributions', () => {
   });
 
   for (const id of ['kubesets.sets', 'kubesets.nodes', 'kubesets.forwards']) {
-    it(`shows the view ${id}`, () => vscode.commands.executeCommand(`${id}.focus`));
+    it(`shows the view ${id}`, async () => {
+      await vscode.commands.executeCommand(`${id}.focus`);
+      await vscode.commands.executeCommand('workbench.action.closeSidebar');
+    });
   }
 
   it("doesn't let a workspace change the settings that protect contexts and Secrets", async () => {

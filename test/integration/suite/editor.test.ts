@@ -7,6 +7,7 @@ import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { podAnswers } from '../../support/answers.ts';
 import { openText } from '../../support/openText.ts';
+import { closeEditors, extension, idle, until } from '../extension.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
@@ -36,20 +37,22 @@ spec:
           emptyDir: {}
 `;
 
-/** Waits until the extension's diagnostics satisfy `done` and returns them, without hints. */
+/** Returns the extension's current diagnostics, without hints. */
+function shown({ uri }: vscode.TextDocument): readonly vscode.Diagnostic[] {
+  return vscode.languages
+    .getDiagnostics(uri)
+    .filter(({ source, severity }) => source === 'Kube Sets' && severity < vscode.DiagnosticSeverity.Hint);
+}
+
+/** Waits for the linter, asserts that the codes of its diagnostics satisfy `expected`, and returns the diagnostics. */
 async function diagnostics(
-  { uri }: vscode.TextDocument,
-  done: (codes: readonly string[]) => boolean,
+  document: vscode.TextDocument,
+  expected: (codes: readonly string[]) => boolean = () => true,
 ): Promise<readonly vscode.Diagnostic[]> {
-  const end = Date.now() + 10_000;
-  for (;;) {
-    const ours = vscode.languages
-      .getDiagnostics(uri)
-      .filter(({ source, severity }) => source === 'Kube Sets' && severity < vscode.DiagnosticSeverity.Hint);
-    if (done(ours.map(codeOf))) return ours;
-    assert.ok(Date.now() < end, `still ${JSON.stringify(ours.map(codeOf))}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  await idle();
+  const codes = shown(document).map(codeOf);
+  assert.ok(expected(codes), JSON.stringify(codes));
+  return shown(document);
 }
 
 function codeOf({ code }: vscode.Diagnostic): string {
@@ -71,16 +74,12 @@ async function actionsAt(
   );
 }
 
-async function closeAll(): Promise<void> {
-  await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
-}
-
 describe('the editor', () => {
   before(async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
   });
 
-  afterEach(closeAll);
+  afterEach(closeEditors);
 
   it('shows a finding and clears it when it is fixed', async () => {
     const { document } = await openText(broken);
@@ -132,8 +131,7 @@ describe('the editor', () => {
 
   it('ignores other YAML files', async () => {
     const { document } = await openText('services:\n  web:\n    image: x\n');
-    await openText(broken);
-    await diagnostics(vscode.window.activeTextEditor!.document, (codes) => codes.length > 0);
+    await idle();
     assert.deepEqual(vscode.languages.getDiagnostics(document.uri), []);
     assert.deepEqual(await actionsAt(document, 'web'), []);
   });
@@ -145,15 +143,11 @@ describe('the editor', () => {
         const editor = await openText('');
         await editor.insertSnippet(new vscode.SnippetString(snippet), new vscode.Position(0, 0));
         assert.equal(editor.document.getText(), text);
-        // The linter checks documents in order. A finding in a later document shows that this one has been checked.
-        const other = await openText(broken);
-        await diagnostics(other.document, (codes) => codes.length > 0);
         // Ignore info-level findings, such as reminders that the user must provide a Secret.
-        const problems = (await diagnostics(editor.document, () => true)).filter(
+        const problems = (await diagnostics(editor.document)).filter(
           ({ severity }) => severity <= vscode.DiagnosticSeverity.Warning,
         );
         assert.deepEqual(problems, []);
-        await closeAll();
       });
     }
   }
@@ -212,13 +206,15 @@ spec:
     const file = vscode.Uri.joinPath(folder.uri, 'db-elsewhere.yaml');
     const { document } = await openText(set);
     await diagnostics(document, (codes) => codes.includes('reference-missing'));
+    // The idle signal doesn't cover VS Code's file watcher.
+    const isMissing = (): boolean => shown(document).map(codeOf).includes('reference-missing');
     try {
       await vscode.workspace.fs.writeFile(file, new TextEncoder().encode(service));
-      await diagnostics(document, (codes) => !codes.includes('reference-missing'));
+      await until('the Service is found', () => !isMissing());
     } finally {
       await vscode.workspace.fs.delete(file);
     }
-    await diagnostics(document, (codes) => codes.includes('reference-missing'));
+    await until('the Service is missing again', isMissing);
   });
 
   it('shows server errors until the text changes', async () => {
@@ -228,19 +224,19 @@ spec:
       const manifest = parse(document.getText());
       const causes = [{ field: 'spec.template.spec.containers[0].image', message: 'no such thing' }];
       const outcome = { is: 'failed', error: { code: 'invalid', message: 'refused' }, causes } as const;
-      const shown = (): readonly string[] =>
+      const marked = (): readonly string[] =>
         vscode.languages
           .getDiagnostics(document.uri)
           .filter(({ message }) => message === 'no such thing')
           .map(({ range }) => document.getText(range));
       server.show({ document, manifest }, [outcome]);
-      assert.deepEqual(shown(), ['agent:1']);
+      assert.deepEqual(marked(), ['agent:1']);
       const edit = new vscode.WorkspaceEdit();
       edit.insert(document.uri, new vscode.Position(0, 0), '# changed\n');
       await vscode.workspace.applyEdit(edit);
-      assert.deepEqual(shown(), []);
+      assert.deepEqual(marked(), []);
       server.show({ document, manifest }, [outcome]);
-      assert.deepEqual(shown(), []);
+      assert.deepEqual(marked(), []);
     } finally {
       server.dispose();
     }

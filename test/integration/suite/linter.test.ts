@@ -13,6 +13,7 @@ import {
 import { largestManifest } from '../../../src/features/editor/documents.ui.ts';
 import { openText } from '../../support/openText.ts';
 import { FakeClock } from '../../unit/features/forward/fakeClock.ts';
+import { closeEditors, extension, idle, until } from '../extension.ts';
 
 const good = `apiVersion: apps/v1
 kind: StatefulSet
@@ -58,11 +59,6 @@ const shown = ({ uri }: vscode.TextDocument): readonly vscode.Diagnostic[] =>
 const codes = (document: vscode.TextDocument): readonly string[] =>
   shown(document).map(({ code }) => String(typeof code === 'object' ? code.value : code));
 
-async function until(what: string, look: () => boolean, patience = 10_000): Promise<void> {
-  for (const end = Date.now() + patience; !look(); await new Promise((resolve) => setTimeout(resolve, 20)))
-    assert.ok(Date.now() < end, what);
-}
-
 async function replace(document: vscode.TextDocument, from: string, to: string): Promise<void> {
   const at = document.getText().indexOf(from);
   assert.ok(at >= 0, `${from} is not there: ${document.getText()}`);
@@ -70,6 +66,27 @@ async function replace(document: vscode.TextDocument, from: string, to: string):
   const range = new vscode.Range(document.positionAt(at), document.positionAt(at + from.length));
   edit.replace(document.uri, range, to);
   await vscode.workspace.applyEdit(edit);
+}
+
+/**
+ * Waits until VS Code runs actions on save. It registers all of them together, some time after it has started, so this function tries one
+ * that doesn't involve Kube Sets.
+ */
+async function afterSaveActionsAreRegistered(folder: string): Promise<void> {
+  const file = join(folder, 'probe.txt');
+  await writeFile(file, 'x');
+  const document = await vscode.workspace.openTextDocument(file);
+  const settings = vscode.workspace.getConfiguration('files');
+  await settings.update('insertFinalNewline', true, true);
+  try {
+    await until('a final newline', async () => {
+      await replace(document, 'x', 'xx');
+      await document.save();
+      return document.lineCount > 1;
+    });
+  } finally {
+    await settings.update('insertFinalNewline', undefined, true);
+  }
 }
 
 describe('the linter in the editor', () => {
@@ -81,13 +98,10 @@ describe('the linter in the editor', () => {
   };
 
   before(async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
   });
 
-  afterEach(async () => {
-    await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
-    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
-  });
+  afterEach(closeEditors);
 
   after(() => Promise.all(temp.map((made) => rm(made, { recursive: true, force: true, maxRetries: 5 }))));
 
@@ -146,8 +160,7 @@ describe('the linter in the editor', () => {
   it('skips a file while it is too large', async () => {
     const comment = `# ${'x'.repeat(98)}\n`;
     const { document } = await openText(comment.repeat(Math.ceil(largestManifest / comment.length)) + broken);
-    const { document: other } = await openText(broken);
-    await until('the other file', () => codes(other).includes('mount-without-volume'));
+    await idle();
     assert.deepEqual(codes(document), []);
     const half = new vscode.Range(0, 0, 5000, 0);
     const edit = new vscode.WorkspaceEdit();
@@ -170,6 +183,7 @@ describe('the linter in the editor', () => {
   });
 
   it('fixes all on save', async () => {
+    await afterSaveActionsAreRegistered(await folder());
     const file = join(await folder(), 'set.yaml');
     await writeFile(file, broken);
     const settings = vscode.workspace.getConfiguration('editor', { languageId: 'yaml' });
@@ -212,7 +226,7 @@ describe('the linter in the editor', () => {
       await vscode.window.showTextDocument(document);
       await replace(document, 'OrderedReady', 'Parallel');
       const changed = (): boolean => codes(document).includes('immutable-field');
-      await until('checked', () => codes(document).length > 0);
+      await idle();
       assert.equal(changed(), false, 'nothing is committed yet');
       await document.save();
       await writeFile(file, good);
@@ -221,13 +235,13 @@ describe('the linter in the editor', () => {
       await vscode.commands.executeCommand('workbench.action.files.revert');
       await vscode.commands.executeCommand('git.refresh');
       await replace(document, 'OrderedReady', 'Parallel');
-      await until('the finding', changed, 20_000);
+      await until('the finding', changed);
       await document.save();
       // VS Code may refuse to save, because the file was also written from outside.
       await writeFile(file, document.getText());
       await run('commit', '-qam', 'second');
       await vscode.commands.executeCommand('git.refresh');
-      await until('no finding', () => !changed(), 20_000);
+      await until('no finding', () => !changed());
     } finally {
       await settings.update('enabled', undefined, true);
     }

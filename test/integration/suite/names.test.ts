@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
 import { openText } from '../../support/openText.ts';
+import { closeEditors, extension } from '../extension.ts';
 
 const manifest = `apiVersion: v1
 kind: Service
@@ -27,9 +28,9 @@ spec:
 
 describe('names of a manifest', () => {
   before(async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
   });
-  afterEach(() => vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor'));
+  afterEach(closeEditors);
 
   it('finds the Service that serviceName refers to, and renames it in both places', async () => {
     const { document } = await openText(manifest);

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import * as vscode from 'vscode';
 import { showInstallGuide } from '../../../src/features/scaffold/installGuide.ui.ts';
@@ -7,6 +10,7 @@ import { UserError } from '../../../src/base/errors.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { installGuides } from '../../../src/manifests/scaffold/installGuides.ts';
 import { scaffoldFiles, type ScaffoldFiles } from '../../../src/manifests/scaffold/scaffold.ts';
+import { closeEditors, extension } from '../extension.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
@@ -88,14 +92,11 @@ describe('saving a scaffold', () => {
   let folder: vscode.Uri;
 
   beforeEach(async () => {
-    const root = vscode.extensions.getExtension('kube-sets.kube-sets')?.extensionUri;
-    assert.ok(root);
-    folder = vscode.Uri.joinPath(root, '.cache', `scaffold-${crypto.randomUUID().slice(0, 6)}`);
-    await vscode.workspace.fs.createDirectory(folder);
+    folder = vscode.Uri.file(await mkdtemp(join(tmpdir(), 'kube-sets-scaffold-')));
   });
 
   afterEach(async () => {
-    await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
+    await closeEditors();
     await vscode.workspace.fs.delete(folder, { recursive: true });
   });
 
@@ -197,7 +198,7 @@ describe('saving a scaffold', () => {
   });
 
   it('shows installation commands in a read-only editor', async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
     for (const { id, title, text } of installGuides()) {
       await showInstallGuide(id, title);
       const { document } = active();

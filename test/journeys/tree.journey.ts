@@ -39,7 +39,7 @@ async function uidOf({ cluster }: Journey, set: string): Promise<string> {
 }
 
 async function collapseNamespace(window: JourneyWindow): Promise<void> {
-  await window.afterReloads();
+  await window.idle();
   await window.row(namespace).locator('.monaco-tl-twistie').click();
   await window.row('web').waitFor({ state: 'detached' });
 }

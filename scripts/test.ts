@@ -15,6 +15,7 @@ import {
   realNodeOptions,
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
+import { runDesktop } from '../test/integration/desktop/run.ts';
 import { runIntegration } from '../test/integration/run.ts';
 import { testsFor, uncommittedFiles } from './lib/changedTests.ts';
 import { endChildren, runNode } from './lib/child.ts';
@@ -197,7 +198,6 @@ function runFiles(
   return nodeTests(files, {
     ...options,
     grep,
-    output: screen,
     progress: report,
     job: (run) => jobs.run(rank, run),
   });
@@ -276,6 +276,14 @@ async function journeys(): Promise<Counts> {
   return runFiles(['test/journeys/main.ts'], { lanes: [noCluster], limit: 32 * 60_000, live: true });
 }
 
+async function desktop(): Promise<Counts> {
+  const executable = await prepareHost(report);
+  await prepareBinaries(report);
+  await requirePackage();
+  await using cluster = await startTestCluster(report, {});
+  return await runDesktop({ executable, cluster, grep });
+}
+
 /** Runs the built command line and worker with Node.js for Windows. */
 async function windows(): Promise<Counts> {
   await prepareWine();
@@ -312,7 +320,7 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
   agreement,
   'real-node': realNode,
   journeys,
-  desktop: () => Promise.reject(new Error('TODO')),
+  desktop,
   windows,
   systems,
 };

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { runNode } from './child.ts';
 import type { Counted } from './countReporter.ts';
 import { type Counts, sum } from './outcome.ts';
-import type { Output } from './output.ts';
+import { BufferedOutput, type Output, screen } from './output.ts';
 import { root } from './paths.ts';
 
 export interface NodeTestOptions {
@@ -17,9 +17,7 @@ export interface NodeTestOptions {
   readonly testLimit?: number;
   /** Runs a process when the machine has room for it. */
   readonly job: <T>(run: () => Promise<T>) => Promise<T>;
-  /** Receives the output of each process when it has ended. */
-  readonly output: Output;
-  /** Prints the output as it arrives instead. Use it for a single process that takes long. */
+  /** Prints the output as it arrives. Otherwise, it is printed only with `grep`, or if a test has failed or was skipped. */
   readonly live?: boolean;
   /** Receives a line for each completed process. */
   readonly progress: (line: string) => void;
@@ -59,6 +57,7 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
   // The limits for a test and for its process, in ms. A process that exceeds its limit counts as failed.
   const testLimit = options.testLimit ?? (env['KUBESETS_LONG'] ? 12 : 6) * 60_000;
   const limit = testLimit + 2 * 60_000;
+  const output = new BufferedOutput();
   const code = await runNode(
     [
       `--test-timeout=${testLimit}`,
@@ -70,19 +69,21 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
       ...(options.grep ? [`--test-name-pattern=${options.grep}`] : []),
       file,
     ],
-    { cwd: root, env, limit: options.limit ?? limit, output: options.live ? undefined : options.output },
+    { cwd: root, env, limit: options.limit ?? limit, output: options.live ? undefined : output },
   );
   const text = await readFile(counts, 'utf8').catch(() => '');
   await rm(temp, { recursive: true, force: true });
-  return judge(
+  const result = judge(
     text
       .split('\n')
       .filter(Boolean)
       .map((line) => JSON.parse(line) as Counted),
     code,
     basename(file),
-    options.output,
+    output,
   );
+  if (options.grep || result.failed + result.skipped > 0) output.moveTo(screen);
+  return result;
 }
 
 /** Returns the test counts. Adds a failure if results are missing, or if the process failed although all tests passed. */

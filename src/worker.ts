@@ -1,6 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import * as l10n from '@vscode/l10n';
 import { systemClock } from './base/timers.ts';
+import { mergeEnv } from './kube/auth/environment.ts';
 import { connectTo } from './rpc/connection.ts';
 import { exit } from './rpc/messages.ts';
 import { RequestRouter } from './rpc/requestRouter.ts';
@@ -13,7 +14,7 @@ const { texts } = (workerData ?? {}) as { readonly texts?: Readonly<Record<strin
 if (texts) l10n.config({ contents: texts });
 const connection = connectTo(parentPort);
 const router = new RequestRouter(connection);
-const served = serve(router, process.env, systemClock);
+const served = serve(router, mergeEnv(process.env), systemClock);
 // Reset the connections of port forwards. Otherwise, the system would close them normally, and interrupted transfers would look complete.
 process.once('exit', () => served.dispose());
 // undici reports a broken HTTP/2 connection to its readers, and sometimes also as an uncaught exception (nodejs/undici#5936). Only log the

@@ -11,7 +11,7 @@ import { UsageError, type Options } from './options.ts';
  * @throws UsageError if the kubeconfig or the context can't be used
  */
 export async function connect(options: Options): Promise<{ target: ClusterIdentity; client: Client }> {
-  const paths = kubeconfigPaths(
+  const paths = await kubeconfigPaths(
     options.kubeconfig === undefined ? [] : [options.kubeconfig],
     process.env,
     homedir(),

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { cancelled } from '../base/errors.ts';
+import { childEnv } from '../kube/auth/environment.ts';
 import type { Env } from '../kube/auth/types.ts';
 
 /** Nothing can listen on port 0. */
@@ -27,7 +28,13 @@ export function run(
   { env, timeout, signal }: Run,
 ): Promise<{ readonly text: string; readonly error?: string }> {
   return new Promise((resolve, reject) => {
-    const options = { env, timeout, killSignal: 'SIGKILL', maxBuffer: 1 << 26, signal } as const;
+    const options = {
+      env: childEnv(env),
+      timeout,
+      killSignal: 'SIGKILL',
+      maxBuffer: 1 << 26,
+      signal,
+    } as const;
     execFile(command, args, options, (failure, text, stderr) => {
       if (signal?.aborted) reject(cancelled());
       else if (!failure) resolve({ text });

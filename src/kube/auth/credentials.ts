@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { TlsMaterial } from '../http/dialer.ts';
+import { blockedHostRemedy } from './kubeconfig.ts';
 import { oidcToken } from './oidc.ts';
 import { type CredentialsDeps, PluginCredential, type PluginSource } from './pluginCredential.ts';
 import type { ClusterIdentity, UserEntry } from './types.ts';
@@ -160,7 +161,8 @@ export class Credentials {
         {
           code: 'credentials',
           message: l10n.t("Can't read {0} ({1} in the kubeconfig): {2}.", path, what, code),
-          remedy: l10n.t('Correct the kubeconfig, or sign in to the cluster again.'),
+          remedy:
+            blockedHostRemedy(code) ?? l10n.t('Correct the kubeconfig, or sign in to the cluster again.'),
           reason: code,
         },
         { cause: error },

@@ -1,12 +1,13 @@
-import type { ChildProcess, ChildProcessByStdio } from 'node:child_process';
+import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_process';
 import { access, constants, stat } from 'node:fs/promises';
 import type { Socket } from 'node:net';
-import { delimiter, extname, isAbsolute, join } from 'node:path';
+import { dirname, extname, isAbsolute, join, normalize } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import spawn from 'cross-spawn';
+import * as escape from 'cross-spawn/lib/util/escape.js';
 import { YAMLException } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
 import { onAbort } from '../../base/waiting.ts';
+import { childEnv, mergeEnv, searchFolders } from './environment.ts';
 import { parseGoYaml } from './goYaml.ts';
 import type { ClusterEntry, Env, ExecEntry } from './types.ts';
 
@@ -66,13 +67,13 @@ export async function runExecPlugin(
       ),
     );
   }
-  const env = { ...deps.env, ...entry.env };
+  const env = mergeEnv(deps.env, entry.env);
   // kubectl searches only its own PATH, but an editor's PATH often lacks folders that a terminal has.
   const command = (await findPlugin(entry.command, deps.env)) ?? (await findPlugin(entry.command, env));
   if (command === undefined) throw failed(entry, l10n.t('command not found'));
   await deps.check?.(command);
   // A batch file parses its arguments again when it passes them on, so no escaping keeps these characters from starting another command.
-  if (BATCH_FILES.includes(extname(command).toLowerCase()) && entry.args.some((arg) => /["\r\n]/.test(arg))) {
+  if (isBatchFile(command) && entry.args.some((arg) => /["\r\n]/.test(arg))) {
     const remedy = l10n.t('Remove these characters, or use the program that the batch file starts.');
     throw failed(
       entry,
@@ -113,9 +114,8 @@ export function findPlugin(command: string, env: Env): Promise<string | undefine
 /** Returns the absolute path of a command, or undefined. Searches PATH, but never the current folder. `types` are extensions on Windows. */
 export async function findCommand(command: string, env: Env, types = PROGRAMS): Promise<string | undefined> {
   const windows = process.platform === 'win32';
-  const pathKey = windows ? (Object.keys(env).find((k) => k.toUpperCase() === 'PATH') ?? 'PATH') : 'PATH';
   if (!isAbsolute(command) && /[/\\]/.test(command)) return undefined;
-  const folders = isAbsolute(command) ? [''] : (env[pathKey] ?? '').split(delimiter).filter(isAbsolute);
+  const folders = isAbsolute(command) ? [''] : searchFolders(env);
   const endings = windows && !types.includes(extname(command).toLowerCase()) ? types : [''];
   for (const folder of folders) {
     for (const ending of endings) {
@@ -135,6 +135,28 @@ async function executable(path: string): Promise<boolean> {
   }
 }
 
+function isBatchFile(path: string): boolean {
+  return process.platform === 'win32' && BATCH_FILES.includes(extname(path).toLowerCase());
+}
+
+/** Returns how to start the plugin at this absolute path. `program` is absolute too, or Windows would look for it in `cwd` first. */
+function invocation(entry: ExecEntry, path: string) {
+  if (!isBatchFile(path)) return { program: path, args: entry.args, cwd: entry.folder };
+  const { COMSPEC = '', SYSTEMROOT } = mergeEnv(process.env);
+  // The batch files that npm writes to this folder parse their arguments twice.
+  const isShim = /node_modules[\\/]\.bin$/i.test(dirname(path));
+  const line = [
+    escape.command(normalize(path)),
+    ...entry.args.map((arg) => escape.argument(arg, isShim)),
+  ].join(' ');
+  return {
+    program: isAbsolute(COMSPEC) ? COMSPEC : join(SYSTEMROOT || 'C:\\Windows', 'System32', 'cmd.exe'),
+    args: ['/d', '/s', '/c', `"${line}"`],
+    // cmd.exe looks for the commands of a batch file in the working folder.
+    cwd: dirname(path),
+  };
+}
+
 function run(
   entry: ExecEntry,
   command: string,
@@ -142,12 +164,14 @@ function run(
   { timeout, onOutput }: ExecDeps,
   signal: AbortSignal,
 ): Promise<string> {
+  const { program, args, cwd } = invocation(entry, command);
   return new Promise((resolve, reject) => {
     if (signal.aborted) return reject(signal.reason as Error);
-    const child = spawn(command, [...entry.args], {
-      env,
-      cwd: entry.folder,
+    const child = spawn(program, args, {
+      env: childEnv(env),
+      cwd,
       shell: false,
+      windowsVerbatimArguments: isBatchFile(command),
       windowsHide: true,
       stdio: ['ignore', 'pipe', 'pipe'],
       // Use a separate process group, so that killing the plugin also kills its child processes.

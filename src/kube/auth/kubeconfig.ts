@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { kubeFolder } from './environment.ts';
 import { parseKubeconfigFile, type KubeconfigFile } from './kubeconfigFile.ts';
 import type { ClusterEntry, ContextInfo, Env, Kubeconfig, ClusterIdentity, UserEntry } from './types.ts';
 
@@ -14,10 +15,14 @@ export interface KubeconfigDeps {
  * Returns the kubeconfig paths from the setting.
  * If the setting is empty, falls back to `KUBECONFIG` and then to `~/.kube/config`, as kubectl does.
  */
-export function kubeconfigPaths(setting: readonly string[], env: Env, home: string): readonly string[] {
+export async function kubeconfigPaths(
+  setting: readonly string[],
+  env: Env,
+  home: string,
+): Promise<readonly string[]> {
   if (setting.length > 0) return setting.map((path) => path.replace(/^~(?=$|[\\/])/, () => home));
   const listed = (env.KUBECONFIG ?? '').split(delimiter).filter((path) => path !== '');
-  return listed.length > 0 ? listed : [join(home, '.kube', 'config')];
+  return listed.length > 0 ? listed : [join(await kubeFolder(env, home), 'config')];
 }
 
 /** Returns a string that changes when one of the files is created, changed, replaced or removed. Follows symbolic links. */
@@ -187,12 +192,19 @@ async function readIfExists(path: string, deps: KubeconfigDeps): Promise<string 
       {
         code: 'bad-kubeconfig',
         message: l10n.t("Can't read kubeconfig {0}: {1}.", path, code ?? 'unknown error'),
-        remedy: l10n.t('Check the file and its permissions.'),
+        remedy: blockedHostRemedy(code) ?? l10n.t('Check the file and its permissions.'),
         ...(code === undefined ? {} : { reason: code }),
       },
       { cause: error },
     );
   }
+}
+
+/** Returns the remedy if VS Code has blocked a file on another host, such as one under `\\wsl$`. `code` is that of the file system's error. */
+export function blockedHostRemedy(code: string | undefined): string | undefined {
+  return code === 'ERR_UNC_HOST_NOT_ALLOWED'
+    ? l10n.t('Add the host of this path to the setting security.allowedUNCHosts, and restart VS Code.')
+    : undefined;
 }
 
 function notFound(paths: readonly string[], empty: readonly string[]): UserError {

@@ -5,6 +5,7 @@ import { YAMLException, loadAll } from 'js-yaml';
 import { UserError, cancelled } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import { kubeFolder } from './environment.ts';
 import { runExecPlugin, SIGN_IN, type ExecCredential, findPlugin } from './execPlugin.ts';
 import type { ClusterEntry, Env, ExecEntry } from './types.ts';
 
@@ -165,7 +166,7 @@ interface Preference {
  */
 async function assertPluginAllowed(path: string, { env, readFile }: Deps): Promise<void> {
   if (env['KUBERC'] === 'off' || env['KUBECTL_KUBERC'] === 'false') return;
-  const file = env['KUBERC'] || join(env['HOME'] || homedir(), '.kube', 'kuberc');
+  const file = env['KUBERC'] || join(await kubeFolder(env, homedir()), 'kuberc');
   const preference = await read(file, readFile, !env['KUBERC']);
   const policy = preference?.credentialPluginPolicy ?? '';
   const allowlist = preference?.credentialPluginAllowlist ?? undefined;

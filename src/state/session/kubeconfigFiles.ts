@@ -7,7 +7,7 @@ import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { Env, Kubeconfig, ClusterIdentity } from '../../kube/auth/types.ts';
 
 export class KubeconfigFiles {
-  readonly #paths: () => readonly string[];
+  readonly #paths: () => Promise<readonly string[]>;
   #used: Promise<Kubeconfig> | undefined;
   #newer: Promise<Kubeconfig | undefined> | undefined;
   #newest: Kubeconfig | undefined;
@@ -25,7 +25,7 @@ export class KubeconfigFiles {
    */
   async load(): Promise<Kubeconfig> {
     if (!this.#used) {
-      this.#modified = modifiedAt(this.#paths());
+      this.#modified = this.#paths().then(modifiedAt);
       this.#used = this.#read();
     }
     const loading = this.#used;
@@ -64,13 +64,13 @@ export class KubeconfigFiles {
     this.#newer = this.#newest = undefined;
   }
 
-  #read(): Promise<Kubeconfig> {
-    return loadKubeconfig(this.#paths(), { readFile });
+  async #read(): Promise<Kubeconfig> {
+    return loadKubeconfig(await this.#paths(), { readFile });
   }
 
   /** Returns whether a file was created, changed, replaced or removed since the last call to this method or to `load`. */
   async haveChanged(): Promise<boolean> {
-    const [before, now] = await Promise.all([this.#modified, modifiedAt(this.#paths())]);
+    const [before, now] = await Promise.all([this.#modified, this.#paths().then(modifiedAt)]);
     this.#modified = Promise.resolve(now);
     return before !== now;
   }

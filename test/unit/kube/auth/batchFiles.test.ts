@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -17,6 +17,25 @@ const script = `
   for (const entry of JSON.parse(process.argv[2])) results.push(await run(entry).catch((error) => error.message));
   console.log(JSON.stringify(results));`;
 
+async function runOnWindows(entries: readonly object[], env: NodeJS.ProcessEnv): Promise<unknown> {
+  const source = import.meta.resolve('../../../../src/kube/auth/execPlugin.ts');
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ['--input-type=module', '--eval', script, source, JSON.stringify(entries)],
+    { env: { PATH: `${folder}:${process.env['PATH']}`, ...env } },
+  );
+  return JSON.parse(stdout);
+}
+
+test("on a fake Windows, uses the system's cmd.exe instead of searching for one", posix, async () => {
+  const shell = await plugin(prints({ token: 'T' }));
+  await cp(shell.command, join(folder, 'System32/cmd.exe'));
+  await writeFile(join(folder, 'cmd.exe'), '#!/bin/sh\nexit 4\n', { mode: 0o755 });
+  await writeFile(join(folder, 'login.cmd'), '', { mode: 0o755 });
+  for (const env of [{ SystemRoot: folder }, { SystemRoot: folder, ComSpec: 'cmd.exe' }])
+    assert.deepEqual(await runOnWindows([{ ...shell, command: 'login' }], env), [{ token: 'T' }]);
+});
+
 test('on a fake Windows, runs batch files with escaped arguments', posix, async () => {
   const shell = await plugin(`printf '%s\\n' "$*" >> "$0.args"\n${prints({ token: 'T' })}`);
   for (const name of ['az.login.cmd', 'sso.bat']) await writeFile(join(folder, name), '', { mode: 0o755 });
@@ -25,13 +44,7 @@ test('on a fake Windows, runs batch files with escaped arguments', posix, async 
     { ...shell, command: join(folder, 'sso.bat') },
     { ...shell, command: 'sso', args: ['"&calc&"'] },
   ];
-  const source = import.meta.resolve('../../../../src/kube/auth/execPlugin.ts');
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    ['--input-type=module', '--eval', script, source, JSON.stringify(entries)],
-    { env: { PATH: `${folder}:${process.env['PATH']}`, comspec: shell.command } },
-  );
-  assert.deepEqual(JSON.parse(stdout), [
+  assert.deepEqual(await runOnWindows(entries, { comspec: shell.command }), [
     { token: 'T' },
     { token: 'T' },
     "Credential plugin sso failed: arguments of a batch file can't contain quotes or line breaks.",

@@ -37,16 +37,23 @@ users: [{name: ${name}, user: {token: secret-${name}}}]
 contexts: [{name: ${name}, context: {cluster: ${name}, user: ${name}, namespace: ns-${name}}}]
 `;
 
-test('reads the files in KUBECONFIG, or else ~/.kube/config', () => {
+test('reads the files in KUBECONFIG, or else ~/.kube/config', async () => {
   const separator = process.platform === 'win32' ? ';' : ':';
-  assert.deepEqual(kubeconfigPaths([], { KUBECONFIG: ['/a', '', '/b'].join(separator) }, '/home/me'), [
+  assert.deepEqual(await kubeconfigPaths([], { KUBECONFIG: ['/a', '', '/b'].join(separator) }, '/home/me'), [
     '/a',
     '/b',
   ]);
   assert.deepEqual(
-    kubeconfigPaths([], {}, '/home/me').map((p) => resolve(p)),
+    (await kubeconfigPaths([], {}, '/home/me')).map((p) => resolve(p)),
     [resolve('/home/me/.kube/config')],
   );
+});
+
+test('names the setting that allows a kubeconfig on another host, such as WSL', async () => {
+  const blocked = Object.assign(new Error('blocked'), { code: 'ERR_UNC_HOST_NOT_ALLOWED' });
+  await assert.rejects(loadKubeconfig([A], { readFile: () => Promise.reject(blocked) }), {
+    remedy: /security\.allowedUNCHosts/,
+  });
 });
 
 test('takes each entry from the first file that has it, without merging fields', async () => {

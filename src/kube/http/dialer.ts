@@ -12,6 +12,7 @@ import {
   type SecureContext,
 } from 'node:tls';
 import * as l10n from '@vscode/l10n';
+import { SocksClient } from 'socks';
 import { UserError } from '../../base/errors.ts';
 import { DisposableStore } from '../../base/disposable.ts';
 import { onAbort } from '../../base/waiting.ts';
@@ -132,7 +133,6 @@ export class Dialer {
   }
 
   async #viaSocks(proxy: URL): Promise<Socket> {
-    const { SocksClient } = await import('socks');
     const { socket } = await SocksClient.createConnection({
       proxy: {
         host: hostOf(proxy),

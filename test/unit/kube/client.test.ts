@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { UserError } from '../../../src/base/errors.ts';
 import { Client } from '../../../src/kube/client.ts';
+import { fakeSocksProxy } from '../../support/fakeSocksProxy.ts';
 import { answerStatus, clientFor, FakeApiServer, targetFor, until } from './support.ts';
 
 const isError = (code: string) => (e: unknown) => e instanceof UserError && e.code === code;
@@ -93,32 +93,14 @@ test('closes the connection when the reader stops, and throws immediately if the
 test('connects through a SOCKS proxy', async () => {
   await using server = await new FakeApiServer().start();
   server.handle = (_request, response) => response.end('{"through":true}');
-  const ports: number[] = [];
-  const open = new Set<Socket>();
-  // A fake SOCKS proxy that supports only CONNECT to an IPv4 address (RFC 1928).
-  const socks = createServer((socket) => {
-    open.add(socket.on('error', () => undefined));
-    socket.once('data', () => {
-      socket.write(Buffer.of(5, 0));
-      socket.once('data', (request) => {
-        const port = request.readUInt16BE(request.length - 2);
-        ports.push(port);
-        const up = connect(port, '127.0.0.1', () => {
-          socket.write(Buffer.of(5, 0, 0, 1, 127, 0, 0, 1, 0, 0));
-          up.pipe(socket).pipe(up);
-        });
-        open.add(up.on('error', () => undefined));
-      });
-    });
+  await using socks = await fakeSocksProxy();
+  const client = new Client(targetFor(server.url, {}, { proxyUrl: socks.url }), {
+    env: {},
+    log: () => undefined,
   });
-  await new Promise<void>((resolve) => socks.listen(0, '127.0.0.1', resolve));
-  const proxyUrl = `socks5://127.0.0.1:${(socks.address() as AddressInfo).port}`;
-  const client = new Client(targetFor(server.url, {}, { proxyUrl }), { env: {}, log: () => undefined });
   assert.deepEqual(await client.json({ path: '/' }), { through: true });
-  assert.deepEqual(ports, [Number(new URL(server.url).port)]);
+  assert.deepEqual(socks.ports, [Number(new URL(server.url).port)]);
   client.dispose();
-  for (const socket of open) socket.destroy();
-  await new Promise((resolve) => socks.close(resolve));
 });
 
 test('remains usable after a response of more than 128 MB', async () => {

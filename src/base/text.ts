@@ -95,3 +95,11 @@ export function wholeWord(word: string, also: '' | '.-' = ''): RegExp {
 export function sentence(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
+
+/** Decodes a file like kubectl: as UTF-16 if it starts with that byte order mark, which PowerShell writes, or else as UTF-8. */
+export function decodeText(bytes: Uint8Array): string {
+  const [first, second] = bytes;
+  if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
+  if (first === 0xfe && second === 0xff) return new TextDecoder('utf-16be').decode(bytes);
+  return new TextDecoder().decode(bytes);
+}

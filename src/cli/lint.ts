@@ -1,10 +1,10 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { hasCode, UserError } from '../base/errors.ts';
 import { addTo } from '../base/multiMap.ts';
-import { LineMap } from '../base/text.ts';
+import { decodeText, LineMap } from '../base/text.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
 import { isKnown } from '../manifests/schema/kinds.ts';
 import { newestVersion, versionText } from '../manifests/schema/versions.ts';
@@ -66,18 +66,18 @@ class LintRun {
         if (seen.has(real ?? name)) continue;
         seen.add(real ?? name);
         const isBroken = isFolder && real === undefined;
-        const { uri } = this.#add(name, isBroken ? '' : await readFile(name, 'utf8'));
+        const { uri } = this.#add(name, isBroken ? '' : decodeText(await readFile(name)));
         if (isBroken) this.#done.set(uri, 'broken symbolic link');
       }
     }
     // An editor can send unsaved text through standard input. Prefer this text to the file on disk.
-    if (paths.includes('-')) this.#add(stdinName, await text(process.stdin));
+    if (paths.includes('-')) this.#add(stdinName, decodeText(await buffer(process.stdin)));
     // A mistyped path in a CI configuration must not look like a clean result.
     if (this.#files.size === 0) throw new UsageError(`No YAML files in ${paths.join(', ')}.`);
     for (const name of values) {
       // Helm reads the file again, and would find a pipe empty.
       if (!(await stat(name)).isFile()) throw new UsageError(`--values requires a regular file: ${name}`);
-      this.#add(name, await readFile(name, 'utf8'));
+      this.#add(name, decodeText(await readFile(name)));
     }
   }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { isAbsolute, relative, sep } from 'node:path';
 import type { Basis, Severity } from '../manifests/lint/rule.ts';
 import type { FileResult, LocatedFinding, NamedFile } from './result.ts';
 
@@ -101,8 +101,10 @@ function ruleOf(
  * complete URI.
  */
 function uriOf({ name, uri }: NamedFile): string {
-  const path = relative('', name).split(/[\\/]/);
-  return path[0] === '..' ? uri : path.map(encodeURIComponent).join('/');
+  const path = relative('', name);
+  const steps = path.split(sep);
+  // On Windows, no relative path leads to another drive.
+  return steps[0] === '..' || isAbsolute(path) ? uri : steps.map(encodeURIComponent).join('/');
 }
 
 function locationOf(file: NamedFile, { start, end, path }: LocatedFinding): object {

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { Emitter } from '../../base/emitter.ts';
+import { decodeText } from '../../base/text.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
@@ -58,7 +59,7 @@ export class WorkspaceManifests implements vscode.Disposable {
     for (const uri of await vscode.workspace.findFiles(pattern, excluded)) {
       const key = uri.toString();
       if (this.#files.has(key)) continue;
-      const content = new TextDecoder().decode(await vscode.workspace.fs.readFile(uri));
+      const content = decodeText(await vscode.workspace.fs.readFile(uri));
       if (content.includes(text)) found.push({ uri: key, manifest: parse(content) });
     }
     return found;
@@ -83,7 +84,7 @@ export class WorkspaceManifests implements vscode.Disposable {
     const key = uri.toString();
     try {
       const bytes = await vscode.workspace.fs.readFile(uri);
-      const manifest = bytes.length > largestFile ? undefined : parse(new TextDecoder().decode(bytes));
+      const manifest = bytes.length > largestFile ? undefined : parse(decodeText(bytes));
       const isRelevant =
         isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
       if (manifest && isRelevant && !this.#disposed) this.#files.set(key, { uri: key, manifest });

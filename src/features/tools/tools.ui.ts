@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { LineMap } from '../../base/text.ts';
+import { decodeText, LineMap } from '../../base/text.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
@@ -79,7 +79,7 @@ async function lintFile(deps: ToolDeps, path: string): Promise<Answer> {
     throw new UserError({ code: 'invalid', message });
   }
   const open = workspace.textDocuments.find((document) => document.uri.toString() === uri.toString());
-  const text = open?.isDirty ? open.getText() : new TextDecoder().decode(await workspace.fs.readFile(uri));
+  const text = open?.isDirty ? open.getText() : decodeText(await workspace.fs.readFile(uri));
   const findings = await deps.lint(uri, text);
   if (!findings) {
     const message = vscode.l10n.t(

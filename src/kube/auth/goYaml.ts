@@ -11,6 +11,7 @@ import {
   seqTag,
   strTag,
 } from 'js-yaml';
+import { decodeText } from '../../base/text.ts';
 
 /** Limits the work for a file with an unclosed bracket or quote, because each repair parses the file again. */
 const MAX_REPAIRS = 500;
@@ -64,9 +65,7 @@ export function parseGoYaml(content: string | Uint8Array): unknown {
 }
 
 function decode(content: string | Uint8Array): string {
-  if (typeof content === 'string') return content.replace(/^\ufeff/, '');
-  const mark = Buffer.from(content.subarray(0, 2)).toString('hex');
-  return new TextDecoder({ fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8').decode(content);
+  return typeof content === 'string' ? content.replace(/^\ufeff/, '') : decodeText(content);
 }
 
 function firstDocument(lines: readonly string[]): string[] {

@@ -7,6 +7,7 @@ import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
+  Extension,
   KeyUsageFlags,
   KeyUsagesExtension,
   Name,
@@ -34,6 +35,8 @@ export interface Subject {
   /** Makes an intermediate CA. To issue certificates with it, name its file `<subfolder>/ca`. */
   readonly isAuthority?: boolean;
   readonly isExpired?: boolean;
+  /** Adds the obsolete extension `nsCertType = client`, which OpenSSL checks and Go ignores. */
+  readonly isNetscapeClient?: boolean;
   /** The size of an RSA key. The default is an ECDSA key. */
   readonly rsaBits?: number;
 }
@@ -109,6 +112,9 @@ export async function issueCertificate(
     extensions: [
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
       ...(subject.isAuthority ? [new BasicConstraintsExtension(true, undefined, true)] : []),
+      ...(subject.isNetscapeClient
+        ? [new Extension('2.16.840.1.113730.1.1', false, Uint8Array.of(3, 2, 7, 0x80))]
+        : []),
       ...(alternatives.length > 0 ? [new SubjectAlternativeNameExtension(alternatives)] : []),
     ],
   });

@@ -149,6 +149,15 @@ function portTaken(port: number): UserError {
   });
 }
 
+function forbiddenPortRemedy(port: number): string {
+  if (process.platform === 'win32') {
+    return l10n.t(
+      'Choose another local port. Windows may have reserved this one for Hyper-V or WSL. To list the reserved ports, run "netsh interface ipv4 show excludedportrange protocol=tcp".',
+    );
+  }
+  return port < 1024 ? l10n.t('Choose a local port above 1023.') : l10n.t('Choose another local port.');
+}
+
 function bindError(error: NodeJS.ErrnoException, host: string, port: number): Error {
   const reason = error.code ?? error.name;
   if (reason === 'EADDRINUSE') return portTaken(port);
@@ -157,7 +166,7 @@ function bindError(error: NodeJS.ErrnoException, host: string, port: number): Er
       code: 'port-taken',
       reason,
       message: l10n.t('No permission to listen on port {0}', port),
-      remedy: l10n.t('Choose a local port above 1023.'),
+      remedy: forbiddenPortRemedy(port),
     });
   }
   return new UserError(

@@ -1,3 +1,4 @@
+import { BlockList, isIPv6 } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../base/errors.ts';
 
@@ -90,10 +91,53 @@ const TLS = new Map<string, (server: string) => TlsProblem>([
   ],
 ]);
 
+/** The other reasons for which OpenSSL rejects a certificate: https://nodejs.org/api/tls.html#x509-certificate-error-codes */
+const INVALID_CERTIFICATE =
+  /^(?:CERT_\w+|CRL_\w+|ERROR_IN_(?:CERT|CRL)_\w+|UNABLE_TO_(?:GET|DECRYPT|DECODE)_\w+|INVALID_(?:CA|PURPOSE)|PATH_LENGTH_EXCEEDED|HOSTNAME_MISMATCH|UNSPECIFIED)$/;
+
+function invalidCertificate(server: string, why: string): TlsProblem {
+  return {
+    message: l10n.t('Invalid certificate ({0}): {1}.', why, server),
+    remedy: l10n.t(
+      "Ask the cluster's administrator to replace the certificate. kubectl may accept it, because it checks less.",
+    ),
+  };
+}
+
+/** The addresses for which macOS may require the Local Network permission. */
+const LOCAL_NETWORK = new BlockList();
+LOCAL_NETWORK.addSubnet('10.0.0.0', 8);
+LOCAL_NETWORK.addSubnet('172.16.0.0', 12);
+LOCAL_NETWORK.addSubnet('192.168.0.0', 16);
+LOCAL_NETWORK.addSubnet('169.254.0.0', 16);
+LOCAL_NETWORK.addSubnet('fc00::', 7, 'ipv6');
+LOCAL_NETWORK.addSubnet('fe80::', 10, 'ipv6');
+
+/** An error of Node.js. `address` is the IP address that it has tried to connect to. */
+interface Failure extends Error {
+  readonly code: string;
+  readonly address?: string;
+}
+
+function networkRemedy({ code, address = '' }: Pick<Failure, 'code' | 'address'>): string {
+  const mayLackPermission =
+    process.platform === 'darwin' &&
+    code === 'EHOSTUNREACH' &&
+    LOCAL_NETWORK.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
+  return mayLackPermission
+    ? l10n.t(
+        'macOS may be blocking the connection. Allow your editor or terminal in System Settings > Privacy & Security > Local Network, and restart it. Also check your network or VPN.',
+      )
+    : l10n.t('Check that the cluster is running and that your network, VPN or proxy works.');
+}
+
 /** Explains network and TLS errors. Returns undefined for all others, which are bugs. */
 export function networkError(error: unknown, server: string): UserError | undefined {
-  for (const code of codesOf(error)) {
-    const tls = TLS.get(code)?.(server);
+  for (const failure of failuresOf(error)) {
+    const { code } = failure;
+    const tls =
+      TLS.get(code)?.(server) ??
+      (INVALID_CERTIFICATE.test(code) ? invalidCertificate(server, failure.message) : undefined);
     if (tls) return new UserError({ code: 'bad-certificate', ...tls, reason: code }, { cause: error });
     // This TLS alert from the server is usually about the client's certificate.
     if (/^ERR_SSL_.*ALERT/.test(code)) {
@@ -107,19 +151,25 @@ export function networkError(error: unknown, server: string): UserError | undefi
         { cause: error },
       );
     }
-    const message = NETWORK.get(code)?.(server);
-    if (message !== undefined) return unreachable(message, code, error);
+    const message =
+      NETWORK.get(code)?.(server) ??
+      (code.startsWith('ERR_SSL_') ? l10n.t('TLS error ({0}): {1}.', code, server) : undefined);
+    if (message !== undefined) return unreachable(message, failure, error);
   }
   return undefined;
 }
 
 export function incompleteResponse(server: string): UserError {
-  return unreachable(l10n.t('Incomplete response from {0}.', server), 'Incomplete');
+  return unreachable(l10n.t('Incomplete response from {0}.', server), { code: 'Incomplete' });
 }
 
-function unreachable(message: string, reason: string, cause?: unknown): UserError {
-  const remedy = l10n.t('Check that the cluster is running and that your network, VPN or proxy works.');
-  return new UserError({ code: 'unreachable', message, remedy, reason }, { cause });
+function unreachable(
+  message: string,
+  failure: Pick<Failure, 'code' | 'address'>,
+  cause?: unknown,
+): UserError {
+  const remedy = networkRemedy(failure);
+  return new UserError({ code: 'unreachable', message, remedy, reason: failure.code }, { cause });
 }
 
 /** The codes of errors that occur before the server receives the request. */
@@ -134,12 +184,12 @@ export function changeError(error: unknown): unknown {
   return new UserError({ ...error.toData(), remedy }, { cause: error });
 }
 
-function codesOf(error: unknown, depth = 0): string[] {
+function failuresOf(error: unknown, depth = 0): Failure[] {
   if (!(error instanceof Error) || depth > 4) return [];
   const own = (error as NodeJS.ErrnoException).code;
   const inner = error instanceof AggregateError ? error.errors : [];
   return [
-    ...(typeof own === 'string' ? [own] : []),
-    ...[error.cause, ...(inner as unknown[])].flatMap((e) => codesOf(e, depth + 1)),
+    ...(typeof own === 'string' ? [error as Failure] : []),
+    ...[error.cause, ...(inner as unknown[])].flatMap((e) => failuresOf(e, depth + 1)),
   ];
 }

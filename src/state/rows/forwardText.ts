@@ -77,9 +77,11 @@ export function conflictText({ wantedPort: port, conflict }: ForwardRow): string
   if (port === undefined || !conflict) return '';
   if (conflict.with === 'forward')
     return l10n.t('Port {0} was taken by your forward to {1}', port, conflict.name);
-  return conflict.with === 'program'
-    ? l10n.t('Port {0} was taken by another program', port)
-    : l10n.t('No permission to listen on port {0}', port);
+  if (conflict.with === 'program') return l10n.t('Port {0} was taken by another program', port);
+  // Higher ports need no permission, but Windows reserves some for Hyper-V.
+  return port < 1024
+    ? l10n.t('No permission to listen on port {0}', port)
+    : l10n.t('Port {0} is reserved or blocked by the system', port);
 }
 
 export function isGone(

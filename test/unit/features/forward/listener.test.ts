@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, Server, type AddressInfo, type ListenOptions } from 'node:net';
 import { test } from 'node:test';
 import { isLoopback, listenNear } from '../../../../src/features/forward/listener.worker.ts';
+import { fakePlatform } from '../../../support/fakePlatform.ts';
 
 test('recognizes loopback addresses, but not names that look like one', () => {
   for (const address of ['', 'localhost', '127.0.0.1', '127.0.0.2', '::1'])
@@ -33,6 +34,17 @@ test('skips a port that accepts connections, even if it can be bound', async (t)
   const listener = await listenNear('', { localPort: port }, ...rest);
   listener.close();
   assert.ok(listener.port > port);
+});
+
+test('on Windows, explains that a forbidden port may be reserved', async (t) => {
+  fakePlatform(t, 'win32');
+  t.mock.method(Server.prototype, 'listen', function (this: Server) {
+    this.emit('error', Object.assign(new Error('denied'), { code: 'EACCES' }));
+  });
+  const ignore = (): void => undefined;
+  await assert.rejects(listenNear('', { localPort: 50_000, isExact: true }, ignore, ignore), {
+    remedy: /Hyper-V.*excludedportrange/,
+  });
 });
 
 test("doesn't connect to a port that can't be bound", async () => {

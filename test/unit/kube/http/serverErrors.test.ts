@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
 import { fromResponse, fromFailure } from '../../../../src/kube/http/serverErrors.ts';
+import { fakePlatform } from '../../../support/fakePlatform.ts';
 
 const SERVER = 'https://example.test:6443';
 const status = (code: number, reason: string, message: string, more: object = {}): string =>
@@ -111,6 +112,32 @@ test('explains network and TLS errors', () => {
       assert.ok(explained.message.includes(SERVER), explained.message);
     }
   }
+});
+
+test('explains every failure of TLS', () => {
+  for (const code of [
+    'INVALID_PURPOSE',
+    'INVALID_CA',
+    'CERT_REVOKED',
+    'PATH_LENGTH_EXCEEDED',
+    'UNSPECIFIED',
+  ]) {
+    const error = fromFailure(Object.assign(new Error('why'), { code }), SERVER);
+    assert.equal((error as UserError).code, 'bad-certificate');
+  }
+  const weakKey = Object.assign(new Error('why'), { code: 'ERR_SSL_DH_KEY_TOO_SMALL' });
+  assert.ok(fromFailure(weakKey, SERVER) instanceof UserError);
+});
+
+test('on macOS, mentions the Local Network permission if there is no route to a private address', (t) => {
+  const mentionsIt = (address: string): boolean => {
+    const error = Object.assign(new Error('x'), { code: 'EHOSTUNREACH', address });
+    return /Local Network/.test((fromFailure(new AggregateError([error]), SERVER) as UserError).remedy ?? '');
+  };
+  fakePlatform(t, 'darwin');
+  assert.deepEqual(['192.168.64.2', 'fd00::1', '203.0.113.1'].map(mentionsIt), [true, true, false]);
+  fakePlatform(t, 'linux');
+  assert.equal(mentionsIt('192.168.64.2'), false);
 });
 
 test('returns unexpected errors unchanged', () => {

@@ -17,6 +17,7 @@ const allowed = [
   /^(dist\/README|CHANGELOG)\.md$/,
   /^LICENSE$/,
   /^dist\/(extension|worker)(-[\w.-]+)?\.js$/,
+  /^dist\/extension\.cjs$/,
   /^dist\/page\.(js|css|ttf)$/,
   /^dist\/ThirdPartyNotices\.txt$/,
   // Translations. The English texts are part of the code.
@@ -29,6 +30,7 @@ const required = [
   'package.json',
   'dist/README.md',
   'LICENSE',
+  'dist/extension.cjs',
   'dist/extension.js',
   'dist/worker.js',
   'dist/page.js',

@@ -79,6 +79,9 @@ export const commands = {
   selectNamespaces: {
     load: async () => (await import('./features/contexts/selectNamespaces.ui.ts')).selectNamespaces,
   },
+  chooseKubeconfig: {
+    load: async () => (await import('./features/contexts/chooseKubeconfig.ui.ts')).chooseKubeconfig,
+  },
   refresh: { load: async () => (await import('./features/contexts/refresh.ui.ts')).refresh },
   showOnlyProblems: {
     load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showOnlyProblems,

@@ -1,6 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { build, context, type BuildOptions, type Metafile } from 'esbuild';
+import { build, context, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { writeNotices } from './notices.ts';
 import { root } from './paths.ts';
 
@@ -17,10 +17,26 @@ export interface BundleReport {
 // Bundled CommonJS code loads Node's modules with `require`, which doesn't exist in ES modules.
 const banner = `const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);`;
 
-function options(name: string, entry: string, production: boolean): BuildOptions {
+// Some editors that are based on VS Code, such as Cursor 2, can't load an ES module as an extension, and provide `vscode` only to `require`.
+const commonJsEntry = `exports.activate = async (context) => (await import('./extension.js')).activate(context);\n`;
+
+const requireVscode: Plugin = {
+  name: 'require-vscode',
+  setup(plugin) {
+    plugin.onResolve({ filter: /^vscode$/ }, ({ path, namespace }) =>
+      namespace === 'editor' ? { path, external: true } : { path, namespace: 'editor' },
+    );
+    plugin.onLoad({ filter: /^/, namespace: 'editor' }, () => ({
+      contents: `module.exports = require('vscode');`,
+    }));
+  },
+};
+
+/** `others` are further entry points by their names. They share the chunks of the first one. */
+function options(name: string, entry: string, production: boolean, others = {}): BuildOptions {
   return {
     absWorkingDir: root,
-    entryPoints: { [name]: entry },
+    entryPoints: { [name]: entry, ...others },
     outdir: 'dist',
     chunkNames: `${name}-[name]-[hash]`,
     bundle: true,
@@ -28,7 +44,8 @@ function options(name: string, entry: string, production: boolean): BuildOptions
     format: 'esm',
     platform: 'node',
     target: 'node22',
-    external: ['vscode', 'bufferutil', 'utf-8-validate', 'supports-color'],
+    plugins: [requireVscode],
+    external: ['bufferutil', 'utf-8-validate', 'supports-color'],
     banner: { js: banner },
     // Omits undici's second, experimental HTTP parser, like Node's own build.
     define: { esbuildDetection: '"bundled"' },
@@ -89,10 +106,11 @@ function report(name: string, meta: Metafile): BundleReport {
   }
   const sum = (outputs: readonly (readonly [string, { bytes: number }])[]): number =>
     outputs.reduce((total, [, output]) => total + output.bytes, 0);
+  const entry = name === 'extension' ? commonJsEntry.length : 0;
   return {
     name,
-    atStart: sum(files.filter(([file]) => start.has(file))),
-    total: sum(files),
+    atStart: entry + sum(files.filter(([file]) => start.has(file))),
+    total: entry + sum(files),
     largest: [...weights].sort((a, b) => b[1] - a[1]).slice(0, 5),
   };
 }
@@ -109,10 +127,13 @@ export async function bundles(mode: {
   const dist = join(root, 'dist');
   await rm(dist, { recursive: true, force: true });
   await mkdir(dist, { recursive: true });
+  await writeFile(join(dist, 'extension.cjs'), commonJsEntry);
   const all = {
     extension: options('extension', 'src/extension.ts', mode.production),
-    worker: options('worker', 'src/worker.ts', mode.production),
-    cli: options('cli', 'src/cli.ts', mode.production),
+    worker: options('worker', 'src/worker.ts', mode.production, {
+      'test-worker': 'test/support/workerParts.ts',
+    }),
+    cli: options('cli', 'src/cli.ts', mode.production, { 'test-cli': 'test/support/cliParts.ts' }),
     page: pageOptions(mode.production),
   };
   const reports: BundleReport[] = [];

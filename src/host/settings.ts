@@ -14,8 +14,10 @@ export interface ClusterSettings {
   readonly debugImage: string;
 }
 
-/** Remote windows of these types get their machine settings from the repository's `devcontainer.json`. */
-const REPOSITORY_MACHINES = ['dev-container', 'codespaces'];
+/** Returns whether this window gets its machine settings from the repository's `devcontainer.json`, so that they can't be trusted. */
+export function ignoresMachineSettings(): boolean {
+  return ['dev-container', 'codespaces'].includes(vscode.env.remoteName ?? '');
+}
 
 export class Settings implements Disposable {
   readonly #changed = new Emitter<void>();
@@ -54,5 +56,5 @@ function ofUser<T>(key: string, fallback: T): T {
 
 /** Returns a setting with scope `machine`, which can differ between local and remote machines. */
 function ofMachine<T>(key: string, fallback: T): T {
-  return REPOSITORY_MACHINES.includes(vscode.env.remoteName ?? '') ? fallback : ofUser(key, fallback);
+  return ignoresMachineSettings() ? fallback : ofUser(key, fallback);
 }

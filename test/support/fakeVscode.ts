@@ -163,6 +163,10 @@ export class Uri {
     return 'file';
   }
 
+  static parse(text: string): Uri {
+    return new Uri(new URL(text).pathname);
+  }
+
   static joinPath(uri: Uri, name: string): Uri {
     return new Uri(name === '..' ? uri.path.slice(0, uri.path.lastIndexOf('/')) : `${uri.path}/${name}`);
   }
@@ -208,6 +212,7 @@ export const extensions = {
 };
 export const env = {
   remoteName: undefined as string | undefined,
+  asExternalUri: (uri: object): Promise<object> => Promise.resolve(uri),
   shell: '/bin/sh',
   clipboard: {
     writeText: (text: string): Promise<void> => {

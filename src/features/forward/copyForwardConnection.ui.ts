@@ -8,7 +8,7 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../state/rows/present.ts';
 import type { ForwardRow, NamesRow } from '../../state/rows/rows.ts';
 import { nameRequests } from './byName/protocol.ts';
-import { reachableAddress } from './copyForwardAddress.ui.ts';
+import { chooseAddresses } from './copyForwardAddress.ui.ts';
 import { singleForwardsOf } from './stopForward.ui.ts';
 import { type CopiedString, forwardRequests } from './protocol.ts';
 
@@ -18,17 +18,19 @@ interface Copied extends CopiedString {
   readonly group: string;
 }
 
-/** *Copy Connection String* copies URLs or addresses for clients on the user's machine, with the credentials that the pod gets. */
+/** *Copy Connection String* copies URLs or addresses for clients, with the credentials that the pod gets. */
 export async function copyForwardConnection(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
 ): Promise<void> {
+  const rows = singleForwardsOf(args);
+  const addresses = await chooseAddresses(rows, { allowsUrls: false });
   const copied: Copied[] = [];
   try {
     await forEachSelected(
-      singleForwardsOf(args),
+      rows,
       (row) => present(row).label,
-      async (row) => void copied.push(await stringOf(worker, row)),
+      async (row) => void copied.push(await stringOf(worker, row, addresses[rows.indexOf(row)] ?? '')),
     );
   } finally {
     if (copied.length > 0) await vscode.env.clipboard.writeText(linesOf(copied));
@@ -48,9 +50,8 @@ export async function copyForwardConnection(
   else showStatus(vscode.l10n.t('Copied connection string of {0}', names));
 }
 
-async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow): Promise<Copied> {
+async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow, address: string): Promise<Copied> {
   const { id } = row;
-  const address = await clientAddress(row);
   if (row.kind === 'forward') {
     const answer = await worker.request(forwardRequests.connectionString, { id, address });
     return { ...answer, name: row.member, group: row.memberOf ?? id };
@@ -69,13 +70,6 @@ function linesOf(copied: readonly Copied[]): string {
   return [...lines].map((line) => line.map(({ text }) => text).join(',')).join('\n');
 }
 
-/** Returns `host:port` for a client other than a browser. @throws UserError if there is no such address */
-export async function clientAddress(row: ForwardRow | NamesRow): Promise<string> {
-  const address = await reachableAddress(row.address, row.localPort);
-  if (address.includes('/')) throw notDirect(address);
-  return address;
-}
-
 /** Returns the StatefulSet to connect to. If there are several in the namespaces, the user selects one. */
 async function chooseSet(worker: WorkerClient, { id, namespaces }: NamesRow): Promise<SetRef> {
   const sets = await worker.request(nameRequests.sets, { id });
@@ -89,12 +83,4 @@ async function chooseSet(worker: WorkerClient, { id, namespaces }: NamesRow): Pr
   if (others.length === 0) return only;
   const items = sets.map((set) => ({ label: set.name, description: set.namespace, set }));
   return (await pick(items, { placeHolder: vscode.l10n.t('Select a StatefulSet') })).set;
-}
-
-function notDirect(address: string): UserError {
-  return new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('This address works only in a browser: {0}', address),
-    remedy: vscode.l10n.t('To use another client, run it in a terminal in this window.'),
-  });
 }

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { clientAddress } from './copyForwardConnection.ui.ts';
+import { ownAddress } from './copyForwardAddress.ui.ts';
 import { MONGODB_EXTENSION } from './mongoDBExtension.ui.ts';
 import { forwardRequests } from './protocol.ts';
 import { singleForwardsOf } from './stopForward.ui.ts';
@@ -23,7 +23,8 @@ export async function openInMongoDB(
       remedy: vscode.l10n.t('Use Copy Connection String instead.'),
     });
   }
-  const wanted = { id: row.id, address: await clientAddress(row) };
+  // `getExtension` finds only extensions that run on the same machine as this one.
+  const wanted = { id: row.id, address: ownAddress(row) };
   const { text, warnings } = await worker.request(forwardRequests.connectionString, wanted);
   if (warnings.length > 0) void notify('warning', warnings.join(' '));
   await extension.activate();

@@ -8,8 +8,7 @@ import type { CommandId } from '../../host/contributions.ts';
 export interface Action {
   readonly label: string;
   readonly icon: string;
-  readonly command: CommandId | 'workbench.action.openSettings';
-  readonly args: readonly string[];
+  readonly command: CommandId;
 }
 
 /** The kind of problem to offer actions for. */
@@ -17,12 +16,7 @@ export type Remedies = 'kubeconfig' | 'connection' | 'signIn';
 
 export function actionsFor(remedies: Remedies | undefined): readonly Action[] {
   if (remedies === undefined) return [];
-  const settings = action(
-    l10n.t('Choose Kubeconfig in Settings'),
-    'gear',
-    'workbench.action.openSettings',
-    'kubesets.kubeconfig',
-  );
+  const settings = action(l10n.t('Choose Kubeconfig in Settings'), 'gear', 'kubesets.chooseKubeconfig');
   return [
     remedies === 'signIn'
       ? action(l10n.t('Sign In'), 'sign-in', 'kubesets.refresh')
@@ -33,6 +27,6 @@ export function actionsFor(remedies: Remedies | undefined): readonly Action[] {
   ];
 }
 
-function action(label: string, icon: string, command: Action['command'], ...args: string[]): Action {
-  return { label, icon, command, args };
+function action(label: string, icon: string, command: CommandId): Action {
+  return { label, icon, command };
 }

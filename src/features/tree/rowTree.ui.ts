@@ -357,10 +357,10 @@ function startsExpanded(row: Row): boolean {
   return row.kind === 'namespace' || (row.kind === 'incident' && row.sets <= 8);
 }
 
-function actionItem({ label, icon, command, args }: Action): vscode.TreeItem {
+function actionItem({ label, icon, command }: Action): vscode.TreeItem {
   const item = new vscode.TreeItem(label);
   item.iconPath = new vscode.ThemeIcon(icon);
-  item.command = { command, title: label, arguments: [...args] };
+  item.command = { command, title: label };
   item.accessibilityInformation = { label, role: 'button' };
   return item;
 }

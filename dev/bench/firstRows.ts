@@ -1,4 +1,3 @@
-import { bundles } from '../../scripts/lib/bundle.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import { statefulSet } from '../../test/journeys/sets.ts';
 import { openWindow } from '../../test/journeys/window.ts';
@@ -22,7 +21,6 @@ const CLICK_TO_SET = `new Promise((resolve, reject) => {
 
 /** Measures the first click on the Kube Sets icon in new windows. It activates the extension, starts the worker and connects. */
 export async function run(): Promise<BenchResult[]> {
-  await bundles({ production: true, watch: false });
   const cluster = await startCluster({ nodes: 4 });
   const [clicks, activations, peers]: [number[], number[], number[]] = [[], [], []];
   try {

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { bundles as build } from '../../scripts/lib/bundle.ts';
 import * as assist from './assist.ts';
 import * as bundles from './bundles.ts';
 import * as firstRows from './firstRows.ts';
@@ -34,6 +35,7 @@ if (unknown.length > 0) {
   process.exit(2);
 }
 
+await build({ production: true, watch: false });
 const number = (value: number | undefined): string => (value === undefined ? '' : String(value));
 const all: BenchResult[] = [];
 console.log('| what | unit | ours | peer | ratio | method |\n| --- | --- | --: | --: | --: | --- |');

@@ -1,5 +1,4 @@
 import type { CDPSession, Page } from 'playwright-core';
-import { bundles } from '../../scripts/lib/bundle.ts';
 import type { MapChange, Tile } from '../../src/features/details/map.ts';
 import { PAGE_SIZE, type Button } from '../../src/features/details/page.ts';
 import { daemonSetPage, openPageBrowser, type PageBrowser } from '../../test/support/pageBrowser.ts';
@@ -51,7 +50,6 @@ const changeNodes = (count: number): string => `new Promise((resolve) => {
 
 /** Benchmarks the page of a DaemonSet and the map of all nodes in a browser, with 100 node changes per second. */
 export async function run(): Promise<BenchResult[]> {
-  await bundles({ production: true, watch: false });
   const results: BenchResult[] = [];
   for (const kind of ['page', 'map'] as const) {
     await using browser = await openPageBrowser(kind);

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { bundles } from '../../scripts/lib/bundle.ts';
 import { root } from '../../scripts/lib/paths.ts';
 import type { Row } from '../../src/state/rows/rows.ts';
 import { startThread } from '../../src/rpc/thread.ts';
@@ -23,7 +22,6 @@ type Times = Readonly<Record<'sets' | 'pods' | 'allSets' | 'all', number>>;
 
 /** Measures how long the largest cluster takes to load. To reuse a running cluster, set `KUBESETS_BIG_CLUSTER` to its state file. */
 export async function run(): Promise<BenchResult[]> {
-  await bundles({ production: true, watch: false });
   const { kubectl } = await ensureBinaries(() => undefined);
   const running = process.env['KUBESETS_BIG_CLUSTER'];
   const cluster =

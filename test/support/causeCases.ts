@@ -9,10 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import type { WorkloadStatus } from '../../src/state/session/status.ts';
+import { builtFile } from './built.ts';
 import { eventually } from './worker.ts';
 
 const fixtures = fileURLToPath(new URL('../fixtures/causes', import.meta.url));
-const script = fileURLToPath(new URL('../../src/cli.ts', import.meta.url));
 
 /**
  * A manifest with a broken set, whose name isn't `first`. Its comments describe the case:
@@ -76,7 +76,7 @@ export function cliStatus(
   return new Promise((resolve) => {
     execFile(
       process.execPath,
-      [script, 'status', '--kubeconfig', kubeconfig, ...args],
+      [builtFile('cli.js'), 'status', '--kubeconfig', kubeconfig, ...args],
       (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
     );
   });

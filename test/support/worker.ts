@@ -1,3 +1,4 @@
+import { pathToFileURL } from 'node:url';
 import { WorkerClient } from '../../src/host/workerClient.ts';
 import type { Row } from '../../src/state/rows/rows.ts';
 import { type WorkerThread, startThread } from '../../src/rpc/thread.ts';
@@ -12,11 +13,9 @@ import {
   rowsChanged,
 } from '../../src/state/protocol.ts';
 import { ForwardClient } from '../../src/features/forward/forwardClient.ts';
+import { builtFile } from './built.ts';
 
-/** `npm test` names the built worker, which starts several times faster than its sources. */
-const script = new URL(process.env['KUBESETS_WORKER'] ?? '../../src/worker.ts', import.meta.url);
-
-/** The real worker thread with its client, but without the editor. */
+/** The built worker thread with its client, but without the editor. */
 export class TestWorker {
   readonly client: WorkerClient;
   readonly forwards: ForwardClient;
@@ -36,6 +35,7 @@ export class TestWorker {
     env: NodeJS.ProcessEnv = {},
     start: (...args: Parameters<typeof startThread>) => WorkerThread | Promise<WorkerThread> = startThread,
   ) {
+    const script = pathToFileURL(builtFile('worker.js'));
     this.settings = { context: undefined, namespaces: undefined, forwardAddress: '127.0.0.1', ...settings };
     this.client = new WorkerClient({
       spawn: async () => {

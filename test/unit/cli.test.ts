@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { readRuleDocs as readExamples } from '../../scripts/lib/ruleDocs.ts';
 import { locate } from '../../src/cli/result.ts';
 import { readRuleDocs, sarifLog } from '../../src/cli/sarif.ts';
@@ -12,14 +12,18 @@ import { painted, plain, textReport } from '../../src/cli/text.ts';
 import { lint } from '../../src/manifests/lint/lint.ts';
 import { rules } from '../../src/manifests/lint/rules.ts';
 import { parse } from '../../src/manifests/yaml/parse.ts';
+import { builtFile } from '../support/built.ts';
 
-const script = fileURLToPath(new URL('../../src/cli.ts', import.meta.url));
+const script = builtFile('cli.js');
 const folder = mkdtempSync(join(tmpdir(), 'kubesets-lint-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 const exampleOf = (code: string): string => readExamples().get(code)?.incorrect ?? '';
 
-function run(args: readonly string[], input = ''): { code: number | null; output: string; error: string } {
+function run(
+  args: readonly string[],
+  input: string | Buffer = '',
+): { code: number | null; output: string; error: string } {
   const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...args], {
     cwd: folder,
     encoding: 'utf8',
@@ -217,4 +221,13 @@ test('writes SARIF with the properties that GitHub code scanning requires', () =
     ],
   });
   assert.ok(second);
+});
+
+test('reads UTF-16, from files and from standard input', () => {
+  const littleEndian = Buffer.from(`\ufeff${mismatch}`, 'utf16le');
+  const file = join(mkdtempSync(join(folder, 'utf16-')), 'set.yaml');
+  writeFileSync(file, Buffer.from(littleEndian).swap16());
+  assert.match(run([file]).output, /\[selector-mismatch\]/);
+  assert.match(run(['-'], littleEndian).output, /\[selector-mismatch\]/);
+  rmSync(file);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { after, suite, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { builtFile } from '../../support/built.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { targetOf } from '../support.ts';
@@ -27,7 +27,7 @@ await here.change('db', withImage('db:2'));
 await here.runs('db', ['db:2', 'db:2']);
 await here.ready('db');
 
-const script = fileURLToPath(new URL('../../../src/cli.ts', import.meta.url));
+const script = builtFile('cli.js');
 
 /** Also asserts that nothing was changed. */
 async function cli(line: string) {

@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
-import { lintPaths, type LintResult } from '../../../src/cli/lint.ts';
-import { parseOptions } from '../../../src/cli/options.ts';
+import type { LintResult } from '../../../src/cli/lint.ts';
+import { builtCliParts } from '../../support/built.ts';
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -38,6 +38,7 @@ export async function assertFindings(
   files: Files,
   args: readonly string[] = [root],
 ): Promise<LintResult> {
+  const { lintPaths, parseOptions } = await builtCliParts();
   const result = await lintPaths(parseOptions(['--severity=warning', ...args]));
   const expected = Object.entries(files).flatMap(([name, text]) =>
     text

@@ -3,13 +3,13 @@ import { execFile, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { pause } from '../../../dev/cluster/realNode/images/pause/image.ts';
 import { postgres } from '../../../dev/cluster/realNode/images/postgres/image.ts';
 import { layout } from '../../../dev/cluster/realNode/layout.ts';
 import { commands } from '../../../src/commands.ts';
+import { builtFile } from '../../support/built.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 import { contextValueOf } from '../../../src/host/command.ts';
 import { usedPercent, type Fullness } from '../../../src/state/objects/usage.ts';
@@ -180,7 +180,7 @@ describe('how full volumes are', { skip }, () => {
   }
 
   function status(kubeconfig: string): { code: number | null; stderr: string; found: readonly string[] } {
-    const script = fileURLToPath(new URL('../../../src/cli.ts', import.meta.url));
+    const script = builtFile('cli.js');
     const env = { ...process.env, KUBECONFIG: kubeconfig };
     const result = spawnSync(process.execPath, [script, 'status', '-n', namespace, '--format', 'json'], {
       env,

@@ -53,6 +53,10 @@ const behind =
 const withRole =
   (...args: Parameters<Stage['role']>) =>
   async (stage: Stage): Promise<Setup> => ({ user: await stage.role(...args) });
+/** Only the proxy can reach this host. */
+const viaSocks = async (stage: Stage): Promise<Setup> => ({
+  cluster: { ...remote, server: `https://api.invalid:${port}`, 'proxy-url': await stage.socksProxy() },
+});
 /** A gateway with an intermediate CA, and a kubeconfig that trusts one of its certificates. */
 const trusting =
   (anchor: 'root' | 'intermediate' | 'sibling' | 'leaf', ...args: Parameters<Stage['companyGateway']>) =>
@@ -102,6 +106,12 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
       /expired/,
       /Expired/,
     ),
+    'a server certificate with nsCertType = client': {
+      given: trusting('root', { sendsChain: true, subject: { isNetscapeClient: true } }),
+      kubectl: ROBOT,
+      ours: /Invalid certificate \(.*purpose\)/,
+      difference: 'A server certificate with `nsCertType = client`',
+    },
     // https://github.com/lensapp/lens/issues/57
     'an empty DNS name before the address': works(trusting('intermediate', { subject: { dnsNames: [''] } })),
     'the host only in the common name': fails(
@@ -478,6 +488,10 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
     "an https:// proxy with the cluster's CA": works(async (stage) => ({
       cluster: { 'proxy-url': await stage.proxy({ tls: true }) },
     })),
+    'a SOCKS proxy': works(viaSocks),
+    'the view, through a SOCKS proxy': { given: viaSocks, task: listSets, both: 'web' },
+    'the command line, through a SOCKS proxy': { given: viaSocks, task: printStatus, both: 'web' },
+    'a port forward, through a SOCKS proxy': { given: viaSocks, task: forwardPort, both: 'ping' },
     'a SOCKS proxy that is down': fails(
       { cluster: { 'proxy-url': 'socks5://127.0.0.1:1' } },
       /refused/,

@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { V1UserInfo } from '@kubernetes/client-node';
-import { root } from '../../../../scripts/lib/paths.ts';
 import { UserError } from '../../../../src/base/errors.ts';
-import { kubeconfigPaths, loadKubeconfig } from '../../../../src/kube/auth/kubeconfig.ts';
-import { Client } from '../../../../src/kube/client.ts';
+import type { Client } from '../../../../src/kube/client.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { ask } from '../../../journeys/ask.ts';
 import { statefulSet } from '../../../journeys/sets.ts';
+import { builtFile, builtWorkerParts } from '../../../support/built.ts';
 import { eventually, TestWorker } from '../../../support/worker.ts';
 import { cluster, namespace, PORT } from './world.ts';
 
@@ -23,6 +21,8 @@ export interface Task {
   kubectl(env: Env): Promise<Outcome>;
   ours(env: Env): Promise<Outcome>;
 }
+
+const built = await builtWorkerParts();
 
 /** The limit (ms) for each wait. */
 const PATIENCE = 120_000;
@@ -44,7 +44,7 @@ function run(
 
 /** Turns a UserError into an outcome. Any other error fails the test. */
 function explained(error: unknown): Outcome {
-  if (!(error instanceof UserError)) throw error;
+  if (!(error instanceof UserError || error instanceof built.UserError)) throw error;
   assert.ok(error.remedy, `No remedy: ${error.message}`);
   return { error: `${error.message} ${error.remedy}` };
 }
@@ -64,8 +64,8 @@ export const whoAmI: Task = {
   async ours(env) {
     let client: Client | undefined;
     try {
-      const kubeconfig = await loadKubeconfig(kubeconfigPaths([], env, ''), { readFile });
-      client = new Client(kubeconfig.target(), { env, log: () => undefined });
+      const kubeconfig = await built.loadKubeconfig(await built.kubeconfigPaths([], env, ''), { readFile });
+      client = new built.Client(kubeconfig.target(), { env, log: () => undefined });
       const review = {
         method: 'POST',
         path: '/apis/authentication.k8s.io/v1/selfsubjectreviews',
@@ -148,7 +148,7 @@ export const seeChange: Task = {
 export const printStatus: Task = {
   kubectl: (env) => listSets.kubectl(env),
   ours: (env) =>
-    run(process.execPath, [join(root, 'src/cli.ts'), 'status', '-n', namespace], env, (out) =>
+    run(process.execPath, [builtFile('cli.js'), 'status', '-n', namespace], env, (out) =>
       String(/StatefulSet \S+\/(web) /.exec(out)?.[1]),
     ),
 };

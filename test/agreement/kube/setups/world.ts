@@ -12,6 +12,7 @@ import { accessReview } from '../../../../src/kube/api/typedClients.ts';
 import { statefulSet } from '../../../journeys/sets.ts';
 import { echoServer } from '../../../support/echo.ts';
 import { fakeIssuer, jwtUntil, type FakeIssuerOptions } from '../../../support/fakeIssuer.ts';
+import { fakeSocksProxy } from '../../../support/fakeSocksProxy.ts';
 import { startNginx, type NginxOptions } from '../../../support/nginx.ts';
 import { clientOf, eventually, TestProxy } from '../../support.ts';
 
@@ -184,6 +185,11 @@ export class Stage implements AsyncDisposable {
     await once(front, 'listening');
     this.#keep({ [Symbol.asyncDispose]: () => Promise.resolve(void front.close()) });
     return `https://127.0.0.1:${(front.address() as AddressInfo).port}`;
+  }
+
+  /** Starts a SOCKS proxy, and returns its URL. */
+  async socksProxy(): Promise<string> {
+    return this.#keep(await fakeSocksProxy()).url;
   }
 
   /** Starts `kubectl proxy` as `robot`, and returns its address in the form `127.0.0.1:port`. */

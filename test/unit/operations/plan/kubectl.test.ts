@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, test } from 'node:test';
 import { env } from '../../../support/fakeVscode.ts';
 
@@ -9,13 +9,20 @@ const { kubectlText, quoteForPosix, quoteForPowerShell } =
 
 const hostile = ["it's", '$(id)', '`id`', 'a b', '"', '\\', '*', '~', '', 'ü;|&<>', 'a\nb', '‘x’', '!!'];
 
+/** Returns the output of a script. Windows has a POSIX shell only as a part of Git. */
+function sh(script: string): string {
+  const git = (): string => execFileSync('git', ['--exec-path'], { encoding: 'utf8' }).trim();
+  const shell = process.platform === 'win32' ? join(git(), '../../../bin/sh.exe') : 'sh';
+  return execFileSync(shell, { input: script, encoding: 'utf8' });
+}
+
 afterEach(() => {
   env.shell = '/bin/bash';
 });
 
 test('quotes any text for POSIX shells', () => {
   const text = hostile.map(quoteForPosix).join(' ');
-  const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${text}`]).toString();
+  const printed = sh(`printf '%s\\0' ${text}`);
   assert.deepEqual(printed.split('\0').slice(0, -1), hostile);
   // In fish, a backslash within quotes would escape the closing quote.
   assert.equal(quoteForPosix('a\\'), String.raw`'a'\\''`);
@@ -37,8 +44,8 @@ test('uses the context, and the kubeconfig files from the settings', () => {
   assert.equal(text([]), rest);
   const files = text(['~/.kube/my config', '/etc/k8s']);
   assert.equal(files, `KUBECONFIG=~/'.kube/my config':/etc/k8s ${rest}`);
-  const shown = execFileSync('sh', ['-c', `kubectl() { echo "$KUBECONFIG"; }; ${files}`]).toString();
-  assert.equal(shown.trim(), `${homedir()}/.kube/my config:/etc/k8s`);
+  const shown = sh(`HOME=/home/me; kubectl() { echo "$KUBECONFIG"; }; ${files}`);
+  assert.equal(shown.trim(), '/home/me/.kube/my config:/etc/k8s');
   env.shell = 'C:\\Program Files\\PowerShell\\7\\pwsh.exe';
   assert.equal(text(['~/a', 'C:\\b']), `$env:KUBECONFIG=$HOME+'/a'+';'+'C:\\b'; ${rest}`);
   env.shell = '/usr/bin/pwsh';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { root } from '../../../../scripts/lib/paths.ts';
+import { builtFile } from '../../../support/built.ts';
 import { eventually, TestWorker } from '../../../support/worker.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
@@ -43,7 +43,7 @@ test("reports a waiting plugin's message without secrets, even if no view is vis
 
 test("the command line prints a waiting plugin's message", posix, async (t) => {
   const login = await deviceLogin('device-cli');
-  const args = [join(root, 'src/cli.ts'), 'status', '--kubeconfig', login.kubeconfig];
+  const args = [builtFile('cli.js'), 'status', '--kubeconfig', login.kubeconfig];
   const child = spawn(process.execPath, args, { env: { PATH: process.env['PATH'], HOME: folder } });
   const ended = once(child, 'close');
   t.after(() => login.finish().then(() => ended));

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { cancelled } from '../base/errors.ts';
 import { memo } from '../base/memo.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
+import { childEnv } from '../kube/auth/environment.ts';
 import type { Env } from '../kube/auth/types.ts';
 
 /** Nothing can listen on port 0. */
@@ -66,7 +67,13 @@ function execute(
   { env, timeout, signal }: Omit<Run, 'isOffline'>,
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const options = { env, timeout, killSignal: 'SIGKILL', maxBuffer: 1 << 26, signal } as const;
+    const options = {
+      env: childEnv(env),
+      timeout,
+      killSignal: 'SIGKILL',
+      maxBuffer: 1 << 26,
+      signal,
+    } as const;
     execFile(command, args, options, (failure, text, stderr) => {
       if (signal?.aborted) reject(cancelled());
       else if (!failure) resolve({ text });

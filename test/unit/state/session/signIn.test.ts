@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../../../scripts/lib/paths.ts';
+import { builtFile } from '../../../support/built.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { until } from '../../waiting.ts';
@@ -45,7 +45,7 @@ test("reports a waiting plugin's message without secrets, even if no view is vis
 
 test("the command line prints a waiting plugin's message", posix, async (t) => {
   const login = await deviceLogin('device-cli');
-  const args = [join(root, 'src/cli.ts'), 'status', '--kubeconfig', login.kubeconfig];
+  const args = [builtFile('cli.js'), 'status', '--kubeconfig', login.kubeconfig];
   const child = spawn(process.execPath, args, { env: { PATH: process.env['PATH'], HOME: folder } });
   const ended = once(child, 'close');
   t.after(() => login.finish().then(() => ended));

@@ -63,7 +63,7 @@ class Merged implements Kubeconfig {
     this.contexts = [...firstByName(read.flatMap((f) => f.contexts)).values()].map((context) => ({
       name: context.name,
       cluster: context.cluster,
-      server: this.#clusters.get(context.cluster)?.server ?? '',
+      server: shownServer(this.#clusters.get(context.cluster)),
       user: context.user,
       namespace: context.namespace || 'default',
       current: context.name === this.currentContext,
@@ -124,6 +124,11 @@ class Merged implements Kubeconfig {
       remedy: l10n.t('Correct the kubeconfig, or choose another context with Kube Sets: Select Context.'),
     });
   }
+}
+
+/** An invalid address can still contain a password, for example one with an unescaped `/`. */
+function shownServer(cluster: ClusterEntry | undefined): string {
+  return cluster && URL.canParse(cluster.server) ? cluster.server : '';
 }
 
 // kubectl rejects the same combinations of fields, but only in the context that it uses (client-go, tools/clientcmd/validation.go).

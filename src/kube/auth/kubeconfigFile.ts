@@ -82,10 +82,10 @@ function clusterEntry(cluster: Field): Omit<ClusterEntry, 'name'> {
   };
 }
 
-/** Like kubectl, uses plain HTTP if there is no scheme. */
+/** Like kubectl, uses plain HTTP if there is no scheme. Removes a user name and password, so that they are never sent, shown or logged. */
 function serverUrl(server: string): string {
-  if (server !== '' && !server.includes('://')) return `http://${server}`;
-  return server.replace(/^https?:/i, (scheme) => scheme.toLowerCase());
+  const url = server === '' || server.includes('://') ? server : `http://${server}`;
+  return url.replace(/^https?:/i, (scheme) => scheme.toLowerCase()).replace(/^([^/]*\/\/)[^/\\?#]*@/, '$1');
 }
 
 function userEntry(user: Field): Omit<UserEntry, 'name'> {

@@ -11,6 +11,7 @@ export interface ContextInfo {
 /** A `clusters` entry with absolute paths. `*Data` is base64. */
 export interface ClusterEntry {
   readonly name: string;
+  /** The URL without a user name and password. */
   readonly server: string;
   readonly caData?: string;
   readonly caFile?: string;

@@ -37,6 +37,22 @@ users: [{name: ${name}, user: {token: secret-${name}}}]
 contexts: [{name: ${name}, context: {cluster: ${name}, user: ${name}, namespace: ns-${name}}}]
 `;
 
+test('removes the user name and password from the address of a server', async () => {
+  const addresses = {
+    'https://me:hunter2@host:6443/a@b': 'https://host:6443/a@b',
+    'HTTPS://me:hun@ter2@host': 'https://host',
+    'https://hunter2@host': 'https://host',
+    'me:hunter2@host:8080': 'http://host:8080',
+  };
+  for (const [written, server] of Object.entries(addresses)) {
+    const config = await load({ [A]: whole('a', written) });
+    assert.deepEqual([config.contexts[0]?.server, config.target().cluster.server], [server, server]);
+  }
+  const invalid = await load({ [A]: whole('a', 'https://me:hunter/2@host') });
+  assert.doesNotMatch(inspect(invalid.contexts), /hunter/);
+  assert.throws(() => invalid.target(), fails('bad-kubeconfig', 'invalid server address'));
+});
+
 test('reads the files in KUBECONFIG, or else ~/.kube/config', () => {
   const separator = process.platform === 'win32' ? ';' : ':';
   assert.deepEqual(kubeconfigPaths([], { KUBECONFIG: ['/a', '', '/b'].join(separator) }, '/home/me'), [

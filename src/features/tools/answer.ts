@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { maskCredentials } from '../../base/mask.ts';
 
 /** The result of a tool. All strings in it are untrusted. */
 export interface Answer {
@@ -38,18 +39,21 @@ export function answerText({ overview, items }: Answer, limits: Limits): string 
 }
 
 /**
- * Shortens the longest strings until the line fits. A string can't end its field, its line or the block, because quotes, line breaks and `<`
+ * Masks credentials, and shortens the longest strings until the line fits. A string can't end its field, its line or the block, because quotes, line breaks and `<`
  * are escaped. Invisible characters are replaced, because they can hide instructions from the user.
  */
 function jsonLine(value: object, limit: number): string {
+  const masked = JSON.parse(stringify(value, maskCredentials)) as object;
   for (let longest = limit; ; longest = Math.floor(longest * 0.9)) {
-    const line = JSON.stringify(value, (_, one: unknown) =>
-      typeof one === 'string' ? shortened(one, longest) : one,
-    )
+    const line = stringify(masked, (text) => shortened(text, longest))
       .replace(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, '\ufffd')
       .replaceAll('<', '\\u003c');
     if (bytes(line) <= limit || longest === 0) return line;
   }
+}
+
+function stringify(value: object, change: (text: string) => string): string {
+  return JSON.stringify(value, (_, one: unknown) => (typeof one === 'string' ? change(one) : one));
 }
 
 /** Keeps both ends, because messages and logs often end with the cause. */

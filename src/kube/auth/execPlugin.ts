@@ -6,6 +6,7 @@ import * as l10n from '@vscode/l10n';
 import spawn from 'cross-spawn';
 import { YAMLException } from 'js-yaml';
 import { UserError } from '../../base/errors.ts';
+import { maskCredentials } from '../../base/mask.ts';
 import { onAbort } from '../../base/waiting.ts';
 import { parseGoYaml } from './goYaml.ts';
 import type { ClusterEntry, Env, ExecEntry } from './types.ts';
@@ -291,7 +292,7 @@ const withoutControls = (text: string): string =>
 
 /** Removes control characters, and masks what looks like a token. */
 function withoutSecrets(text: string): string {
-  return withoutControls(text)
+  return maskCredentials(withoutControls(text))
     .replace(/(?<![\w-])[\w-]{16,}\.[\w-]{8,}\.[\w-]*/g, '***')
     .replace(/(bearer\s+)[^\s"',}]+/gi, '$1***')
     .replace(/((?:token|password|secret|key)["']?\s*[:=]\s*["']?)[^\s"',}]+/gi, '$1***');

@@ -1,6 +1,7 @@
 import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.js';
 import * as l10n from '@vscode/l10n';
 import { UserError, cancelled, type ErrorCode } from '../../base/errors.ts';
+import { maskCredentials } from '../../base/mask.ts';
 import { isConnectionLost, networkError } from './networkErrors.ts';
 
 export class ApiError extends UserError {
@@ -91,7 +92,8 @@ interface Explained {
 }
 
 function explain(status: number, body: V1Status, server: string): Explained {
-  const message = body.message ?? body.reason ?? String(status);
+  // Validation and webhooks can quote the values of an object.
+  const message = maskCredentials(body.message ?? body.reason ?? String(status));
   switch (status) {
     case 401:
       return unauthorized(server);
@@ -164,7 +166,7 @@ function notKubernetes(answer: ErrorResponse, server: string): Explained {
   }
   // Plain text, for example from a kubelet, is useful. HTML isn't.
   const html = answer.contentType.includes('html') || /^\s*</.test(answer.text);
-  const text = html ? '' : answer.text.trim().slice(0, 500);
+  const text = html ? '' : maskCredentials(answer.text).trim().slice(0, 500);
   const code: ErrorCode =
     answer.status === 404 ? 'not-found' : answer.status === 403 ? 'forbidden' : 'server';
   if (text !== '') {

@@ -1,4 +1,5 @@
 // Finds the part of a message or a log that names the cause.
+import { maskCredentials } from '../../base/mask.ts';
 
 /** The longest text that is searched. Messages and log lines can have any length. */
 const MAX_LENGTH = 2_000;
@@ -67,25 +68,15 @@ const AFTERMATH =
 
 /** Returns the line of a crashed program's output that most likely names the cause, without its timestamp, level and recognizable credentials. */
 export function errorLine(output: string): string | undefined {
-  return causeLine(output)?.replace(
-    CREDENTIALS,
-    (_, ...groups: readonly (string | undefined)[]) => `${groups[0] ?? groups[1] ?? groups[2]}***`,
-  );
+  const line = causeLine(maskCredentials(output));
+  // Decoding a line of JSON can reveal more.
+  return line && maskCredentials(line);
 }
-
-/** The password in a URL, the value of a setting that sounds secret, and an HTTP credential. */
-const CREDENTIALS =
-  /(:\/\/[^\s:/@]{0,100}:)[^\s/]{1,300}(?=@)|((?:password|passwd|pwd|secret|token|(?:api|access|secret)_?key)(?:=|": ?))(?:"[^"]*"|'[^']*'|[^\s&,;]+)|(Bearer |Basic )[\w.~+/=-]{16,}/gi;
 
 function causeLine(output: string): string | undefined {
   const lines = output
     .split('\n')
-    .map((line) =>
-      line
-        .slice(0, MAX_LENGTH)
-        .replace(/\u001b\[[\d;]*m/g, '')
-        .trimEnd(),
-    )
+    .map((line) => line.slice(0, MAX_LENGTH).trimEnd())
     .filter(
       (line) =>
         /\w/.test(line) &&

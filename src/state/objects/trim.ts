@@ -15,6 +15,7 @@ import type {
   V1ResourceRequirements,
   V1ObjectMeta,
 } from '@kubernetes/client-node';
+import { maskCredentials } from '../../base/mask.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { intern, internValue } from './intern.ts';
 import { managerOf, ROLE_LABELS } from './managers.ts';
@@ -98,7 +99,7 @@ function trimCondition(raw: Json<V1PodCondition>): Condition {
   const [type, status] = [intern(raw.type ?? ''), intern(raw.status ?? 'Unknown')];
   const condition: Writable<Condition> = since === undefined ? { type, status } : { type, status, since };
   if (raw.reason) condition.reason = intern(raw.reason);
-  if (raw.message) condition.message = raw.message;
+  if (raw.message) condition.message = maskCredentials(raw.message);
   return condition;
 }
 
@@ -191,6 +192,10 @@ function trimAmounts(
 
 const MAX_MESSAGE = 1000;
 
+function containerMessage(message: string): string {
+  return maskCredentials(message).slice(0, MAX_MESSAGE);
+}
+
 /**
  * Returns when a container is first probed, and when a failing probe reaches its `failureThreshold`. The kubelet
  * (pkg/kubelet/prober/worker.go) probes once per period, starting immediately. It skips probes during `initialDelaySeconds`.
@@ -220,7 +225,7 @@ function trimStatus(
   const probe = (raw.started ? undefined : spec?.startupProbe) ?? spec?.readinessProbe;
   const resources = trimResources(spec?.resources);
   const reason = waiting?.reason ?? terminated?.reason;
-  const message = (waiting?.message ?? terminated?.message)?.slice(0, MAX_MESSAGE);
+  const message = waiting?.message ?? terminated?.message;
   const facts: Writable<ContainerFacts> = {
     name: raw.name ?? '',
     init,
@@ -231,7 +236,7 @@ function trimStatus(
     state: waiting ? 'waiting' : running ? 'running' : terminated ? 'terminated' : 'unknown',
   };
   if (reason) facts.reason = intern(reason);
-  if (message) facts.message = message;
+  if (message) facts.message = containerMessage(message);
   if (terminated) facts.exitCode = terminated.exitCode ?? 0;
   if (terminated?.signal) facts.signal = terminated.signal;
   if (startedAt !== undefined) Object.assign(facts, probeTimes(startedAt, probe));
@@ -240,7 +245,7 @@ function trimStatus(
   if (lastStarted !== undefined) facts.lastStarted = lastStarted;
   if (last?.reason) facts.lastReason = intern(last.reason);
   if (last) facts.lastExitCode = last.exitCode ?? 0;
-  if (last?.message) facts.lastMessage = last.message.slice(0, MAX_MESSAGE);
+  if (last?.message) facts.lastMessage = containerMessage(last.message);
   if (resources) facts.resources = resources;
   return isUnique(facts) ? facts : internValue(facts);
 }
@@ -393,7 +398,7 @@ export function trimPod(raw: unknown): Pod {
   const graceEnd = time(pod.metadata?.deletionTimestamp);
   if (graceEnd !== undefined) trimmed.deletion = { graceEnd, finalizers: pod.metadata?.finalizers ?? [] };
   if (status?.reason) trimmed.reason = intern(status.reason);
-  if (status?.message) trimmed.message = status.message;
+  if (status?.message) trimmed.message = maskCredentials(status.message);
   return trimmed;
 }
 
@@ -445,7 +450,7 @@ export function trimWarning(raw: unknown): Warning {
       uid: involved?.uid ?? '',
     },
     reason: intern(event.reason ?? ''),
-    message: event.message ?? '',
+    message: maskCredentials(event.message ?? ''),
     ...(event.source?.host && { node: event.source.host }),
     count: event.series?.count ?? event.count ?? 1,
     last:

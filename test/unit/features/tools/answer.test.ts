@@ -29,6 +29,11 @@ test('keeps both ends of a long text, and short fields, within the limit in byte
   }
 });
 
+test('masks credentials before it shortens a text', () => {
+  const [, , , line] = linesOf({ cause: { evidence: `${'x'.repeat(500)} password=${'y'.repeat(500)} end` } });
+  assert.match(line ?? '', /x password=\*\*\* end/);
+});
+
 test('leaves out the last items, and says how many', () => {
   const lines = linesOf(...Array.from({ length: 1000 }, (_, index) => ({ index })));
   assert.ok(Buffer.byteLength(lines.join('\n')) <= limits.total);

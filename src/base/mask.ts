@@ -1,0 +1,175 @@
+// Masks credentials in text from a cluster. This is a best effort: a password that nothing marks as one can't be recognized.
+// All expressions take linear time, because the text is untrusted and must be masked before it is shortened.
+
+import type { TextRange } from './text.ts';
+
+export const MASK = '***';
+
+/**
+ * Replaces recognizable credentials with `***`. Also removes terminal colors, which can separate a name from its value.
+ * Call it before cutting or splitting a text: a part may no longer be recognizable.
+ */
+export function maskCredentials(text: string): string {
+  const plain = text.replace(/\u001b\[[\d;]*m/g, '');
+  // All rules read the original text, so that none of them hides the clue that another one needs.
+  const credentials = [
+    ...SHAPES.flatMap((shape) => matchesOf(plain, shape).map(rangeOf)),
+    ...PREFIXES.flatMap((prefix) => valuesAfter(plain, prefix, () => 'value')),
+    ...valuesAfter(plain, SETTING, afterSetting),
+  ];
+  let masked = '';
+  let copied = 0;
+  for (const { start, end } of credentials.toSorted((a, b) => a.start - b.start)) {
+    if (start >= copied) masked += plain.slice(copied, start) + MASK;
+    copied = Math.max(copied, end);
+  }
+  return masked + plain.slice(copied);
+}
+
+/** Searches first, because `matchAll` copies the expression, and a large cluster has a message for each pod that isn't ready. */
+function matchesOf(text: string, expression: RegExp): readonly RegExpExecArray[] {
+  return text.search(expression) < 0 ? [] : [...text.matchAll(expression)];
+}
+
+function rangeOf(match: RegExpExecArray): TextRange {
+  return { start: match.index, end: match.index + match[0].length };
+}
+
+/** Credentials that are recognizable by their shape. */
+const SHAPES = [
+  // The body of a private key, even without its end.
+  /(?<=BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----)(?:(?!-----)[^"'])+/g,
+  // The password in a URL can contain `@` and `/`. A port or an image digest isn't a password.
+  /(?<=:\/\/[^\s:/"[]{0,100}:)(?!\d{1,5}[/?,])(?:(?!:\/\/)[^\s"])+(?=@(?!sha\d+:))/g,
+  // A token as the user of a URL.
+  /(?<=:\/\/)[\w-]{20,}(?=@)/g,
+  // An address without a scheme: `app:x@tcp(db)`, `app:x@/shop`, `app:x@db:5432`.
+  /(?<=(?<![\w./:-])[\w.-]{1,64}:)(?!\/\/|\[\]|\w{1,20}:\/\/|\w{1,100},Value:)[^\s"]{1,200}(?=@(?!sha\d+:)(?:\w{0,8}\(|[\w.-]{0,100}(?:\/|:\d)))/g,
+  // A JSON Web Token.
+  /(?<![\w-])eyJ[\w-]{8,}\.[\w.-]{8,}/g,
+  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean and SendGrid.
+  /(?<![\w-])(?:(?:AKIA|ASIA)[A-Z\d]{16}|(?:AIza|ya29\.|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|[rs]k_(?:live|test)_|hv[bs]\.|npm_(?![a-z]+_)|hf_|do[opr]_v1_|SG\.)[\w.-]{16,})/g,
+  // The keys of OpenAI and Anthropic. Unlike the name of an object, they have capitals.
+  /(?<![\w-])sk-(?=[\w-]{0,40}[A-Z])[\w-]{20,}/g,
+  // A variable in the kubelet's errors. Its value isn't quoted, but can contain spaces.
+  /(?<=[, ]Value:)(?!,)(?:(?!Value:).)+?(?=[, ]ValueFrom:)/g,
+  // A webhook of Slack, HTTP credentials, and an XML element.
+  /(?<=hooks\.slack\.com\/services\/)[\w/]+/g,
+  /(?<=\b(?:[Bb]earer|Basic) )(?![A-Za-z][a-z-]{0,14}(?![\w+/])|realm=|error=)[\w.~+/=-]{8,}/g,
+  /(?<=\bCookie: )[^\n"']+/g,
+  /(?<=<[\w.-]{0,40}(?:password|secret|token|apikey)>)[^<\n]+(?=<\/)/gi,
+];
+
+/** Text that is always followed by a credential. Arguments can be quoted, or be the items of a list. */
+const PREFIXES = [
+  /\b(?:mysql|mariadb)[a-z-]{0,10}["', ].{0,300}?(?<=["' ])-p(?=[^\s,])/g,
+  /(?<![\w-])-u ?(?!\d)[\w.-]{1,64} -p ?(?=\S)/g,
+  /\b(?:redis|valkey|keydb)-(?:cli|benchmark)\b.{0,300}?["' ]-a(?:\\?["'],)? ?(?=[^\s,])/g,
+  /\b(?:mongo(?:sh|dump|restore|import|export)?|cqlsh|sshpass|rabbitmqadmin|(?:docker|podman|registry) login)(?=["' ]).{0,300}?["' ]-p(?:\\?["'],)? ?(?=[^\s,])/g,
+  /\b(?:sqlcmd|mosquitto_[ps]ub)\b.{0,300}?["' ]-P(?:\\?["'],)? ?(?=[^\s,])/g,
+  /\bldap[a-z]{3,6} .{0,300}?(?<= )-w ?/g,
+  /\brabbitmqctl (?:add_user|change_password|authenticate_user) \S{1,64} /g,
+  // The user of curl and etcdctl: `-u app:x`.
+  /(?<![\w-])(?:-[a-zA-Z]{0,4}[uU]|--(?:proxy-)?user)[\\"',= ]{0,6}(?!\d+:)[\w.@-]{1,64}:/g,
+  /\bidentified (?:with \S{1,40} )?(?:by|as) (?:password )?(?=\\?["'])|\bIDENTIFIED BY /gi,
+  /authorization[\\"'\]]{0,4}[:=] ?[\\"'[]{0,4}(?:bearer|basic|token|apikey|negotiate) /gi,
+  // Docker's configuration, and the signatures of URLs.
+  /\bauth(?:\\{0,3}": ?|=)|[?&](?:sig|key|[\w-]{0,10}signature)=/gi,
+  // Any variable of a container, as JSON, YAML or in the format of Go.
+  /\bname[\\"]{0,4}[:=] ?[\\"]{0,4}[\w.-]{1,100}[\\",\s]{1,40}value[\\"]{0,4}[:=] ?(?!,)/gi,
+];
+
+/** A name, and what separates it from a possible value: `=`, `:`, `=>`, the comma in a list of arguments, or a space. */
+const SETTING =
+  /(?<![\w.-])(?<name>[\w.-]+)(?<separator>(?:\\{0,7}["'])?\]?[ \t]{0,40}(?:=>|:=|=|:(?!:)(?: [|>][+-]?\n)?)[ \t]{0,40}|\\?["'], ?|(?: is| was)?[ \t]{1,40})/g;
+
+const PASSWORD_NAME =
+  /(?:pass(?:word|wd|phrase)(?:s|\d|[_.][a-z\d]{1,20})?|pwd|(?<!by|com|sur|proxy_)pass|(?<![a-z])pw|rootpw|bindpw|masterauth)$/i;
+const SECRET_NAME =
+  /(?:secret(?:_id|_key_base|_value)?|token(?:_value)?|credentials?|authorization|cookie|_auth|key-data|(?:api|access|account|secret|private|master|shared|encryption|signing|license)[-_.]?key)$/i;
+/** Names such as `PASSWORD_FILE`, whose values describe a password. */
+const ABOUT_PASSWORD = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;
+
+/**
+ * What follows a name:
+ * - `value`: a credential.
+ * - `line`: like `likely`, but the credential can contain spaces.
+ * - `likely`: a credential, unless it starts like an error message.
+ * - `unlikely`: a credential, unless it starts like any sentence.
+ * - `word`: a credential only if it is quoted, or has digits or symbols.
+ */
+type Following = 'value' | 'line' | 'likely' | 'unlikely' | 'word';
+
+function afterSetting({ groups, index, input }: RegExpExecArray): Following | undefined {
+  const { name = '', separator = '' } = groups ?? {};
+  const isPassword = PASSWORD_NAME.test(name) && !ABOUT_PASSWORD.test(name);
+  if (!isPassword && !SECRET_NAME.test(name) && !/_KEY$|^AUTH$/.test(name)) return undefined;
+  const before = input.slice(Math.max(0, index - 40), index);
+  const startsLine = /(?:^|\n)[ \t]{0,39}$/.test(before);
+  if (separator.includes('=')) return startsLine && separator.includes(' = ') ? 'line' : 'value';
+  // A file or an image: `open /run/password: …`, `example.com/token:1`. Or the token of a parser.
+  if (before.endsWith('/') || /unexpected token$/i.test(before + name)) return undefined;
+  if (!separator.includes(':')) return afterWord(name, separator, isPassword);
+  if (!isPassword || /["']/.test(separator)) return 'unlikely';
+  return startsLine && separator !== ':' ? 'line' : 'likely';
+}
+
+function afterWord(name: string, separator: string, isPassword: boolean): Following | undefined {
+  if (/^-|^(?:requirepass|masterauth|rootpw|bindpw)$/.test(name)) return 'likely';
+  // Kubernetes' messages name a Secret this way: `secret "db" not found`.
+  return !separator.includes(',') && (isPassword || /token$|^AUTH$|api_?key$/i.test(name))
+    ? 'word'
+    : undefined;
+}
+
+/** Quotes can be escaped several times. Without a closing quote, the value extends to the end of the line. */
+const QUOTED = /(?<open>\[?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
+/** Punctuation ends a value only where another setting or the surrounding text continues. */
+const UNQUOTED =
+  /(?<value>\S+?)(?=\s|$|[&;,][\w. -]{1,40}=|,\w{1,40}:|,\\?"|\\{0,7}["'][,:}\]]|[\\"'`)\]},;]{1,8}(?:\s|$))/y;
+const REST_OF_LINE = /(?<value>.+)/y;
+
+/** Values that say something about a credential: flags, placeholders, variables, paths, nested objects, and masks. */
+const HARMLESS =
+  /^(?:\*{3}|\{\\*"|(?:yes|no|true|false|null|nil|none|undefined|<[a-z -]+>|\$\{\w+\}|\$\(\w+\)|\/[a-z]+(?:\/[\w.-]*)*|--[a-z-]+|[{[])?[\\"'`)\]}.,;:]{0,4}(?:\s|$)|(?:true|false|null),\\*")/i;
+const ERROR_START =
+  /^(?:an?|the|is|are|was|has|and|or|not?|to|for|must|should|can|cannot|can't|could|does|failed|unable|invalid|illegal|unexpected|unknown|incorrect|wrong|missing|empty|expired|required|requires|too|error|forbidden|unauthorized|permission|access|authentication|connection|context|open|read|stat|dial|get|post|rpc|option|flag|value|environment|inappropriate|unbound|parameter|EOF)(?:[.:,]? |\.?$)/i;
+const SENTENCE_START = /^\[?[A-Za-z][A-Za-z']{0,19}[:,]? |^v?\d{1,5}(?:\.\d+)*(?![\w-])/;
+
+/** Returns whether the unquoted text after a name is the rest of a message. */
+function isProse(text: string, following: Following): boolean {
+  if (following === 'value') return false;
+  if (following === 'word') return !/^(?=\S{6})[A-Za-z_-]*[\d!@#$%^&*+]/.test(text);
+  return ERROR_START.test(text) || (following === 'unlikely' && SENTENCE_START.test(text));
+}
+
+/** Returns the credentials that follow the matches of `names`, without their quotes. */
+function valuesAfter(
+  text: string,
+  names: RegExp,
+  followingOf: (name: RegExpExecArray) => Following | undefined,
+): readonly TextRange[] {
+  const values: TextRange[] = [];
+  for (const name of matchesOf(text, names)) {
+    const { end } = rangeOf(name);
+    // Skipping the names inside a value keeps the time linear.
+    const following = end < (values.at(-1)?.end ?? 0) ? undefined : followingOf(name);
+    const value = following && credentialAt(text, end, following);
+    if (value) values.push(value);
+  }
+  return values;
+}
+
+function credentialAt(text: string, at: number, following: Following): TextRange | undefined {
+  const read = (expression: RegExp) => {
+    expression.lastIndex = at;
+    return expression.exec(text)?.groups;
+  };
+  const quoted = read(QUOTED);
+  const [ahead = ''] = text.slice(at, at + 200).split(/[\r\n]/, 1);
+  if (!quoted && (HARMLESS.test(ahead) || isProse(ahead, following))) return undefined;
+  const { open = '', value = '' } = quoted ?? read(following === 'line' ? REST_OF_LINE : UNQUOTED) ?? {};
+  const start = at + open.length;
+  // An empty password is often the cause of an error.
+  return value === '' ? undefined : { start, end: start + value.length };
+}

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { LineMap } from '../../base/text.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
 import { answerText, type Answer, type Limits } from './answer.ts';
+import { findingsAnswer } from './findings.ts';
 import { toolRequests } from './protocol.ts';
 
 type ToolName = 'list_problems' | 'explain_workload' | 'preview_operation' | 'lint_manifest';
@@ -27,7 +27,6 @@ const limits: Readonly<Record<ToolName, Limits>> = {
   preview_operation: { item: 500, total: 1500 },
   lint_manifest: { item: 500, total: 6000 },
 };
-const severities = ['error', 'warning', 'info', 'hint'];
 
 /** Runs a tool. Errors are marked as untrusted, too, because they can quote the server. */
 export async function invoke(
@@ -88,11 +87,5 @@ async function lintFile(deps: ToolDeps, path: string): Promise<Answer> {
     );
     throw new UserError({ code: 'invalid', message });
   }
-  const lines = new LineMap(text);
-  const items = findings
-    .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
-    .map(({ range, severity, code, message }) => {
-      return { line: lines.positionAt(range.start).line + 1, severity, code, message };
-    });
-  return { overview: { findings: items.length }, items };
+  return findingsAnswer(findings, text);
 }

@@ -1,6 +1,7 @@
+import { maskCredentials } from '../../base/mask.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 
-/** `from` and `to` are omitted for long values and Secret values. An empty string means that the field isn't set. */
+/** `from` and `to` are omitted for long values, and for those that can be credentials. An empty string means that the field isn't set. */
 export interface FieldChange {
   readonly path: string;
   readonly from?: string;
@@ -17,15 +18,23 @@ const IGNORED = new Set([
 /** Annotations that only duplicate information from other fields. */
 const REPEATED =
   /^metadata\.annotations\.(kubectl\.kubernetes\.io\/last-applied-configuration|deployment\.kubernetes\.io\/|deprecated\.daemonset\.)/;
+/** Variables, headers and annotations can hold a credential under any name. */
+const FREE_TEXT = /\]\.value$|\.annotations\./;
 const MAX_VALUE_LENGTH = 60;
 
-/** Lists the fields that differ between two versions of an object. Omits the values of a Secret. */
+/** Lists the fields that differ between two versions of an object. Omits values that can be credentials, because plans also go to language models and to the logs of pipelines. */
 export function explainChange(before: RawObject, after: RawObject): readonly FieldChange[] {
   const isSecret = before.kind === 'Secret' || after.kind === 'Secret';
   return changedFields(before, after, '').map(({ path, ...values }) => {
     const [from, to] = [scalarText(values.from), scalarText(values.to)];
-    return from === undefined || to === undefined || isSecret ? { path } : { path, from, to };
+    if (from === undefined || to === undefined || isSecret || FREE_TEXT.test(path)) return { path };
+    return hasCredential(path, from) || hasCredential(path, to) ? { path } : { path, from, to };
   });
+}
+
+function hasCredential(path: string, value: string): boolean {
+  const setting = `${path}=${value}`;
+  return [value, setting].some((text) => maskCredentials(text) !== text);
 }
 
 interface Difference {

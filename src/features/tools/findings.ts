@@ -1,0 +1,34 @@
+import { MASK } from '../../base/mask.ts';
+import { LineMap, wholeWord } from '../../base/text.ts';
+import type { Finding } from '../../manifests/lint/rule.ts';
+import type { Answer } from './answer.ts';
+
+const severities = ['error', 'warning', 'info', 'hint'];
+
+/** The paths of variables, headers, arguments, annotations, and the data of Secrets and ConfigMaps. A syntax error has no path. */
+const VALUES =
+  /^$|\.(?:env|command|args)(?:\[\d+\])?$|\]\.value$|\.annotations\b|^(?:data|stringData|binaryData)\b/;
+
+/** Returns the findings of the file with this text, errors first. */
+export function findingsAnswer(findings: readonly Finding[], text: string): Answer {
+  const lines = new LineMap(text);
+  const items = findings
+    .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
+    .map(({ range, severity, code, path, message }) => ({
+      line: lines.positionAt(range.start).line + 1,
+      severity,
+      code,
+      message: VALUES.test(path) ? withoutValue(message, text.slice(range.start, range.end)) : message,
+    }));
+  return { overview: { findings: items.length }, items };
+}
+
+/** A message can repeat the marked text, or quote a part of it. YAML reads a password that starts with `!` as a tag. */
+function withoutValue(message: string, marked: string): string {
+  const value = marked.replace(/^["']|["']$/g, '');
+  const quotations = value.includes('"') ? /(?<=^[^"]{0,200})".*"/s : /"[^"]*"/g;
+  const unquoted = message.replace(quotations, `"${MASK}"`).replace(/ !\S+/g, ` ${MASK}`);
+  return /\w/.test(value) && unquoted.includes(value)
+    ? unquoted.split(wholeWord(value)).join(MASK)
+    : unquoted;
+}

@@ -81,7 +81,7 @@ const PREFIXES = [
 
 /** A name, and what separates it from a possible value: `=`, `:`, `=>`, the comma in a list of arguments, or a space. */
 const SETTING =
-  /(?<![\w.-])(?<name>[\w.-]+)(?<separator>(?:\\{0,7}["'])?\]?[ \t]{0,40}(?:=>|:=|=|:(?!:)(?: [|>][+-]?\n)?)[ \t]{0,40}|\\?["'], ?|(?: is| was)?[ \t]{1,40})/g;
+  /(?<![\w.-])([\w.-]+)((?:\\{0,7}["'])?\]?[ \t]{0,40}(?:=>|:=|=|:(?!:)(?: [|>][+-]?\n)?)[ \t]{0,40}|\\?["'], ?|(?: is| was)?[ \t]{1,40})/g;
 
 const PASSWORD_NAME =
   /(?:pass(?:word|wd|phrase)(?:s|\d|[_.][a-z\d]{1,20})?|pwd|(?<!by|com|sur|proxy_)pass|(?<![a-z])pw|rootpw|bindpw|masterauth)$/i;
@@ -100,11 +100,11 @@ const ABOUT_PASSWORD = /[_.](?:file|path|name|policy|encryption|length|command|r
  */
 type Following = 'value' | 'line' | 'likely' | 'unlikely' | 'word';
 
-function afterSetting({ groups, index, input }: RegExpExecArray): Following | undefined {
-  const { name = '', separator = '' } = groups ?? {};
+function afterSetting(setting: RegExpExecArray): Following | undefined {
+  const [, name = '', separator = ''] = setting;
   const isPassword = PASSWORD_NAME.test(name) && !ABOUT_PASSWORD.test(name);
-  if (!isPassword && !SECRET_NAME.test(name) && !/_KEY$|^AUTH$/.test(name)) return undefined;
-  const before = input.slice(Math.max(0, index - 40), index);
+  if (!isPassword && !isSecretName(name)) return undefined;
+  const before = setting.input.slice(Math.max(0, setting.index - 40), setting.index);
   const startsLine = /(?:^|\n)[ \t]{0,39}$/.test(before);
   if (separator.includes('=')) return startsLine && separator.includes(' = ') ? 'line' : 'value';
   // A file or an image: `open /run/password: …`, `example.com/token:1`. Or the token of a parser.
@@ -112,6 +112,11 @@ function afterSetting({ groups, index, input }: RegExpExecArray): Following | un
   if (!separator.includes(':')) return afterWord(name, separator, isPassword);
   if (!isPassword || /["']/.test(separator)) return 'unlikely';
   return startsLine && separator !== ':' ? 'line' : 'likely';
+}
+
+function isSecretName(name: string): boolean {
+  // In lowercase, these words are too common.
+  return SECRET_NAME.test(name) || /_KEY$|^AUTH$/.test(name);
 }
 
 function afterWord(name: string, separator: string, isPassword: boolean): Following | undefined {

@@ -44,7 +44,14 @@ function assertMasked(text: string, ...readable: readonly RegExp[]): void {
 async function failing(name: string, state: object): Promise<void> {
   await here.create(name, { spec: noClaims });
   await here.failProbe(`${name}-0`);
-  const container = { name: 'main', image: 'db:1', imageID: '', ready: false, started: true, restartCount: 1 };
+  const container = {
+    name: 'main',
+    image: 'db:1',
+    imageID: '',
+    ready: false,
+    started: true,
+    restartCount: 1,
+  };
   const status = { containerStatuses: [{ ...container, ...state }] };
   const patch = ['--subresource=status', '--type=merge', '-p', JSON.stringify({ status })];
   await cluster.must(['-n', namespace, 'patch', 'pod', `${name}-0`, ...patch]);

@@ -11,6 +11,7 @@ import {
   type ClusterOptions,
   exclusiveOptions,
   realNodeOptions,
+  sharedOptions,
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
@@ -224,7 +225,7 @@ async function agreement(stage: Stage): Promise<Outcome> {
     onCluster(
       files.filter((file) => !isExclusive(file)),
       4,
-      { keepsNamespaces: true },
+      sharedOptions,
       stage,
     ),
   ]);

@@ -38,8 +38,10 @@ export class Api {
     return this.get<T>(path).catch(ignoreNotFound);
   }
 
-  async create(path: string, object: object): Promise<void> {
-    await text(await this.#send('POST', path, object, { 'content-type': 'application/json' }));
+  /** Creates an object, and returns the server's response. */
+  async create<T = unknown>(path: string, object: object): Promise<T> {
+    const response = await this.#send('POST', path, object, { 'content-type': 'application/json' });
+    return JSON.parse(await text(response)) as T;
   }
 
   /** Creates or changes an object with server-side apply. `object` can be a string with YAML. `query` starts with `&`. */

@@ -14,9 +14,10 @@ import { condaForge } from './condaForge.ts';
 import { runKubectl, type Answer, type KubectlOptions } from './kubectl.ts';
 import { kwokObject, notReadyLabel } from './kwok.ts';
 import { ensureMongo } from './mongo.ts';
-import { nodeObject, type NodeOptions } from './nodes.ts';
+import { isSettled, nodeObject, type LiveNode, type NodeOptions } from './nodes.ts';
 import { Objects } from './objects.ts';
 import { clusterSource, runPrefix, runsFolder } from './paths.ts';
+import { untilRolesApply } from './roles.ts';
 import { until } from './processes.ts';
 import { ensureImage, type Image } from './realNode/images/build.ts';
 import { busybox } from './realNode/images/busybox/image.ts';
@@ -51,6 +52,8 @@ export interface ClusterOptions {
   readonly apiServerFlags?: readonly string[];
   /** If true, {@link Cluster.removeNamespace} deletes only workloads and claims. Deleting a namespace takes about 100 requests. */
   readonly keepsNamespaces?: boolean;
+  /** If true, the control plane is tuned for few objects: it needs less processor time, and retries sooner. */
+  readonly isLean?: boolean;
   /** Receives progress messages. By default, they are written to standard error. */
   readonly log?: Log;
   /** If true, the cluster keeps running after this process ends. */
@@ -66,6 +69,13 @@ export interface PortMapping {
 }
 
 const toStandardError: Log = (line) => process.stderr.write(`${line}\n`);
+
+const inUse = new Set<Cluster>();
+
+/** Returns the clusters that this process has started or joined, and not yet stopped. */
+export function clustersInUse(): readonly Cluster[] {
+  return [...inUse];
+}
 
 /** A running control plane with simulated nodes. */
 export class Cluster extends Objects {
@@ -90,6 +100,7 @@ export class Cluster extends Objects {
 
     this.#state = state;
     this.#release = release;
+    inUse.add(this);
   }
 
   /** Runs kubectl. Returns the result even if the command fails. Don't poll with it: a call costs as much as dozens of requests. */
@@ -111,10 +122,10 @@ export class Cluster extends Objects {
       await this.delete(kind, '', name);
   }
 
-  /** Adds a simulated node and waits until it is ready. */
+  /** Adds a simulated node and waits until it accepts pods. */
   async addNode(name: string, options: NodeOptions = {}): Promise<void> {
     await this.create('', nodeObject(name, options));
-    await this.must(['wait', '--for=condition=Ready', `node/${name}`, '--timeout=30s']);
+    await this.#untilSettled(name, true);
   }
 
   /**
@@ -131,16 +142,18 @@ export class Cluster extends Objects {
     await this.must([...pods, '--grace-period=0', '--force']);
   }
 
-  /** Sets whether a simulated node is ready, and waits until the server has the new state. */
+  /** Sets whether a simulated node is ready, and waits until its condition and its taints show it. */
   async setNodeReady(name: string, ready: boolean): Promise<void> {
-    await this.must([
-      'label',
-      'node',
-      name,
-      ready ? `${notReadyLabel}-` : `${notReadyLabel}=true`,
-      '--overwrite',
-    ]);
-    await this.must(['wait', `--for=condition=Ready=${ready}`, `node/${name}`, '--timeout=30s']);
+    const labels = { [notReadyLabel]: ready ? null : 'true' };
+    await this.patch('node', name, undefined, { metadata: { labels } });
+    await this.#untilSettled(name, ready);
+  }
+
+  async #untilSettled(name: string, isReady: boolean): Promise<void> {
+    await until(`the condition and taints of ${name}`, 60_000, async () => {
+      const node = await this.get<LiveNode>('node', name);
+      return node && isSettled(node, isReady);
+    });
   }
 
   killApiServer(): Promise<void> {
@@ -186,7 +199,7 @@ export class Cluster extends Objects {
 
   /**
    * Creates a user with a client certificate, and returns the path of the user's kubeconfig. The user has only the permissions that are
-   * granted to `name` or `groups`.
+   * granted to `name` or `groups`. Waits until the roles and bindings that exist now are in effect.
    */
   async user(name: string, groups: readonly string[] = [], namespace?: string): Promise<string> {
     // The certificate library takes long to load, and few tests need it.
@@ -205,6 +218,7 @@ export class Cluster extends Objects {
       ...(namespace === undefined ? {} : { namespace }),
     });
     await writeFile(path, text, { mode: 0o600 });
+    await untilRolesApply(this);
     return path;
   }
 
@@ -246,6 +260,7 @@ export class Cluster extends Objects {
 
   /** Ends all processes and removes the data folder. Does nothing if another process owns the cluster. */
   async stop(): Promise<void> {
+    inUse.delete(this);
     await this.#release();
   }
 
@@ -332,9 +347,9 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const realNode = options.realNode ? { realNode: await prepareRealNode(log, options.images) } : {};
   const databases = options.databases ? { mongo: await ensureMongo(log) } : {};
   for (const dir of await cleanUp()) log(`Removed files of an earlier run: ${dir}`);
-  const { nodes = 4, apiServerFlags = [], keepsNamespaces = false } = options;
+  const { nodes = 4, apiServerFlags = [], keepsNamespaces = false, isLean = false } = options;
   const { state, stop } = await launch(
-    { binaries, ...databases, ...realNode, nodes, apiServerFlags, keepsNamespaces },
+    { binaries, ...databases, ...realNode, nodes, apiServerFlags, keepsNamespaces, isLean },
     options.keep ?? false,
   );
   return new Cluster(state, await Api.open(state.server, pkiFolder(state.dir)), stop);
@@ -347,13 +362,16 @@ export async function joinCluster(file: string): Promise<Cluster | undefined> {
   return new Cluster(state, await Api.open(state.server, pkiFolder(state.dir)), () => Promise.resolve());
 }
 
+/** The options of the cluster that test files use at the same time. */
+export const sharedOptions: ClusterOptions = { keepsNamespaces: true, isLean: true };
+
 let shared: Promise<Cluster> | undefined;
 
 /**
  * Returns the test run's cluster if `KUBESETS_CLUSTER` is set to the path of its state file. Otherwise, starts a cluster for this process.
  * Later calls return the same cluster.
  */
-export function sharedCluster(options: ClusterOptions = {}): Promise<Cluster> {
+export function sharedCluster(options = sharedOptions): Promise<Cluster> {
   shared ??= (async () => {
     const file = process.env['KUBESETS_CLUSTER'];
     if (!file) return startCluster(options);
@@ -365,13 +383,10 @@ export function sharedCluster(options: ClusterOptions = {}): Promise<Cluster> {
 }
 
 /** The options of the cluster that all tests of the real node share. */
-export const realNodeOptions: ClusterOptions = { realNode: true };
+export const realNodeOptions: ClusterOptions = { realNode: true, isLean: true };
 
 /** The options of the cluster that test files use one after the other. */
-export const exclusiveOptions: ClusterOptions = {
-  apiServerFlags: [checkServiceAccounts],
-  keepsNamespaces: true,
-};
+export const exclusiveOptions: ClusterOptions = { ...sharedOptions, apiServerFlags: [checkServiceAccounts] };
 
 /**
  * Returns a cluster that no other test file uses at the same time. The file may change nodes or restart the API server, but must restore
@@ -388,9 +403,13 @@ export interface TestNamespace extends AsyncDisposable {
 }
 
 /** Creates a namespace `<prefix>-<random>`. Remove it at the end of the test, or declare it with `await using`. */
-export async function testNamespace(cluster: Cluster, prefix: string): Promise<TestNamespace> {
+export async function testNamespace(
+  cluster: Cluster,
+  prefix: string,
+  labels: Readonly<Record<string, string>> = {},
+): Promise<TestNamespace> {
   const name = `${prefix}-${crypto.randomUUID().slice(0, 6)}`;
-  await cluster.create('', { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+  await cluster.create('', { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
   const remove = (): Promise<void> => cluster.removeNamespace(name);
   return { name, remove, [Symbol.asyncDispose]: remove };
 }

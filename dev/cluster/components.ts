@@ -16,6 +16,7 @@ export interface Component {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
 }
 
 export interface ComponentOptions {
@@ -23,6 +24,12 @@ export interface ComponentOptions {
   readonly ports: Ports;
   readonly binaries: Binaries;
   readonly apiServerFlags: readonly string[];
+  readonly isLean: boolean;
+}
+
+/** With one thread, a Go program that is mostly idle spends less time on waking threads and on collecting garbage in parallel. */
+function environment(isLean: boolean): Component['env'] {
+  return isLean ? { GOMAXPROCS: '1' } : {};
 }
 
 /** Makes the API server reject pods whose ServiceAccount doesn't exist, as real clusters do. */
@@ -36,11 +43,12 @@ export function kubeconfigFile(dir: string, user: string): string {
   return join(dir, `${user}.kubeconfig`);
 }
 
-export function etcd({ dir, ports, binaries }: ComponentOptions): Component {
+export function etcd({ dir, ports, binaries, isLean }: ComponentOptions): Component {
   const client = `http://127.0.0.1:${ports.etcd}`;
   return {
     name: 'etcd',
     command: binaries.etcd,
+    env: environment(isLean),
     args: [
       ...['--data-dir', join(dir, 'etcd'), '--log-level', 'warn'],
       ...['--listen-client-urls', client, '--advertise-client-urls', client],
@@ -51,11 +59,12 @@ export function etcd({ dir, ports, binaries }: ComponentOptions): Component {
   };
 }
 
-export function apiServer({ dir, ports, binaries, apiServerFlags }: ComponentOptions): Component {
+export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: ComponentOptions): Component {
   const pki = pkiFolder(dir);
   return {
     name: 'kube-apiserver',
     command: binaries.apiServer,
+    env: environment(isLean),
     args: [
       ...['--etcd-servers', `http://127.0.0.1:${ports.etcd}`],
       ...['--bind-address', '127.0.0.1', '--secure-port', String(ports.server)],
@@ -88,31 +97,37 @@ export function apiServer({ dir, ports, binaries, apiServerFlags }: ComponentOpt
       ...['--requestheader-extra-headers-prefix', 'X-Remote-Extra-'],
       ...['--proxy-client-cert-file', join(pki, 'admin.crt')],
       ...['--proxy-client-key-file', join(pki, 'admin.key')],
+      ...(isLean ? ['--enable-priority-and-fairness=false'] : []),
       ...apiServerFlags,
     ],
   };
 }
 
-export function controllerManager({ dir, ports, binaries, apiServerFlags }: ComponentOptions): Component {
+export function controllerManager(options: ComponentOptions): Component {
+  const { dir, ports, binaries, apiServerFlags, isLean } = options;
   const pki = pkiFolder(dir);
   return {
     name: 'kube-controller-manager',
     command: binaries.controllerManager,
+    env: environment(isLean),
     args: [
       ...['--kubeconfig', kubeconfigFile(dir, 'controller-manager'), '--leader-elect=false'],
       ...['--bind-address', '127.0.0.1', '--secure-port', String(ports.controllerManager)],
       ...['--service-account-private-key-file', join(pki, 'sa.key'), '--root-ca-file', join(pki, 'ca.crt')],
       ...['--use-service-account-credentials=true', '--enable-hostpath-provisioner=true'],
       ...apiServerFlags.filter((flag) => flag.startsWith('--feature-gates=')),
+      // After a conflict, the controller binds or releases a volume only at its next resync. The default is 15 s.
+      ...(isLean ? ['--pvclaimbinder-sync-period=2s'] : []),
       ...['--kube-api-qps', '500', '--kube-api-burst', '1000'],
     ],
   };
 }
 
-export function scheduler({ dir, ports, binaries }: ComponentOptions): Component {
+export function scheduler({ dir, ports, binaries, isLean }: ComponentOptions): Component {
   return {
     name: 'kube-scheduler',
     command: binaries.scheduler,
+    env: environment(isLean),
     args: [
       ...['--kubeconfig', kubeconfigFile(dir, 'scheduler'), '--leader-elect=false'],
       ...['--bind-address', '127.0.0.1', '--secure-port', String(ports.scheduler)],
@@ -123,11 +138,12 @@ export function scheduler({ dir, ports, binaries }: ComponentOptions): Component
   };
 }
 
-export function kwok({ dir, ports, binaries }: ComponentOptions): Component {
+export function kwok({ dir, ports, binaries, isLean }: ComponentOptions): Component {
   const pki = pkiFolder(dir);
   return {
     name: 'kwok',
     command: binaries.kwok,
+    env: environment(isLean),
     args: [
       ...['--kubeconfig', kubeconfigFile(dir, 'kwok'), '--config', join(dir, 'kwok.yaml')],
       ...['--manage-all-nodes=false'],

@@ -77,3 +77,21 @@ export function nodeObjects(count: number, every: NodeOptions = {}): readonly ob
     return nodeObject(name, { ...every, ...options });
   });
 }
+
+export interface LiveNode {
+  readonly spec: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
+  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+}
+
+/** Returns whether a node has this readiness, and the node lifecycle controller has updated the taints that keep new pods away. */
+export function isSettled({ spec, status }: LiveNode, isReady = true): boolean {
+  const { unschedulable = false, taints = [] } = spec;
+  const has = (name: string): boolean =>
+    taints.some(({ key, effect }) => key === `node.kubernetes.io/${name}` && effect === 'NoSchedule');
+  const ready = status.conditions?.find(({ type }) => type === 'Ready')?.status;
+  return (
+    ready === (isReady ? 'True' : 'False') &&
+    has('not-ready') !== isReady &&
+    has('unschedulable') === unschedulable
+  );
+}

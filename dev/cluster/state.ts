@@ -13,6 +13,7 @@ export interface SupervisorOptions {
   readonly mongo?: string;
   readonly apiServerFlags: readonly string[];
   readonly keepsNamespaces: boolean;
+  readonly isLean: boolean;
 }
 
 /** The contents of the state file. Other processes read this file to connect to a running cluster. */

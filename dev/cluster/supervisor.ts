@@ -14,7 +14,7 @@ import { prepareEgress, startRealNode } from './realNode/start.ts';
 import { Keeper } from './keeper.ts';
 import { kwokConfiguration, kwokDefinitions, kwokObject } from './kwok.ts';
 import { simulatedUsage } from './simulatedUsage.ts';
-import { nodeObjects } from './nodes.ts';
+import { isSettled, nodeObjects, type LiveNode } from './nodes.ts';
 import { Objects } from './objects.ts';
 import {
   createAuthority,
@@ -149,18 +149,6 @@ async function fill(cluster: Objects, folder: string, options: SupervisorOptions
   ]);
 }
 
-interface Node {
-  readonly spec: { readonly unschedulable?: boolean; readonly taints?: readonly { readonly key: string }[] };
-  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-}
-
-/** Returns whether a node is ready, and the node lifecycle controller has updated its taints. */
-function isSettled({ spec: { unschedulable = false, taints = [] }, status }: Node): boolean {
-  const has = (name: string): boolean => taints.some(({ key }) => key === `node.kubernetes.io/${name}`);
-  const isReady = status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false;
-  return isReady && !has('not-ready') && has('unschedulable') === unschedulable;
-}
-
 async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   const folder = dir as string;
   const [server = 0, etcd = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0, kwok = 0] =
@@ -218,8 +206,11 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
       if (options.realNode !== undefined && !keeper.runs('real-node')) {
         throw new Error(`The real node didn't start:\n${keeper.tail('real-node')}`);
       }
-      const nodes = await cluster.list<Node>('nodes');
-      return nodes.filter(isSettled).length === options.nodes + (options.realNode === undefined ? 0 : 1);
+      const nodes = await cluster.list<LiveNode>('nodes');
+      return (
+        nodes.filter((node) => isSettled(node)).length ===
+        options.nodes + (options.realNode === undefined ? 0 : 1)
+      );
     },
     200,
   );

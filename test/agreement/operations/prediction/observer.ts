@@ -7,6 +7,7 @@ import type {
   V1PodDisruptionBudget,
   V1StatefulSet,
 } from '@kubernetes/client-node';
+import type { Api } from '../../../../dev/cluster/api.ts';
 import type { Cluster } from '../../../../dev/cluster/cluster.ts';
 import type { Json } from '../../../../src/kube/api/types.ts';
 
@@ -18,6 +19,7 @@ export type Live = {
     readonly name: string;
     readonly namespace?: string;
     readonly uid: string;
+    readonly resourceVersion: string;
     readonly generation?: number;
     readonly deletionTimestamp?: string;
     readonly deletionGracePeriodSeconds?: number;
@@ -36,20 +38,27 @@ export type Live = {
   'spec' | 'status'
 >;
 
-const paths = [
-  ...[
-    'namespaces',
-    'pods',
-    'persistentvolumeclaims',
-    'persistentvolumes',
-    'secrets',
-    'configmaps',
-    'services',
-  ].map((one) => `/api/v1/${one}`),
-  ...['statefulsets', 'daemonsets', 'controllerrevisions'].map((one) => `/apis/apps/v1/${one}`),
-  '/apis/policy/v1/poddisruptionbudgets',
-  '/apis/rbac.authorization.k8s.io/v1/clusterroles',
-];
+const namespaced = [
+  ['/api/v1', 'pods'],
+  ['/api/v1', 'persistentvolumeclaims'],
+  ['/api/v1', 'secrets'],
+  ['/api/v1', 'configmaps'],
+  ['/api/v1', 'services'],
+  ['/apis/apps/v1', 'statefulsets'],
+  ['/apis/apps/v1', 'daemonsets'],
+  ['/apis/apps/v1', 'controllerrevisions'],
+  ['/apis/policy/v1', 'poddisruptionbudgets'],
+] as const;
+
+const clusterScoped = [
+  ['/api/v1', 'namespaces'],
+  ['/api/v1', 'persistentvolumes'],
+  ['/apis/rbac.authorization.k8s.io/v1', 'clusterroles'],
+] as const;
+
+function viewNameOf({ metadata, spec }: Live): string {
+  return metadata.namespace ?? spec?.claimRef?.namespace ?? metadata.name;
+}
 
 export function isReady({ metadata, status }: Live): boolean {
   return (
@@ -61,7 +70,6 @@ export function isReady({ metadata, status }: Live): boolean {
 /** The objects of one namespace, with its volumes and the cluster-scoped objects that have its name. */
 export class View {
   readonly objects = new Map<string, Live>();
-  changedAt = Date.now();
   onPod: (pod: Live) => void = () => undefined;
   onClaimGone: () => void = () => undefined;
   onChange: (object: Live) => void = () => undefined;
@@ -80,26 +88,40 @@ export class View {
 /** Watches all objects, and passes each change to the view of its namespace. */
 export class Observer implements Disposable {
   readonly views = new Map<string, View>();
+  readonly #api: Api;
   readonly #abort = new AbortController();
 
   constructor({ api }: Cluster) {
+    this.#api = api;
     const { signal } = this.#abort;
-    for (const path of paths) {
+    for (const [group, resource] of [...namespaced, ...clusterScoped]) {
       api
-        .watch<Live>(`${path}?watch=1`, (type, object) => this.#see(type, object), signal)
+        .watch<Live>(`${group}/${resource}?watch=1`, (type, object) => this.#see(type, object), signal)
         .catch((error: unknown) => {
           if (!signal.aborted) throw error;
         });
     }
   }
 
+  /** Returns the objects of a view as the server has them now. The view itself can be behind. */
+  async read(namespace: string): Promise<readonly Live[]> {
+    const paths = [
+      ...namespaced.map(([group, resource]) => `${group}/namespaces/${namespace}/${resource}`),
+      ...clusterScoped.map(([group, resource]) => {
+        const query = resource === 'persistentvolumes' ? '' : `?fieldSelector=metadata.name=${namespace}`;
+        return `${group}/${resource}${query}`;
+      }),
+    ];
+    const lists = await Promise.all(paths.map((path) => this.#api.get<{ items: readonly Live[] }>(path)));
+    return lists.flatMap(({ items }) => items).filter((object) => viewNameOf(object) === namespace);
+  }
+
   #see(type: string, object: Live): void {
-    const { namespace, name, uid } = object.metadata;
-    const view = this.views.get(namespace ?? object.spec?.claimRef?.namespace ?? name);
+    const { uid } = object.metadata;
+    const view = this.views.get(viewNameOf(object));
     if (!view) return;
     if (type === 'DELETED') view.objects.delete(uid);
     else view.objects.set(uid, object);
-    view.changedAt = Date.now();
     if (object.kind === 'Pod' && type !== 'DELETED') view.onPod(object);
     if (object.kind === 'PersistentVolumeClaim' && type === 'DELETED') view.onClaimGone();
     view.onChange(object);

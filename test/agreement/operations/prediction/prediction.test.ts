@@ -155,8 +155,10 @@ function mayWait({ risks }: Plan, isRepaired: boolean): boolean {
   );
 }
 
-/** Returns what was tried, for the statistics. */
-async function check(scenario: Scenario): Promise<string> {
+const withoutOperation = ['nothing possible', 'canceled', 'refused after a change'] as const;
+
+/** Returns the operation that has run, or why none has. */
+async function check(scenario: Scenario): Promise<Operation['type'] | (typeof withoutOperation)[number]> {
   await using world = new World(cluster, observer, scenario, POOL);
   await world.build();
   const first = await firstPossible(world);
@@ -210,7 +212,15 @@ test('plans predict what the controllers do', { concurrency: 12 }, async (t) => 
   await Promise.all(
     scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))),
   );
-  t.diagnostic(
-    [...Map.groupBy(tried.sort(), String)].map(([what, all]) => `${what}: ${all.length}`).join(', '),
+  const summary = [...Map.groupBy(tried.sort(), String)]
+    .map(([what, all]) => `${what}: ${all.length}`)
+    .join(', ');
+  t.diagnostic(summary);
+  // Otherwise, a product that refuses everything would pass.
+  const ran = tried.filter((what) => !withoutOperation.some((reason) => reason === what));
+  assert.ok(
+    ran.length >= 0.75 * WORLDS,
+    `Only ${ran.length} of ${WORLDS} worlds ran an operation (${summary})`,
   );
+  assert.ok(new Set(ran).size >= Math.min(6, WORLDS / 6), `Too few kinds of operations ran (${summary})`);
 });

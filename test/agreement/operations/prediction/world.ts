@@ -6,11 +6,9 @@ import type { NamedSet, Operation } from '../../../../src/operations/plan/protoc
 import { eventually } from '../../../support/worker.ts';
 import { isReady, View, type Live, type Observer } from './observer.ts';
 import type { Scenario } from './scenarios.ts';
+import { FINALIZER, unfinishedWork } from './unfinishedWork.ts';
 
 const POOL = 'kubesets.test/pool';
-const FINALIZER = 'example.com/hold';
-/** Controllers count as settled when nothing has changed for this time (ms). */
-const QUIET = 700;
 export const PATIENCE = 90_000;
 
 export const poolNodes = (pool: string): readonly string[] =>
@@ -37,6 +35,9 @@ const claimSpec = {
   resources: { requests: { storage: '1Mi' } },
 };
 const at = <T>(all: readonly T[], index: number): T | undefined => all[index % all.length];
+
+/** The kinds whose controllers write `status.observedGeneration` at the end of each sync. */
+const synced = ['StatefulSet', 'DaemonSet', 'PodDisruptionBudget'];
 
 function ignoreReplaced(error: Error & { status?: number }): void {
   if (![404, 409, 422].includes(error.status ?? 0)) throw error;
@@ -89,14 +90,7 @@ export class World implements AsyncDisposable {
     await this.#cluster.apply(this.#manifest());
     const count = this.#isStateful ? set.replicas : 3;
     await this.#until('the set is ready', () => this.pods.filter(isReady).length === count);
-    if (history.wasUpdated) {
-      await this.#update();
-      // A busy controller can pause between two pods for longer than `settle` waits.
-      const isRolledOut = (): boolean =>
-        this.pods.filter((pod) => isReady(pod) && pod.spec?.containers?.[0]?.image === 'db:1').length ===
-        count;
-      if (set.strategy !== 'OnDelete') await this.#until('the rollout has ended', isRolledOut);
-    }
+    if (history.wasUpdated) await this.#update();
     if (history.partition && this.#isStateful && set.strategy !== 'OnDelete')
       await this.#patchSet({ updateStrategy: { rollingUpdate: { partition: history.partition } } });
     await this.#addNeighbors();
@@ -107,13 +101,47 @@ export class World implements AsyncDisposable {
     if (history.terminatingClaim !== undefined) await this.#deleteClaim(history.terminatingClaim);
   }
 
-  /** Waits until the controllers have nothing left to do. */
+  /** Waits until the controllers have nothing left to do: no work is unfinished, and another sync of each changes nothing. */
   async settle(): Promise<void> {
-    await sleep(QUIET / 2);
-    await this.#until(
-      'the controllers have settled',
-      () => Date.now() - this.view.changedAt > QUIET && !this.#isBusy(),
+    const unfinished = () => unfinishedWork(this.view, this.#stranded);
+    const isSettled = async () =>
+      unfinished().length === 0 && (await this.#isStable()) && unfinished().length === 0;
+    await eventually('the controllers have settled', isSettled, PATIENCE).catch((error: Error) => {
+      throw new Error(`${error.message}: ${unfinished().join(', ')}`, { cause: error });
+    });
+  }
+
+  /** Makes the controllers sync again. Returns whether they have changed nothing else, and the view has missed nothing. */
+  async #isStable(): Promise<boolean> {
+    const expected = new Map(this.view.objects);
+    // A controller can't complete a sync for an object that is being deleted, or whose pods the server rejects.
+    const isClosing = this.view.named('Namespace', this.namespace)?.metadata.deletionTimestamp !== undefined;
+    for (const [uid, object] of expected) {
+      if (!isClosing && synced.includes(object.kind) && !object.metadata.deletionTimestamp)
+        expected.set(uid, await this.#sync(object));
+    }
+    const actual = await this.#observer.read(this.namespace);
+    return (
+      actual.length === expected.size &&
+      actual.every(
+        ({ metadata }) => expected.get(metadata.uid)?.metadata.resourceVersion === metadata.resourceVersion,
+      )
     );
+  }
+
+  /** Resets `status.observedGeneration`, and returns the object when its controller has restored it. Unlike a change of the spec, this affects no plan. */
+  async #sync(object: Live): Promise<Live> {
+    const { name, uid } = object.metadata;
+    const kind = object.kind.toLowerCase();
+    const reset = { metadata: { uid }, status: { observedGeneration: 0 } };
+    await this.#cluster.patch(kind, `${name}/status`, this.namespace, reset).catch(ignoreReplaced);
+    const probe = async (): Promise<Live | false> => {
+      const live = await this.#cluster.get<Live>(kind, name, this.namespace);
+      if (live?.metadata.uid !== uid || live.metadata.deletionTimestamp) return object;
+      const isInView = this.view.objects.get(uid)?.metadata.resourceVersion === live.metadata.resourceVersion;
+      return live.status?.observedGeneration === live.metadata.generation && isInView && live;
+    };
+    return eventually(`the controller has synced ${object.kind} ${name}`, probe, PATIENCE);
   }
 
   /** Does what the second user does before the operation is confirmed. */
@@ -462,56 +490,6 @@ export class World implements AsyncDisposable {
 
   #isBroken({ metadata }: Live): boolean {
     return Boolean(metadata.labels?.[unreadyLabel] ?? metadata.finalizers?.includes(FINALIZER));
-  }
-
-  /** Returns whether something is about to happen although nothing has changed for a while. */
-  #isBusy(): boolean {
-    const { set, view } = this;
-    const isUsable = (name: string): boolean =>
-      view.named('PersistentVolumeClaim', name)?.metadata.deletionTimestamp === undefined &&
-      !!view.named('PersistentVolumeClaim', name);
-    const isWaiting = ({ metadata, spec }: Live): boolean =>
-      metadata.deletionTimestamp
-        ? metadata.finalizers?.includes(FINALIZER) === true || this.#stranded.has(metadata.uid)
-        : metadata.labels?.[unreadyLabel] !== undefined ||
-          (!!spec?.volumes?.some(({ name }) => name === 'shared') && !isUsable('shared'));
-    return (
-      (set !== undefined && !set.metadata.deletionTimestamp && this.#isBehind(set)) ||
-      view.all('Pod').some((pod) => !isReady(pod) && !isWaiting(pod)) ||
-      [...view.objects.values()].some((object) => this.#isDue(object))
-    );
-  }
-
-  /** Returns whether the controller has yet to see the set, or to replace the next pod of a rollout that nothing blocks. */
-  #isBehind({ metadata, spec = {}, status = {} }: Live): boolean {
-    if (status.observedGeneration !== metadata.generation) return true;
-    const { pods } = this;
-    const { type, rollingUpdate } = spec.updateStrategy ?? {};
-    if (type === 'OnDelete' || pods.length !== (spec.replicas ?? 3) || !pods.every(isReady)) return false;
-    const updated = (this.#isStateful ? status.updatedReplicas : status.updatedNumberScheduled) ?? 0;
-    return updated < pods.length - (rollingUpdate?.partition ?? 0);
-  }
-
-  /** Returns whether an object is waiting to be bound or removed. */
-  #isDue({ kind, metadata, spec, status }: Live): boolean {
-    const { view } = this;
-    if (kind === 'PersistentVolume')
-      return spec?.persistentVolumeReclaimPolicy === 'Delete' && !view.objects.has(spec.claimRef?.uid ?? '');
-    const isUsed = (): boolean =>
-      view
-        .all('Pod')
-        .some(
-          ({ spec: pod }) =>
-            pod?.nodeName && JSON.stringify(pod.volumes ?? []).includes(`"${metadata.name}"`),
-        );
-    if (
-      kind === 'PersistentVolumeClaim' &&
-      (status?.phase === 'Pending' ||
-        (metadata.deletionTimestamp && !metadata.name.endsWith('-scratch') && !isUsed()))
-    )
-      return true;
-    const isOrphan = metadata.ownerReferences?.every(({ uid }) => !view.objects.has(uid)) === true;
-    return isOrphan && (!metadata.deletionTimestamp || (kind === 'PersistentVolumeClaim' && !isUsed()));
   }
 
   async #until(what: string, test: () => boolean): Promise<void> {

@@ -1,0 +1,97 @@
+import { unreadyLabel } from '../../../../dev/cluster/kwok.ts';
+import { isReady, type Live, type View } from './observer.ts';
+
+// The end conditions of the controllers, the scheduler and the simulated kubelet. Nothing here uses the code under test.
+
+/** The finalizer with which a world holds a pod. */
+export const FINALIZER = 'example.com/hold';
+
+/** Lists the objects on which a controller still has to act. `stranded` has the UIDs of the pods whose kubelet has failed. */
+export function unfinishedWork(view: View, stranded: ReadonlySet<string>): readonly string[] {
+  const isUnfinished = (object: Live): boolean => {
+    switch (object.kind) {
+      case 'Pod':
+        return isPodChanging(object, view, stranded);
+      case 'PersistentVolumeClaim':
+        return isClaimChanging(object, view);
+      case 'PersistentVolume':
+        return isVolumeChanging(object, view);
+      case 'StatefulSet':
+      case 'DaemonSet':
+        return isSetBehind(object, view);
+      case 'Namespace':
+        return isNamespaceEmptying(object, view);
+      default:
+        return false;
+    }
+  };
+  return [...view.objects.values()]
+    .filter((object) => isUnfinished(object) || awaitsGarbageCollector(object, view))
+    .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+}
+
+const isTerminating = (object: Live | undefined): boolean => object?.metadata.deletionTimestamp !== undefined;
+
+function isPodChanging(pod: Live, view: View, stranded: ReadonlySet<string>): boolean {
+  const { metadata, spec } = pod;
+  if (isTerminating(pod)) return !metadata.finalizers?.includes(FINALIZER) && !stranded.has(metadata.uid);
+  if (metadata.labels?.[unreadyLabel] !== undefined) return isReady(pod);
+  const shared = view.named('PersistentVolumeClaim', 'shared');
+  const lacksClaim =
+    spec?.volumes?.some(({ name }) => name === 'shared') && (!shared || isTerminating(shared));
+  return !isReady(pod) && !lacksClaim;
+}
+
+function isClaimChanging(claim: Live, view: View): boolean {
+  const { metadata, status } = claim;
+  if (!isTerminating(claim)) return status?.phase === 'Pending';
+  const isUsedBy = ({ metadata: pod, spec }: Live): boolean =>
+    spec?.nodeName !== undefined &&
+    (spec.volumes ?? []).some(
+      ({ name, ephemeral, persistentVolumeClaim }) =>
+        metadata.name === (ephemeral ? `${pod.name}-${name}` : persistentVolumeClaim?.claimName),
+    );
+  return !view.all('Pod').some(isUsedBy);
+}
+
+function isVolumeChanging({ spec, status }: Live, view: View): boolean {
+  if (view.objects.has(spec?.claimRef?.uid ?? '')) return status?.phase !== 'Bound';
+  return spec?.persistentVolumeReclaimPolicy === 'Delete' || status?.phase !== 'Released';
+}
+
+/** Returns whether the controller has yet to see the set or its pods, or to replace the next pod of a rollout that nothing blocks. */
+function isSetBehind(set: Live, view: View): boolean {
+  const { kind, metadata, spec = {}, status = {} } = set;
+  if (isTerminating(set) || view.all('Namespace').some(isTerminating)) return false;
+  if (status.observedGeneration !== metadata.generation) return true;
+  const pods = view.all('Pod').filter((pod) => pod.metadata.labels?.['app'] === metadata.name);
+  const isStateful = kind === 'StatefulSet';
+  // A StatefulSet counts a terminating pod as ready for as long as the pod has the condition.
+  const ready = pods.filter((pod) => isReady({ ...pod, metadata }));
+  const isCounted = isStateful
+    ? status.replicas === pods.length && (status.readyReplicas ?? 0) === ready.length
+    : pods.length >= (status.desiredNumberScheduled ?? 0);
+  if (!isCounted) return true;
+  const { type, rollingUpdate } = spec.updateStrategy ?? {};
+  if (type === 'OnDelete' || pods.length !== (spec.replicas ?? 3) || !pods.every(isReady)) return false;
+  const updated = (isStateful ? status.updatedReplicas : status.updatedNumberScheduled) ?? 0;
+  return updated < pods.length - (rollingUpdate?.partition ?? 0);
+}
+
+/** The namespace controller deletes the pods first, and everything else after they are gone. */
+function isNamespaceEmptying(namespace: Live, view: View): boolean {
+  if (!isTerminating(namespace)) return false;
+  const pods = view.all('Pod');
+  const contents = [...view.objects.values()].filter(({ metadata }) => metadata.namespace !== undefined);
+  return !(pods.length > 0 ? pods : contents).every(isTerminating);
+}
+
+/** Returns whether the garbage collector has yet to delete an object, or to remove an owner from it. */
+function awaitsGarbageCollector(object: Live, view: View): boolean {
+  const { finalizers = [], ownerReferences = [] } = object.metadata;
+  if (isTerminating(object)) return finalizers.includes('orphan');
+  return ownerReferences.some(({ uid }) => {
+    const owner = view.objects.get(uid);
+    return !owner || (isTerminating(owner) && owner.metadata.finalizers?.includes('foregroundDeletion'));
+  });
+}

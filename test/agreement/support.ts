@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../src/kube/client.ts';
 import { loadKubeconfig } from '../../src/kube/auth/kubeconfig.ts';
 import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../src/kube/auth/types.ts';
@@ -25,21 +24,6 @@ export async function clientOf(
     },
     { env: { PATH: process.env['PATH'] }, log: () => undefined },
   );
-}
-
-/** Returns the first result of `ask` that isn't undefined or false. Throws after `limit` ms. */
-export async function eventually<T>(
-  what: string,
-  ask: () => T | undefined | false | Promise<T | undefined | false>,
-  limit = 20_000,
-): Promise<T> {
-  const end = Date.now() + limit;
-  for (;;) {
-    const got = await ask();
-    if (got !== undefined && got !== false) return got;
-    if (Date.now() > end) throw new Error(`Timed out after ${limit} ms: ${what}`);
-    await sleep(50);
-  }
 }
 
 /** Returns a StatefulSet with a headless Service, as YAML. */

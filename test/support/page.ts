@@ -1,6 +1,7 @@
-import type { Choices, Page, PageUpdate, Subject } from '../../src/features/details/page.ts';
+import type { Choices, Page, Subject } from '../../src/features/details/page.ts';
 import { pageChanged, pagesShown } from '../../src/features/details/protocol.ts';
 import { eventually, type TestWorker } from './worker.ts';
+import type { Tile } from '../../src/features/details/map.ts';
 
 let lastId = 0;
 
@@ -10,14 +11,17 @@ export class TestPage {
   readonly #query: { readonly id: number; readonly subject: Subject | undefined };
   /** The latest page, or the latest notice. */
   content: Page | string | undefined;
-  readonly updates: PageUpdate[] = [];
+  /** The tiles of the map by name, whether they have arrived all at once or as changes. */
+  readonly tiles = new Map<string, Tile>();
 
   constructor(worker: TestWorker, subject: Subject | undefined, choices: Choices = {}) {
     this.#worker = worker;
     this.#query = { id: ++lastId, subject };
     worker.client.on(pageChanged, (update) => {
       if (update.id !== this.#query.id) return;
-      this.updates.push(update);
+      if (update.content) this.tiles.clear();
+      for (const tile of (update.content ?? update.change)?.tiles ?? []) this.tiles.set(tile.name, tile);
+      for (const name of update.change?.removed ?? []) this.tiles.delete(name);
       this.content = update.page ?? update.notice ?? this.content;
     });
     this.choose(choices);

@@ -76,11 +76,11 @@ export class TestWorker {
   }
 }
 
-/** Calls `probe` every 50 ms until it returns a value. After `ms`, fails with a description. */
+/** Calls `probe` every 50 ms until it returns a value. After `ms`, which must suffice on a busy machine, fails with a description. */
 export async function eventually<T>(
   what: string,
   probe: () => T | undefined | false | Promise<T | undefined | false>,
-  ms = 20_000,
+  ms = 60_000,
 ): Promise<T> {
   const end = Date.now() + ms;
   for (;;) {

@@ -11,6 +11,7 @@ import { echoServer } from '../../support/echo.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { Caller } from './forwardSupport.ts';
+import { untilRolesApply } from '../../../dev/cluster/roles.ts';
 
 /** How long (ms) to wait for a condition. Some take several polls. */
 export const PATIENCE = 90_000;
@@ -35,7 +36,7 @@ export async function workspace(cluster: Cluster) {
     kubeconfig,
     write: (line: string) => pods.write(0, line),
 
-    /** Gives a service account and a user with this name exactly these permissions. Waits until the last one applies. */
+    /** Gives a service account and a user with this name exactly these permissions. Waits until they apply. */
     async grant(name: string, verbs: Verbs, resourceNames?: readonly string[]): Promise<void> {
       const metadata = { name, namespace };
       const rules = Object.entries(verbs).map(([resources, list]) => ({
@@ -58,8 +59,7 @@ export async function workspace(cluster: Cluster) {
           ],
         },
       );
-      const canList = ['auth', 'can-i', 'list', 'pods', '-n', namespace, '--as', name];
-      await eventually('the role applies', async () => (await cluster.kubectl(canList)).code === 0, PATIENCE);
+      await untilRolesApply(cluster);
     },
 
     token: async (account: string, ...flags: string[]): Promise<string> =>

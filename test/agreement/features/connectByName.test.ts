@@ -4,7 +4,6 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
 import { SocksClient } from 'socks';
 import type { NamesRow } from '../../../src/state/rows/rows.ts';
 import { nameRequests, type ProxyCredentials } from '../../../src/features/forward/byName/protocol.ts';
@@ -18,6 +17,7 @@ import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { type WorkerSettings, stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
+import type { Listed } from '../../../dev/cluster/objects.ts';
 
 const service = (name: string, spec: object): object => ({
   apiVersion: 'v1',
@@ -99,6 +99,18 @@ describe('Connect by Name', { concurrency: false }, () => {
     return worker.client.configure();
   }
 
+  async function untilEndpoints(service: string, count: number): Promise<void> {
+    type Slice = Listed & {
+      readonly endpoints: readonly { readonly conditions: { readonly ready: boolean } }[] | null;
+    };
+    await eventually(`${service} has ${count} ready endpoints`, async () => {
+      const endpoints = (await cluster.list<Slice>('endpointslices', space.name))
+        .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === service)
+        .flatMap((slice) => slice.endpoints ?? []);
+      return endpoints.length === count && endpoints.every(({ conditions }) => conditions.ready);
+    });
+  }
+
   /** Sends text, and resolves with the first data that arrives. */
   const ask = (socket: Socket, text: string): Promise<string> =>
     new Promise((resolve, reject) => {
@@ -171,19 +183,31 @@ describe('Connect by Name', { concurrency: false }, () => {
   });
 
   test('keeps a connection to a pod that leaves its only Service, but not to a deleted pod', async () => {
-    const label = (role: string): Promise<string> =>
-      cluster.must(['-n', space.name, 'label', 'pod', 'single', role]);
-    await cluster.must(['-n', space.name, 'run', 'single', '--image=web:1']);
-    await create(service('primary', { clusterIP: 'None', selector: { role: 'primary' } }));
-    await label('role=primary');
+    const label = async (role: string | null): Promise<void> => {
+      await cluster.patch('pod', 'single', space.name, { metadata: { labels: { role } } });
+      await untilEndpoints('primary', role === null ? 0 : 1);
+    };
+    for (const name of ['single', 'witness']) {
+      const spec = { containers: [{ name: 'main', image: 'web:1' }] };
+      await create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: name } }, spec });
+    }
+    await create(
+      service('primary', { clusterIP: 'None', selector: { role: 'primary' } }),
+      service('witness', { clusterIP: 'None' }),
+    );
+    await Promise.all([label('primary'), untilEndpoints('witness', 1)]);
     const row = await start();
     const credentials = await worker.client.request(nameRequests.credentials, { id: row.id });
     const socket = await connected(row, credentials, 'primary', 8080);
-    assert.equal(await ask(socket, 'before'), 'before');
-    await label('role-');
-    await setTimeout(3_000); // connections to a deleted pod would be closed by now
+    const witness = await connected(row, credentials, 'witness', 8080);
+    for (const one of [socket, witness]) assert.equal(await ask(one, 'before'), 'before');
+    await label(null);
+    // This pod leaves its Service later, so the first one has been checked when the connection to this one ends.
+    witness.on('error', () => undefined);
+    await cluster.delete('pod', 'witness', space.name);
+    await eventually('the connection to the deleted pod is closed', () => witness.destroyed);
     assert.equal(await ask(socket, 'after'), 'after');
-    await label('role=primary');
+    await label('primary');
     const second = await connected(row, credentials, 'primary', 8080);
     assert.equal(await ask(second, 'again'), 'again');
     for (const one of [socket, second]) one.on('error', () => undefined);

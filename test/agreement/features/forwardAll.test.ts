@@ -16,6 +16,7 @@ import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { untilObserved, untilReady } from '../controllers.ts';
 
 const ports = [8080];
 
@@ -32,6 +33,9 @@ describe('Port Forward All', { concurrency: false }, () => {
     await cluster.mapPort({ namespace: space.name, port: 8080, targetPort: echo.port });
     for (const set of [statefulSet('web', 2, { ports }), daemonSet('agent', { ports })])
       await cluster.create(space.name, set);
+    // The forwards of a set are those of the pods that exist when they start.
+    await untilReady(cluster, space.name, 'web');
+    await untilObserved(cluster, space.name);
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name] });
   });
 

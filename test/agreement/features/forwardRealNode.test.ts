@@ -81,8 +81,6 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
     await cluster.must(['create', 'role', 'peer', '--verb=create', resources]);
     await cluster.must(['create', 'rolebinding', 'peer', '--role=peer', '--user=peer']);
     await cluster.must(['create', 'rolebinding', 'peer-view', '--clusterrole=view', '--user=peer']);
-    const canRead = ['auth', 'can-i', 'get', 'pods', '--as=peer'];
-    await until('the roles to apply', 30_000, async () => (await cluster.kubectl(canRead)).code === 0);
     restricted = await clientOf(await cluster.user('peer'));
   });
 

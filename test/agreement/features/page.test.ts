@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test, type TestContext } from 'node:test';
 import { startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
-import { nodeObject } from '../../../dev/cluster/nodes.ts';
+import { isSettled, nodeObject, type LiveNode } from '../../../dev/cluster/nodes.ts';
 import { pageMarkdown } from '../../../src/features/details/markdown.ts';
 import type { Page } from '../../../src/features/details/page.ts';
 import { clusterRef, type SetRef } from '../../../src/state/objects/refs.ts';
@@ -13,7 +13,7 @@ import { eventually, TestWorker } from '../../support/worker.ts';
 
 // No view is visible in these tests, so the page must ask for everything that it needs.
 
-const cluster = await startCluster({ nodes: 0 });
+const cluster = await startCluster({ nodes: 0, isLean: true });
 after(() => cluster.stop());
 const nodes = Array.from({ length: 25 }, (_, i) => `n${i + 1}`);
 await cluster.apply(
@@ -21,6 +21,10 @@ await cluster.apply(
     nodeObject(name, { labels: { 'topology.kubernetes.io/zone': i < 22 ? 'west' : 'east' } }),
   ),
   nodeObject('gpu', { taints: [{ key: 'gpu', effect: 'NoSchedule' }] }),
+);
+// A pod that is created earlier would get the event FailedScheduling.
+await eventually('the nodes accept pods', async () =>
+  (await cluster.list<LiveNode>('nodes')).every((node) => isSettled(node)),
 );
 
 /** Creates a set in a new namespace, and connects a worker. With `rules`, its user may do nothing else than read these resources. */
@@ -31,10 +35,6 @@ async function world(t: TestContext, manifest: object, rules?: string) {
   if (rules) {
     await kubectl('create', 'role', 'reader', '--verb=get,list,watch', `--resource=${rules}`);
     await kubectl('create', 'rolebinding', 'reader', '--role=reader', '--user=reader');
-    await eventually(
-      'the role',
-      async () => (await cluster.kubectl(['-n', namespace, 'get', 'pods', '--as=reader'])).code === 0,
-    );
   }
   const kubeconfig = rules ? await cluster.user('reader', [], namespace) : cluster.kubeconfig;
   const worker = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace] });
@@ -142,12 +142,8 @@ test("lists a DaemonSet's nodes in pages with problems first, and links to the p
     assert.deepEqual(names(shown), ['n24', ...nodes.slice(0, 19)]);
     assert.deepEqual([shown.problem?.summary, shown.problem?.node], ['Node n24 is not ready', 'n24']);
     assert.match(shown.problem?.evidence ?? '', /container runtime/);
+    assert.deepEqual([page.tiles.size, page.tiles.get('n24')?.state], [26, 'notReady']);
   });
-  assert.equal(page.updates.findLast(({ content }) => content)?.content?.tiles.length, 26);
-  assert.deepEqual(
-    page.updates.flatMap(({ change }) => change?.tiles ?? []).findLast(({ name }) => name === 'n24')?.state,
-    'notReady',
-  );
   for (const [choices, expected] of [
     [{ offset: 999 }, ['n20', 'n21', 'n22', 'n23', 'n25']],
     [{ filter: ' EAST' }, ['n24', 'n23', 'n25']],

@@ -112,10 +112,10 @@ describe('Pod Security Standards', () => {
   before(async () => {
     cluster = await sharedCluster();
     for (const profile of ['baseline', 'restricted'] as const) {
-      const namespace = await testNamespace(cluster, `podsecurity-${profile}`);
+      // Admission would see a label that is added later only after a delay.
+      const labels = { 'pod-security.kubernetes.io/enforce': profile };
+      const namespace = await testNamespace(cluster, `podsecurity-${profile}`, labels);
       namespaces.push(namespace);
-      const label = `pod-security.kubernetes.io/enforce=${profile}`;
-      await cluster.must(['label', 'namespace', namespace.name, label]);
       judges.set(profile, new Judge(cluster.kubeconfig, namespace.name));
     }
   });

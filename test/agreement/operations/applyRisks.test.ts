@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { after, afterEach, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import type { RawObject } from '../../../src/kube/api/types.ts';
 import { diffAll, diffText } from '../../../src/operations/apply/diff.worker.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
-import { clientOf, eventually } from '../support.ts';
-import { applying, performWith, verdicts } from './clientSupport.ts';
+import { eventually } from '../../support/worker.ts';
+import { clientOf } from '../support.ts';
+import { applying, performWith, planWith, verdicts } from './clientSupport.ts';
 import { effectsOn } from './commandSupport.ts';
 import { written, type Manifest } from './deleteSupport.ts';
 import { claimSpec, codesOf, noClaims, Scenario, type SetOptions } from './scenarioSupport.ts';
@@ -20,7 +20,6 @@ await cluster.apply(expandableClass);
 const here = await Scenario.start(cluster, 'apply-risks');
 const { namespace } = here;
 const client = await clientOf(cluster.kubeconfig);
-afterEach(() => cluster.delete('sts', '', namespace));
 after(async () => {
   client.dispose();
   await here[Symbol.asyncDispose]();
@@ -28,7 +27,7 @@ after(async () => {
 });
 
 const operation = (objects: readonly Manifest[]) => applying(namespace, ...objects.map(written));
-const plan = (...objects: readonly Manifest[]) => makePlan(client, operation(objects));
+const plan = (...objects: readonly Manifest[]) => planWith(client, operation(objects));
 const apply = (...objects: readonly Manifest[]) => performWith(client, operation(objects));
 const kubectl = (...args: readonly string[]) => cluster.must(['-n', namespace, ...args]);
 const kubectlApply = (object: Manifest) =>
@@ -61,70 +60,6 @@ async function applyAsShown(manifest: Manifest): Promise<Plan> {
   return done;
 }
 
-test('Apply removes the fields of a client-side apply that the manifest no longer has', async () => {
-  const first = here.manifest('side', { ...containers('main', 'proxy'), whenScaled: 'Delete' });
-  await kubectlApply(first);
-  await kubectl('set', 'image', 'sts/side', 'proxy=proxy:2');
-  await kubectl('rollout', 'restart', 'sts/side');
-  await here.ready('side');
-  await eventually('the rollout is complete', async () => {
-    const { status } = await here.set('side');
-    return status?.currentRevision === status?.updateRevision;
-  });
-  await here.ready('side');
-  const done = await applyAsShown(
-    here.manifest('side', { spec: { persistentVolumeClaimRetentionPolicy: undefined } }),
-  );
-  assert.deepEqual(effectsOn('Pod', done), ['recreate side-0']);
-  assert.ok(!codesOf(done).includes('conflict'));
-  const { spec } = await here.set('side');
-  assert.equal(spec?.persistentVolumeClaimRetentionPolicy?.whenScaled, 'Retain');
-  assert.ok(spec.template?.metadata?.annotations?.['kubectl.kubernetes.io/restartedAt']);
-  assert.deepEqual(await containersOf('side'), ['main']);
-
-  await kubectlApply(first);
-  assert.deepEqual(await containersOf('side'), ['main', 'proxy']);
-  await kubectlApply(here.manifest('side'));
-  assert.deepEqual(await containersOf('side'), ['main']);
-});
-
-test('Apply warns of data loss if the manifest drops the replicas of a client-side apply', async () => {
-  await kubectlApply(here.manifest('few', { replicas: 2, whenScaled: 'Delete' }));
-  await here.ready('few');
-  const done = await applyAsShown(
-    here.manifest('few', { whenScaled: 'Delete', spec: { replicas: undefined } }),
-  );
-  assert.ok(codesOf(done).includes('data-loss'));
-  assert.deepEqual(effectsOn('PersistentVolumeClaim', done), ['delete data-few-1']);
-  await here.gone('pvc', 'data-few-1');
-});
-
-test('Apply after a client-side apply names only the conflicts with other managers', async () => {
-  await kubectlApply(here.manifest('same'));
-  assert.deepEqual(verdicts(await plan(here.manifest('same'))), ['unchanged']);
-  assert.deepEqual(codesOf(await plan(here.manifest('same', { spec: { minReadySeconds: 1 } }))), []);
-  await kubectl('scale', 'sts/same', '--replicas=2');
-  const { risks } = await apply(here.manifest('same'));
-  assert.deepEqual(
-    risks.flatMap(({ code, message }) => (code === 'conflict' ? message : [])),
-    [`Takes over fields of StatefulSet ${namespace}/same from kubectl: spec.replicas.`],
-  );
-});
-
-test('Apply after a client-side apply keeps generated values', async () => {
-  const secret = (stringData: object) => here.object('v1', 'Secret', 'keys', { stringData });
-  await kubectlApply(secret({ kept: 'a', dropped: 'b' }));
-  await applyAsShown(secret({ kept: 'a' }));
-  assert.deepEqual((await here.get<RawObject>('secret', 'keys'))?.['data'], { kept: btoa('a') });
-
-  const service = (...ports: readonly number[]) =>
-    here.object('v1', 'Service', 'ports', {
-      spec: { type: 'NodePort', ports: ports.map((port) => ({ name: `p${port}`, port })) },
-    });
-  await kubectlApply(service(80, 81));
-  await applyAsShown(service(80));
-});
-
 /** Returns the options of a set that has these claim templates, and mounts them. */
 function mounting(names: readonly string[], spec: object = {}): SetOptions {
   const volumeClaimTemplates = names.map((name) => ({ metadata: { name }, spec: claimSpec }));
@@ -147,144 +82,208 @@ async function replacePods(name: string): Promise<void> {
   for (const { metadata } of pods) await here.gone('pod', metadata.name, metadata.uid);
 }
 
-for (const [name, first, claims] of [
-  ['add', mounting(['data']), ['data', 'wal']],
-  ['rename', mounting(['data']), ['wal']],
-  ['persist', withEmptyDir(), ['data']],
-] as const) {
-  test(`Apply gives a StatefulSet a new claim template with its mount: ${name}`, async () => {
-    await apply(here.manifest(name, first));
-    await here.ready(name);
-    const uids = await podUids(name);
-    const next = here.manifest(name, mounting(claims));
-    const done = await apply(next);
-    const claim = `${claims.at(-1)}-${name}-0`;
-    assert.ok(codesOf(done).includes('claim-template'));
-    assert.deepEqual(
-      [effectsOn('Pod', done), effectsOn('PersistentVolumeClaim', done)],
-      [[], [`create ${claim}`]],
-    );
-    await eventually('the claim exists', () => here.get('pvc', claim));
-    await here.ready(name);
-    assert.deepEqual(await podUids(name), uids);
-    assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
-
-    await replacePods(name);
-    await here.runs(name, ['db:1', 'db:1']);
-    for (const { spec } of await here.pods(name))
-      assert.deepEqual(
-        spec?.volumes?.flatMap((one) => (one.persistentVolumeClaim ? one.name : [])).sort(),
-        claims,
-      );
-  });
-}
-
-for (const [name, create] of [
-  ['scratch', apply],
-  ['scratch-client', kubectlApply],
-] as const) {
-  test(`Apply replaces a claim template with an emptyDir, and keeps the claims: ${name}`, async () => {
-    await create(here.manifest(name, { ...mounting(['data']), whenDeleted: 'Delete' }));
-    await here.ready(name);
-    const claim = await here.uid('pvc', `data-${name}-0`);
-    const next = here.manifest(name, { ...withEmptyDir({ volumeClaimTemplates: undefined }), image: 'db:2' });
-    const done = await performWith(client, {
-      type: 'apply',
-      objects: [written(next)],
-      namespace,
-      files: ['-f', 'a.yaml'],
-    });
-    assert.deepEqual(effectsOn('Pod', done), [`recreate ${name}-0`, `recreate ${name}-1`]);
-    assert.deepEqual(effectsOn('PersistentVolumeClaim', done), []);
-    assert.deepEqual(done.kubectl, [], 'kubectl would create the set with the old pod template');
-    await here.runs(name, ['db:2', 'db:2']);
-    assert.equal(await here.uid('pvc', `data-${name}-0`), claim);
-    assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
-  });
-}
-
-test('Resume completes the removal of a mounted claim template', async () => {
-  await apply(here.manifest('resumed', mounting(['data'])));
-  await here.ready('resumed');
-  const stored: SavedSet[] = [];
-  const save = (saved: SavedSet) => Promise.reject(new Error(`Stopped after ${stored.push(saved)} set`));
-  const next = here.manifest('resumed', { ...withEmptyDir(), image: 'db:2' });
-  await assert.rejects(
-    performWith(client, operation([next]), { savedSets: { save, forget: save } }),
-    /Stopped/,
-  );
-  const done = await performWith(client, { type: 'resume', saved: stored[0] ?? assert.fail() });
-  assert.deepEqual(effectsOn('Pod', done), ['recreate resumed-0', 'recreate resumed-1']);
-  await here.runs('resumed', ['db:2', 'db:2']);
-});
-
-test('Apply keeps a rollout on hold when claim templates change, or is refused', async () => {
-  const held = { updateStrategy: { rollingUpdate: { partition: 1 } } };
-  await apply(here.manifest('held', mounting(['data'], held)));
-  await here.ready('held');
-  await assert.rejects(plan(here.manifest('held', withEmptyDir({ ...noClaims, ...held }))), /partition/);
-  await apply(here.manifest('held', { ...mounting(['data'], held), image: 'db:2' }));
-  await here.runs('held', ['db:1', 'db:2']);
-  await assert.rejects(plan(here.manifest('held', mounting(['wal'], held))), /partition/);
-  await apply(here.manifest('held', { ...mounting(['data', 'wal'], held), image: 'db:3' }));
-  await here.ready('held');
-  await replacePods('held');
-  await here.runs('held', ['db:1', 'db:3']);
-});
-
 function ownedClaim(name: string, ...owners: readonly object[]): Manifest {
   const claim = here.object('v1', 'PersistentVolumeClaim', name, { spec: claimSpec });
   const ownerReferences = owners.map((owner) => ({ apiVersion: 'apps/v1', ...owner }));
   return { ...claim, metadata: { ...claim.metadata, ownerReferences } } as Manifest;
 }
 
-test('Apply is refused if the garbage collector would delete the object', async () => {
-  const { kind, name, uid } = await here.create('owner');
-  const former = { kind, name, uid: '00000000-0000-0000-0000-000000000000' };
-  for (const owner of [former, { ...former, name: 'missing' }]) {
-    const [risk] = (await plan(ownedClaim('exported', owner))).risks;
-    assert.deepEqual([risk?.code, risk?.level], ['owner-missing', 'refusal']);
-    assert.match(risk?.message ?? '', /Remove metadata\.ownerReferences/);
+describe('Apply', { concurrency: 4 }, () => {
+  test('Apply removes the fields of a client-side apply that the manifest no longer has', async () => {
+    const first = here.manifest('side', { ...containers('main', 'proxy'), whenScaled: 'Delete' });
+    await kubectlApply(first);
+    await kubectl('set', 'image', 'sts/side', 'proxy=proxy:2');
+    await kubectl('rollout', 'restart', 'sts/side');
+    await here.ready('side');
+    const done = await applyAsShown(
+      here.manifest('side', { spec: { persistentVolumeClaimRetentionPolicy: undefined } }),
+    );
+    assert.deepEqual(effectsOn('Pod', done), ['recreate side-0']);
+    assert.ok(!codesOf(done).includes('conflict'));
+    const { spec } = await here.set('side');
+    assert.equal(spec?.persistentVolumeClaimRetentionPolicy?.whenScaled, 'Retain');
+    assert.ok(spec.template?.metadata?.annotations?.['kubectl.kubernetes.io/restartedAt']);
+    assert.deepEqual(await containersOf('side'), ['main']);
+
+    await kubectlApply(first);
+    assert.deepEqual(await containersOf('side'), ['main', 'proxy']);
+    await kubectlApply(here.manifest('side'));
+    assert.deepEqual(await containersOf('side'), ['main']);
+  });
+
+  test('Apply warns of data loss if the manifest drops the replicas of a client-side apply', async () => {
+    await kubectlApply(here.manifest('few', { replicas: 2, whenScaled: 'Delete' }));
+    await here.ready('few');
+    const done = await applyAsShown(
+      here.manifest('few', { whenScaled: 'Delete', spec: { replicas: undefined } }),
+    );
+    assert.ok(codesOf(done).includes('data-loss'));
+    assert.deepEqual(effectsOn('PersistentVolumeClaim', done), ['delete data-few-1']);
+    await here.gone('pvc', 'data-few-1');
+  });
+
+  test('Apply after a client-side apply names only the conflicts with other managers', async () => {
+    await kubectlApply(here.manifest('same'));
+    assert.deepEqual(verdicts(await plan(here.manifest('same'))), ['unchanged']);
+    assert.deepEqual(codesOf(await plan(here.manifest('same', { spec: { minReadySeconds: 1 } }))), []);
+    await kubectl('scale', 'sts/same', '--replicas=2');
+    const { risks } = await apply(here.manifest('same'));
+    assert.deepEqual(
+      risks.flatMap(({ code, message }) => (code === 'conflict' ? message : [])),
+      [`Takes over fields of StatefulSet ${namespace}/same from kubectl: spec.replicas.`],
+    );
+  });
+
+  test('Apply after a client-side apply keeps generated values', async () => {
+    const secret = (stringData: object) => here.object('v1', 'Secret', 'keys', { stringData });
+    await kubectlApply(secret({ kept: 'a', dropped: 'b' }));
+    await applyAsShown(secret({ kept: 'a' }));
+    assert.deepEqual((await here.get<RawObject>('secret', 'keys'))?.['data'], { kept: btoa('a') });
+
+    const service = (...ports: readonly number[]) =>
+      here.object('v1', 'Service', 'ports', {
+        spec: { type: 'NodePort', ports: ports.map((port) => ({ name: `p${port}`, port })) },
+      });
+    await kubectlApply(service(80, 81));
+    await applyAsShown(service(80));
+  });
+
+  for (const [name, first, claims] of [
+    ['add', mounting(['data']), ['data', 'wal']],
+    ['rename', mounting(['data']), ['wal']],
+    ['persist', withEmptyDir(), ['data']],
+  ] as const) {
+    test(`Apply gives a StatefulSet a new claim template with its mount: ${name}`, async () => {
+      await apply(here.manifest(name, first));
+      await here.ready(name);
+      const uids = await podUids(name);
+      const next = here.manifest(name, mounting(claims));
+      const done = await apply(next);
+      const claim = `${claims.at(-1)}-${name}-0`;
+      assert.ok(codesOf(done).includes('claim-template'));
+      assert.deepEqual(
+        [effectsOn('Pod', done), effectsOn('PersistentVolumeClaim', done)],
+        [[], [`create ${claim}`]],
+      );
+      await eventually('the claim exists', () => here.get('pvc', claim));
+      await here.ready(name);
+      assert.deepEqual(await podUids(name), uids);
+      assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
+
+      await replacePods(name);
+      await here.runs(name, ['db:1', 'db:1']);
+      for (const { spec } of await here.pods(name))
+        assert.deepEqual(
+          spec?.volumes?.flatMap((one) => (one.persistentVolumeClaim ? one.name : [])).sort(),
+          claims,
+        );
+    });
   }
-  const recreated = here.manifest(name, { spec: { serviceName: 'other' } });
-  assert.ok(
-    codesOf(await plan(recreated, ownedClaim('exported', { kind, name, uid }))).includes('owner-missing'),
-  );
 
-  assert.deepEqual(codesOf(await apply(ownedClaim('shared', former, { kind, name, uid }))), []);
-  await kubectlApply(ownedClaim('exported', former));
-  await here.gone('pvc', 'exported');
-  await here.uid('pvc', 'shared');
-});
+  for (const [name, create] of [
+    ['scratch', apply],
+    ['scratch-client', kubectlApply],
+  ] as const) {
+    test(`Apply replaces a claim template with an emptyDir, and keeps the claims: ${name}`, async () => {
+      await create(here.manifest(name, { ...mounting(['data']), whenDeleted: 'Delete' }));
+      await here.ready(name);
+      const claim = await here.uid('pvc', `data-${name}-0`);
+      const next = here.manifest(name, {
+        ...withEmptyDir({ volumeClaimTemplates: undefined }),
+        image: 'db:2',
+      });
+      const done = await performWith(client, {
+        type: 'apply',
+        objects: [written(next)],
+        namespace,
+        files: ['-f', 'a.yaml'],
+      });
+      assert.deepEqual(effectsOn('Pod', done), [`recreate ${name}-0`, `recreate ${name}-1`]);
+      assert.deepEqual(effectsOn('PersistentVolumeClaim', done), []);
+      assert.deepEqual(done.kubectl, [], 'kubectl would create the set with the old pod template');
+      await here.runs(name, ['db:2', 'db:2']);
+      assert.equal(await here.uid('pvc', `data-${name}-0`), claim);
+      assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
+    });
+  }
 
-test("Apply warns if it can't read the owner of an object", async (t) => {
-  const user = `${namespace}-claims`;
-  await kubectl('create', 'role', user, '--verb=*', '--resource=persistentvolumeclaims');
-  await kubectl('create', 'rolebinding', user, `--role=${user}`, `--user=${user}`);
-  const limited = await clientOf(await cluster.user(user, [], namespace));
-  t.after(() => limited.dispose());
-  const claim = ownedClaim('unknown', { kind: 'StatefulSet', name: 'db', uid: '1' });
-  const { risks } = await makePlan(limited, operation([claim]));
-  const risk = risks.find(({ message }) => message.includes('StatefulSet db'));
-  assert.deepEqual([risk?.code, risk?.level], ['unchecked', 'data']);
-});
+  test('Resume completes the removal of a mounted claim template', async () => {
+    await apply(here.manifest('resumed', mounting(['data'])));
+    await here.ready('resumed');
+    const stored: SavedSet[] = [];
+    const save = (saved: SavedSet) => Promise.reject(new Error(`Stopped after ${stored.push(saved)} set`));
+    const next = here.manifest('resumed', { ...withEmptyDir(), image: 'db:2' });
+    await assert.rejects(
+      performWith(client, operation([next]), { savedSets: { save, forget: save } }),
+      /Stopped/,
+    );
+    const done = await performWith(client, { type: 'resume', saved: stored[0] ?? assert.fail() });
+    assert.deepEqual(effectsOn('Pod', done), ['recreate resumed-0', 'recreate resumed-1']);
+    await here.runs('resumed', ['db:2', 'db:2']);
+  });
 
-test('Roll Back warns that the next client-side apply keeps what it restores', async () => {
-  const rollBack = { type: 'rollBack', set: { kind: 'StatefulSet', namespace, name: 'undo' } } as const;
-  const next = here.manifest('undo', containers('main', 'new'));
-  for (const manifest of [here.manifest('undo', containers('main', 'old')), next]) {
-    await kubectlApply(manifest);
+  test('Apply keeps a rollout on hold when claim templates change, or is refused', async () => {
+    const held = { updateStrategy: { rollingUpdate: { partition: 1 } } };
+    await apply(here.manifest('held', mounting(['data'], held)));
+    await here.ready('held');
+    await assert.rejects(plan(here.manifest('held', withEmptyDir({ ...noClaims, ...held }))), /partition/);
+    await apply(here.manifest('held', { ...mounting(['data'], held), image: 'db:2' }));
+    await here.runs('held', ['db:1', 'db:2']);
+    await assert.rejects(plan(here.manifest('held', mounting(['wal'], held))), /partition/);
+    await apply(here.manifest('held', { ...mounting(['data', 'wal'], held), image: 'db:3' }));
+    await here.ready('held');
+    await replacePods('held');
+    await here.runs('held', ['db:1', 'db:3']);
+  });
+
+  test('Apply is refused if the garbage collector would delete the object', async () => {
+    const { kind, name, uid } = await here.create('owner');
+    const former = { kind, name, uid: '00000000-0000-0000-0000-000000000000' };
+    for (const owner of [former, { ...former, name: 'missing' }]) {
+      const [risk] = (await plan(ownedClaim('exported', owner))).risks;
+      assert.deepEqual([risk?.code, risk?.level], ['owner-missing', 'refusal']);
+      assert.match(risk?.message ?? '', /Remove metadata\.ownerReferences/);
+    }
+    const recreated = here.manifest(name, { spec: { serviceName: 'other' } });
+    assert.ok(
+      codesOf(await plan(recreated, ownedClaim('exported', { kind, name, uid }))).includes('owner-missing'),
+    );
+
+    assert.deepEqual(codesOf(await apply(ownedClaim('shared', former, { kind, name, uid }))), []);
+    await kubectlApply(ownedClaim('exported', former));
+    await here.gone('pvc', 'exported');
+    await here.uid('pvc', 'shared');
+  });
+
+  test("Apply warns if it can't read the owner of an object", async (t) => {
+    const user = `${namespace}-claims`;
+    await kubectl('create', 'role', user, '--verb=*', '--resource=persistentvolumeclaims');
+    await kubectl('create', 'rolebinding', user, `--role=${user}`, `--user=${user}`);
+    const limited = await clientOf(await cluster.user(user, [], namespace));
+    t.after(() => limited.dispose());
+    const claim = ownedClaim('unknown', { kind: 'StatefulSet', name: 'db', uid: '1' });
+    const { risks } = await planWith(limited, operation([claim]));
+    const risk = risks.find(({ message }) => message.includes('StatefulSet db'));
+    assert.deepEqual([risk?.code, risk?.level], ['unchecked', 'data']);
+  });
+
+  test('Roll Back warns that the next client-side apply keeps what it restores', async () => {
+    const rollBack = { type: 'rollBack', set: { kind: 'StatefulSet', namespace, name: 'undo' } } as const;
+    const next = here.manifest('undo', containers('main', 'new'));
+    for (const manifest of [here.manifest('undo', containers('main', 'old')), next]) {
+      await kubectlApply(manifest);
+      await here.ready('undo');
+    }
+    const { risks } = await performWith(client, rollBack);
+    assert.match(
+      risks.find(({ code }) => code === 'left-behind')?.message ?? '',
+      /kubectl apply.*: containers\[old\]\./,
+    );
+    await kubectlApply(next);
+    assert.deepEqual(await containersOf('undo'), ['main', 'new', 'old']);
     await here.ready('undo');
-  }
-  const { risks } = await performWith(client, rollBack);
-  assert.match(
-    risks.find(({ code }) => code === 'left-behind')?.message ?? '',
-    /kubectl apply.*: containers\[old\]\./,
-  );
-  await kubectlApply(next);
-  assert.deepEqual(await containersOf('undo'), ['main', 'new', 'old']);
-  await here.ready('undo');
-  await kubectl('set', 'image', 'sts/undo', 'main=db:2');
-  await here.ready('undo');
-  assert.ok(!codesOf(await makePlan(client, rollBack)).includes('left-behind'));
+    await kubectl('set', 'image', 'sts/undo', 'main=db:2');
+    await here.ready('undo');
+    assert.ok(!codesOf(await planWith(client, rollBack)).includes('left-behind'));
+  });
 });

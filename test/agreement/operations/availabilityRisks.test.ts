@@ -51,24 +51,37 @@ async function uidsOf(app: string): Promise<readonly string[]> {
   return (await here.pods(app)).map(({ metadata }) => metadata.uid);
 }
 
-/** Waits until all `old` pods have ready successors. Returns the order of their deletion, and the fewest ready pods until then. */
-async function observeReplacement(app: string, old: readonly string[]) {
-  let fewest = Infinity;
+/** Follows the pods from the state `old` until all have ready successors. Returns the order of their deletion, and the fewest ready pods. */
+async function observeReplacement(app: string, old: readonly Pod[]) {
+  const pods = new Map(old.map((pod) => [pod.metadata.uid, pod]));
+  const isOld = ({ metadata }: Pod): boolean => old.some((pod) => pod.metadata.uid === metadata.uid);
+  const ready = (): readonly Pod[] => [...pods.values()].filter(isReady);
+  let fewest = ready().length;
   const order = new Set<string>();
-  await eventually(`the pods of ${app} are replaced`, async () => {
-    const pods = await here.pods(app);
-    const isOld = ({ metadata }: (typeof pods)[number]): boolean => old.includes(metadata.uid);
-    for (const pod of pods) if (!isOld(pod) || pod.metadata.deletionTimestamp) order.add(pod.metadata.name);
-    fewest = Math.min(fewest, pods.filter(isReady).length);
-    return pods.filter((pod) => isReady(pod) && !isOld(pod)).length === old.length;
-  });
+  const see = (type: string, pod: Pod): void => {
+    if (type === 'DELETED') pods.delete(pod.metadata.uid);
+    else pods.set(pod.metadata.uid, pod);
+    if (pod.metadata.deletionTimestamp) order.add(pod.metadata.name);
+    fewest = Math.min(fewest, ready().length);
+  };
+  // Polling would miss states on a busy machine. A watch replays all of them.
+  const since = Math.max(...old.map(({ metadata }) => Number(metadata.resourceVersion)));
+  const path = `/api/v1/namespaces/${namespace}/pods?watch=1&labelSelector=app=${app}&resourceVersion=${since}`;
+  const abort = new AbortController();
+  await Promise.race([
+    cluster.api.watch(path, see, abort.signal).then(() => assert.fail('The watch has ended')),
+    eventually(
+      `the pods of ${app} are replaced`,
+      () => ready().filter((pod) => !isOld(pod)).length === old.length,
+    ),
+  ]).finally(() => abort.abort());
   return { fewest, order: [...order] };
 }
 
 test('Restart counts a pod of a Parallel set that is already not ready', async () => {
   const set = await here.create('parallel', { replicas: 3, spec: noClaims });
   await here.failProbe('parallel-0');
-  const old = await uidsOf('parallel');
+  const old = await here.pods('parallel');
   const [{ text }] = await answering(['Restart'], () => restartSet(deps, setRow(set)));
   // Kubernetes 1.37 replaces the pod that isn't ready first, so no other pod is missing at the same time.
   const { minor } = await cluster.api.get<{ minor: string }>('/version');
@@ -247,7 +260,7 @@ for (const [kind, field, source] of [
       applyManifest(deps, file(here.object('v1', kind, name, { [field]: { MODE } }), set));
     await answering(['Apply'], () => apply('slow'));
     await here.ready(name);
-    const old = await uidsOf(name);
+    const old = await here.pods(name);
     const [{ text }] = await answering(['Apply', 'Restart…', 'Restart'], () => apply('fast'));
     assert.match(text, new RegExp(`The pods of ${name} keep the old values of ${kind} ${name}`));
     await observeReplacement(name, old);
@@ -274,10 +287,9 @@ for (const type of ['restart', 'drill'] as const) {
     const set = await here.create(type, { replicas: 3, spec: { ...noClaims, ...onDelete } });
     for (const [i, role] of ['replica', 'master', 'replica'].entries())
       await cluster.patch('pod', `${type}-${i}`, namespace, { metadata: { labels: { 'spilo-role': role } } });
-    const [observed, plan] = await Promise.all([
-      observeReplacement(type, await uidsOf(type)),
-      perform(worker, type === 'drill' ? { type, set } : { type, sets: [set] }),
-    ]);
+    const old = await here.pods(type);
+    const plan = await perform(worker, type === 'drill' ? { type, set } : { type, sets: [set] });
+    const observed = await observeReplacement(type, old);
     assert.match(plan.risks.find(({ code }) => code === 'primary')?.message ?? '', new RegExp(`${type}-1`));
     assert.deepEqual(
       observed.order,

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { present } from '../../../src/state/rows/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, deleting, statefulSet, type Manifest } from './deleteSupport.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import { refusalOf } from '../../../src/operations/plan/planText.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
-import { performWith } from './clientSupport.ts';
+import { performWith, planWith } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
+import { untilRolesApply } from '../../../dev/cluster/roles.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -39,93 +39,12 @@ function deployment(name: string, namespace: string, claimName: string, replicas
 }
 
 const exists = (namespace: string, kind: string, count: number): Promise<unknown> =>
-  eventually(`${count} ${kind} exist`, async () => {
-    const names = await cluster.must(['-n', namespace, 'get', kind, '-o', 'name']);
-    return names.split('\n').filter(Boolean).length === count;
-  });
+  eventually(`${count} ${kind} exist`, async () => (await cluster.list(kind, namespace)).length === count);
 
 function assertInUse(plan: Plan, message: RegExp): void {
   assert.equal(refusalOf(plan)?.code, 'claim-in-use');
   assert.match(refusalOf(plan)?.message ?? '', message);
 }
-
-test('lists only claims that no pod uses as retained, and follows pods that come and go', async () => {
-  await using ns = await testNamespace(cluster, 'claims-rows');
-  await using other = await testNamespace(cluster, 'claims-none');
-  const { name } = ns;
-  const claims = ['data-broker-0', 'wiki-uploads-2024', 'data-old-0', 'data-db-5', 'data-db-6', 'data-db-7'];
-  await cluster.apply(
-    ...claims.map((one) => claim(one, name)),
-    claim('uploads', other.name),
-    pod('broker-0', name, mount('data-broker-0')),
-    deployment('wiki', name, 'wiki-uploads-2024'),
-    pod('pending', name, mount('data-db-5'), { nodeSelector: { no: 'node' } }),
-    statefulSet('db', { namespace: name, replicas: 0 }),
-    statefulSet('reader', { namespace: name, templates: [], mounts: 'data-db-6' }),
-  );
-  await exists(name, 'pods', 4);
-  await using product = await RecordedWorker.start(cluster, name);
-  const { worker, proxy } = product;
-  worker.settings = { ...worker.settings, namespaces: [name, other.name] };
-  await worker.client.show('sets', true);
-  const seen = new Set<string>();
-  const shows = (...expected: readonly string[]): Promise<unknown> =>
-    eventually(
-      `the retained claims are ${expected.join(', ')}`,
-      async () => {
-        const rows = await worker.all('sets');
-        const retained = rows.flatMap((row) =>
-          row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
-        );
-        for (const one of retained) seen.add(one);
-        return retained.join() === expected.join();
-      },
-      30_000,
-    );
-
-  await shows('data-db-7', 'data-old-0');
-  assert.deepEqual([...seen].sort(), ['data-db-7', 'data-old-0'], 'no other claim was ever shown');
-  const rows = await worker.all('sets');
-  assert.match(present(rows[0] ?? assert.fail()).description ?? '', / 1 retained volume$/);
-  assert.deepEqual(
-    rows.flatMap((row) => (row.kind === 'group' ? [row.count] : [])),
-    [1, 1],
-  );
-
-  await cluster.apply(pod('rescue', name, mount('data-old-0')));
-  await cluster.must(['-n', name, 'delete', 'pod', 'pending']);
-  await shows('data-db-5', 'data-db-7');
-
-  const asked = proxy.reads.filter((path) => /labelSelector=(!|%21)controller-revision-hash/.test(path));
-  assert.deepEqual(
-    new Set(asked.map((path) => path.split('?')[0])),
-    new Set([`/api/v1/namespaces/${name}/pods`]),
-  );
-});
-
-test("doesn't delete a claim that a pod started to use while the confirmation was open", async () => {
-  await using ns = await testNamespace(cluster, 'claims-late');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  const data = claim('data-old-0', ns.name);
-  await cluster.apply(data);
-  const operation = deleting(ns.name, [data]);
-  const plan = await planOf(product.worker, operation);
-  await cluster.apply(pod('rescue', ns.name, mount('data-old-0'), { nodeSelector: { no: 'node' } }));
-  const refused = await changedPlan(product.worker, operation, plan);
-  assertInUse(refused, /^Pod rescue uses .*data-old-0/);
-  // Not even a confirmation runs a refused plan.
-  await changedPlan(product.worker, operation, refused);
-  assert.deepEqual(product.changes(), []);
-});
-
-test("doesn't delete the claim of a generic ephemeral volume", async () => {
-  await using ns = await testNamespace(cluster, 'claims-ephemeral');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  const data = claim('job-data', ns.name);
-  await cluster.apply(pod('job', ns.name, { ephemeral: { volumeClaimTemplate: { spec: data['spec'] } } }));
-  await exists(ns.name, 'pvc', 1);
-  assertInUse(await planOf(product.worker, deleting(ns.name, [data])), /^Pod job uses .*job-data/);
-});
 
 /** Returns workloads that have no pods now, and whose pods will mount `data-<name>-0`. */
 function idleWorkloads(namespace: string): readonly Manifest[] {
@@ -156,151 +75,251 @@ function idleWorkloads(namespace: string): readonly Manifest[] {
   ];
 }
 
-test('neither lists nor deletes the claim of a workload that has no pods now, unless it is deleted too', async () => {
-  await using ns = await testNamespace(cluster, 'claims-idle');
-  const pairs = idleWorkloads(ns.name).map((workload) => ({
-    workload,
-    data: claim(`data-${workload.metadata.name}-0`, ns.name),
-  }));
-  await cluster.apply(
-    claim('data-old-0', ns.name),
-    ...pairs.flatMap(({ workload, data }) => [workload, data]),
-  );
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  await product.worker.client.show('sets', true);
-  await eventually('only the unused claim is retained', async () => {
-    const rows = await product.worker.all('sets');
-    return (
-      rows
-        .flatMap((row) =>
+describe('claims that are in use', { concurrency: 4 }, () => {
+  test('lists only claims that no pod uses as retained, and follows pods that come and go', async () => {
+    await using ns = await testNamespace(cluster, 'claims-rows');
+    await using other = await testNamespace(cluster, 'claims-none');
+    const { name } = ns;
+    const claims = [
+      'data-broker-0',
+      'wiki-uploads-2024',
+      'data-old-0',
+      'data-db-5',
+      'data-db-6',
+      'data-db-7',
+    ];
+    await cluster.apply(
+      ...claims.map((one) => claim(one, name)),
+      claim('uploads', other.name),
+      pod('broker-0', name, mount('data-broker-0')),
+      deployment('wiki', name, 'wiki-uploads-2024'),
+      pod('pending', name, mount('data-db-5'), { nodeSelector: { no: 'node' } }),
+      statefulSet('db', { namespace: name, replicas: 0 }),
+      statefulSet('reader', { namespace: name, templates: [], mounts: 'data-db-6' }),
+    );
+    await exists(name, 'pods', 4);
+    await using product = await RecordedWorker.start(cluster, name);
+    const { worker, proxy } = product;
+    worker.settings = { ...worker.settings, namespaces: [name, other.name] };
+    await worker.client.show('sets', true);
+    const seen = new Set<string>();
+    const shows = (...expected: readonly string[]): Promise<unknown> =>
+      eventually(`the retained claims are ${expected.join(', ')}`, async () => {
+        const rows = await worker.all('sets');
+        const retained = rows.flatMap((row) =>
           row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
-        )
-        .join() === 'data-old-0'
+        );
+        for (const one of retained) seen.add(one);
+        return retained.join() === expected.join();
+      });
+
+    await shows('data-db-7', 'data-old-0');
+    assert.deepEqual([...seen].sort(), ['data-db-7', 'data-old-0'], 'no other claim was ever shown');
+    const rows = await worker.all('sets');
+    assert.match(present(rows[0] ?? assert.fail()).description ?? '', / 1 retained volume$/);
+    assert.deepEqual(
+      rows.flatMap((row) => (row.kind === 'group' ? [row.count] : [])),
+      [1, 1],
+    );
+
+    await cluster.apply(pod('rescue', name, mount('data-old-0')));
+    await cluster.must(['-n', name, 'delete', 'pod', 'pending']);
+    await shows('data-db-5', 'data-db-7');
+
+    const asked = proxy.reads.filter((path) => /labelSelector=(!|%21)controller-revision-hash/.test(path));
+    assert.deepEqual(
+      new Set(asked.map((path) => path.split('?')[0])),
+      new Set([`/api/v1/namespaces/${name}/pods`]),
     );
   });
 
-  for (const { workload, data } of pairs) {
-    const message = new RegExp(`^${workload.kind} ${workload.metadata.name} uses .*${data.metadata.name}`);
-    assertInUse(await planOf(product.worker, deleting(ns.name, [data])), message);
-  }
-
-  const all = pairs.flatMap(({ workload, data }) => [workload, data]);
-  await perform(product.worker, deleting(ns.name, all));
-  await exists(ns.name, 'pvc', 1);
-});
-
-test("doesn't delete a claim that a StatefulSet was scaled up to, even if the pod doesn't exist yet", async () => {
-  await using ns = await testNamespace(cluster, 'claims-scaled');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  const [needed, spare] = [claim('data-db-2', ns.name), claim('data-db-3', ns.name)];
-  await cluster.apply(needed, spare);
-  const operation = deleting(ns.name, [needed]);
-  const plan = await planOf(product.worker, operation);
-  // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of the same name.
-  const db = statefulSet('db', { namespace: ns.name, replicas: 3 });
-  const template = {
-    metadata: { labels: { app: 'db' } },
-    spec: { ...podSpec(mount('data-db-3')), nodeSelector: { no: 'node' } },
-  };
-  await cluster.apply({
-    ...db,
-    spec: { ...(db['spec'] as object), podManagementPolicy: 'OrderedReady', template },
-  });
-  assertInUse(await changedPlan(product.worker, operation, plan), /^StatefulSet db uses .*data-db-2/);
-  await perform(product.worker, deleting(ns.name, [spare]));
-  assert.deepEqual(product.changes(), [`DELETE PersistentVolumeClaim ${ns.name}/data-db-3`]);
-});
-
-test('deletes the claim of a failed Job, and of a workload that is being deleted', async () => {
-  await using ns = await testNamespace(cluster, 'claims-done');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  const data = claim('data-old-0', ns.name);
-  const template = { spec: { ...podSpec(mount('data-old-0')), restartPolicy: 'Never' } };
-  const metadata = { name: 'old', namespace: ns.name, finalizers: ['test.example/hold'] };
-  await cluster.apply(
-    data,
-    {
-      apiVersion: 'batch/v1',
-      kind: 'Job',
-      metadata: { name: 'old', namespace: ns.name },
-      spec: { parallelism: 0, activeDeadlineSeconds: 1, template },
-    },
-    { ...deployment('old', ns.name, 'data-old-0', 0), metadata },
-  );
-  await cluster.must(['-n', ns.name, 'delete', 'deployment/old', '--wait=false']);
-  await cluster.must(['-n', ns.name, 'wait', 'job/old', '--for=condition=Failed', '--timeout=60s']);
-  await perform(product.worker, deleting(ns.name, [data]));
-  await exists(ns.name, 'pvc', 0);
-  await cluster.must(['-n', ns.name, 'patch', 'deployment/old', '-p', '{"metadata":{"finalizers":null}}']);
-});
-
-test('deletes workloads with their claims only if no other pod uses the claims', async () => {
-  await using ns = await testNamespace(cluster, 'claims-shared');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  // With this policy, deleting the set is enough to lose the claim.
-  const db = statefulSet('db', { namespace: ns.name, whenDeleted: 'Delete' });
-  const backup = deployment('backup', ns.name, 'data-db-0');
-  await cluster.apply(db, backup);
-  await exists(ns.name, 'pods', 2);
-  await cluster.must(['-n', ns.name, 'wait', 'pods', '--all', '--for=condition=Ready']);
-  assertInUse(await planOf(product.worker, deleting(ns.name, [db])), /^Pod backup-\S+ uses .*data-db-0/);
-
-  await perform(product.worker, deleting(ns.name, [db, backup]));
-  await exists(ns.name, 'pvc', 0);
-});
-
-test('checks a claim again after waiting for earlier objects to be deleted', async () => {
-  await using ns = await testNamespace(cluster, 'claims-wait');
-  await using product = await RecordedWorker.start(cluster, ns.name);
-  const metadata = { name: 'slow', namespace: ns.name, finalizers: ['test.example/hold'] };
-  const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
-  await cluster.apply(...objects);
-  const refused = assert.rejects(perform(product.worker, deleting(ns.name, objects)), {
-    code: 'conflict',
-    message: /^Pod rescue uses/,
-  });
-  await eventually('the deletion has started', () =>
-    product.proxy.changes.some((c) => c.method === 'DELETE'),
-  );
-  await cluster.apply(pod('rescue', ns.name, mount('data-old-0')));
-  await cluster.must(['-n', ns.name, 'patch', 'configmap', 'slow', '-p', '{"metadata":{"finalizers":null}}']);
-  await refused;
-  assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/slow`]);
-});
-
-test("doesn't delete a claim if pods can't be listed", async () => {
-  await using ns = await testNamespace(cluster, 'claims-denied');
-  const data = claim('data-old-0', ns.name);
-  await cluster.apply(data);
-  await cluster.must(['-n', ns.name, 'create', 'role', 'claims', '--verb=get,list,delete', '--resource=pvc']);
-  await cluster.must([
-    '-n',
-    ns.name,
-    'create',
-    'rolebinding',
-    'claims',
-    '--role=claims',
-    `--user=${ns.name}`,
-  ]);
-  const client = await clientOf(await cluster.user(ns.name));
-  try {
-    await eventually('the role is in effect', async () => {
-      const { code } = await cluster.kubectl(['-n', ns.name, 'get', 'pvc', `--as=${ns.name}`]);
-      return code === 0;
-    });
+  test("doesn't delete a claim that a pod started to use while the confirmation was open", async () => {
+    await using ns = await testNamespace(cluster, 'claims-late');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const data = claim('data-old-0', ns.name);
+    await cluster.apply(data);
     const operation = deleting(ns.name, [data]);
-    assertInUse(await makePlan(client, operation), /list pods/);
+    const plan = await planOf(product.worker, operation);
+    await cluster.apply(pod('rescue', ns.name, mount('data-old-0'), { nodeSelector: { no: 'node' } }));
+    const refused = await changedPlan(product.worker, operation, plan);
+    assertInUse(refused, /^Pod rescue uses .*data-old-0/);
+    // Not even a confirmation runs a refused plan.
+    await changedPlan(product.worker, operation, refused);
+    assert.deepEqual(product.changes(), []);
+  });
 
-    // Workloads that can't be listed don't prevent the deletion.
-    await cluster.must(['-n', ns.name, 'create', 'role', 'pods', '--verb=list', '--resource=pods']);
-    await cluster.must(['-n', ns.name, 'create', 'rolebinding', 'pods', '--role=pods', `--user=${ns.name}`]);
-    await eventually('pods can be listed', async () => {
-      const { code } = await cluster.kubectl(['-n', ns.name, 'get', 'pods', `--as=${ns.name}`]);
-      return code === 0;
+  test("doesn't delete the claim of a generic ephemeral volume", async () => {
+    await using ns = await testNamespace(cluster, 'claims-ephemeral');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const data = claim('job-data', ns.name);
+    await cluster.apply(pod('job', ns.name, { ephemeral: { volumeClaimTemplate: { spec: data['spec'] } } }));
+    await exists(ns.name, 'pvc', 1);
+    assertInUse(await planOf(product.worker, deleting(ns.name, [data])), /^Pod job uses .*job-data/);
+  });
+
+  test('neither lists nor deletes the claim of a workload that has no pods now, unless it is deleted too', async () => {
+    await using ns = await testNamespace(cluster, 'claims-idle');
+    const pairs = idleWorkloads(ns.name).map((workload) => ({
+      workload,
+      data: claim(`data-${workload.metadata.name}-0`, ns.name),
+    }));
+    await cluster.apply(
+      claim('data-old-0', ns.name),
+      ...pairs.flatMap(({ workload, data }) => [workload, data]),
+    );
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    await product.worker.client.show('sets', true);
+    await eventually('only the unused claim is retained', async () => {
+      const rows = await product.worker.all('sets');
+      return (
+        rows
+          .flatMap((row) =>
+            row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
+          )
+          .join() === 'data-old-0'
+      );
     });
-    await performWith(client, operation);
+
+    for (const { workload, data } of pairs) {
+      const message = new RegExp(`^${workload.kind} ${workload.metadata.name} uses .*${data.metadata.name}`);
+      assertInUse(await planOf(product.worker, deleting(ns.name, [data])), message);
+    }
+
+    const all = pairs.flatMap(({ workload, data }) => [workload, data]);
+    await perform(product.worker, deleting(ns.name, all));
+    await exists(ns.name, 'pvc', 1);
+  });
+
+  test("doesn't delete a claim that a StatefulSet was scaled up to, even if the pod doesn't exist yet", async () => {
+    await using ns = await testNamespace(cluster, 'claims-scaled');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const [needed, spare] = [claim('data-db-2', ns.name), claim('data-db-3', ns.name)];
+    await cluster.apply(needed, spare);
+    const operation = deleting(ns.name, [needed]);
+    const plan = await planOf(product.worker, operation);
+    // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of the same name.
+    const db = statefulSet('db', { namespace: ns.name, replicas: 3 });
+    const template = {
+      metadata: { labels: { app: 'db' } },
+      spec: { ...podSpec(mount('data-db-3')), nodeSelector: { no: 'node' } },
+    };
+    await cluster.apply({
+      ...db,
+      spec: { ...(db['spec'] as object), podManagementPolicy: 'OrderedReady', template },
+    });
+    assertInUse(await changedPlan(product.worker, operation, plan), /^StatefulSet db uses .*data-db-2/);
+    await perform(product.worker, deleting(ns.name, [spare]));
+    assert.deepEqual(product.changes(), [`DELETE PersistentVolumeClaim ${ns.name}/data-db-3`]);
+  });
+
+  test('deletes the claim of a failed Job, and of a workload that is being deleted', async () => {
+    await using ns = await testNamespace(cluster, 'claims-done');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const data = claim('data-old-0', ns.name);
+    const template = { spec: { ...podSpec(mount('data-old-0')), restartPolicy: 'Never' } };
+    const metadata = { name: 'old', namespace: ns.name, finalizers: ['test.example/hold'] };
+    await cluster.apply(
+      data,
+      {
+        apiVersion: 'batch/v1',
+        kind: 'Job',
+        metadata: { name: 'old', namespace: ns.name },
+        spec: { parallelism: 0, activeDeadlineSeconds: 1, template },
+      },
+      { ...deployment('old', ns.name, 'data-old-0', 0), metadata },
+    );
+    await cluster.must(['-n', ns.name, 'delete', 'deployment/old', '--wait=false']);
+    await cluster.must(['-n', ns.name, 'wait', 'job/old', '--for=condition=Failed', '--timeout=60s']);
+    await perform(product.worker, deleting(ns.name, [data]));
     await exists(ns.name, 'pvc', 0);
-  } finally {
-    client.dispose();
-  }
+    await cluster.must(['-n', ns.name, 'patch', 'deployment/old', '-p', '{"metadata":{"finalizers":null}}']);
+  });
+
+  test('deletes workloads with their claims only if no other pod uses the claims', async () => {
+    await using ns = await testNamespace(cluster, 'claims-shared');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    // With this policy, deleting the set is enough to lose the claim.
+    const db = statefulSet('db', { namespace: ns.name, whenDeleted: 'Delete' });
+    const backup = deployment('backup', ns.name, 'data-db-0');
+    await cluster.apply(db, backup);
+    await exists(ns.name, 'pods', 2);
+    await cluster.must(['-n', ns.name, 'wait', 'pods', '--all', '--for=condition=Ready']);
+    assertInUse(await planOf(product.worker, deleting(ns.name, [db])), /^Pod backup-\S+ uses .*data-db-0/);
+
+    await perform(product.worker, deleting(ns.name, [db, backup]));
+    await exists(ns.name, 'pvc', 0);
+  });
+
+  test('checks a claim again after waiting for earlier objects to be deleted', async () => {
+    await using ns = await testNamespace(cluster, 'claims-wait');
+    await using product = await RecordedWorker.start(cluster, ns.name);
+    const metadata = { name: 'slow', namespace: ns.name, finalizers: ['test.example/hold'] };
+    const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
+    await cluster.apply(...objects);
+    const refused = assert.rejects(perform(product.worker, deleting(ns.name, objects)), {
+      code: 'conflict',
+      message: /^Pod rescue uses/,
+    });
+    await eventually('the deletion has started', () =>
+      product.proxy.changes.some((c) => c.method === 'DELETE'),
+    );
+    await cluster.apply(pod('rescue', ns.name, mount('data-old-0')));
+    await cluster.must([
+      '-n',
+      ns.name,
+      'patch',
+      'configmap',
+      'slow',
+      '-p',
+      '{"metadata":{"finalizers":null}}',
+    ]);
+    await refused;
+    assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/slow`]);
+  });
+
+  test("doesn't delete a claim if pods can't be listed", async () => {
+    await using ns = await testNamespace(cluster, 'claims-denied');
+    const data = claim('data-old-0', ns.name);
+    await cluster.apply(data);
+    await cluster.must([
+      '-n',
+      ns.name,
+      'create',
+      'role',
+      'claims',
+      '--verb=get,list,delete',
+      '--resource=pvc',
+    ]);
+    await cluster.must([
+      '-n',
+      ns.name,
+      'create',
+      'rolebinding',
+      'claims',
+      '--role=claims',
+      `--user=${ns.name}`,
+    ]);
+    const client = await clientOf(await cluster.user(ns.name));
+    try {
+      const operation = deleting(ns.name, [data]);
+      assertInUse(await planWith(client, operation), /list pods/);
+
+      // Workloads that can't be listed don't prevent the deletion.
+      await cluster.must(['-n', ns.name, 'create', 'role', 'pods', '--verb=list', '--resource=pods']);
+      await cluster.must([
+        '-n',
+        ns.name,
+        'create',
+        'rolebinding',
+        'pods',
+        '--role=pods',
+        `--user=${ns.name}`,
+      ]);
+      await untilRolesApply(cluster);
+      await performWith(client, operation);
+      await exists(ns.name, 'pvc', 0);
+    } finally {
+      client.dispose();
+    }
+  });
 });

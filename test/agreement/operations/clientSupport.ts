@@ -6,8 +6,15 @@ import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import { refusalOf } from '../../../src/operations/plan/planText.ts';
 import type { Operation, Plan } from '../../../src/operations/plan/protocol.ts';
 import { runPlan, type Runner } from '../../../src/operations/plan/run.worker.ts';
+import { untilPlannable } from '../controllers.ts';
 
 // Runs plans without a worker thread, so that tests can intercept their requests.
+
+/** Plans an operation after the controllers have seen all changes. */
+export async function planWith(client: Client, operation: Operation): Promise<Plan> {
+  await untilPlannable(operation);
+  return makePlan(client, operation);
+}
 
 /** Runs the steps of a plan without planning again. Throws the first failure. */
 export async function runSteps(
@@ -37,7 +44,7 @@ export async function performWith(
   operation: Operation,
   more?: Partial<Runner>,
 ): Promise<Plan> {
-  const plan = await makePlan(client, operation);
+  const plan = await planWith(client, operation);
   await runSteps(client, operation, plan, more);
   return plan;
 }

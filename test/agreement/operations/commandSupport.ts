@@ -9,6 +9,7 @@ import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
 import { SavedSets } from '../../../src/operations/volumes/savedSets.ui.ts';
 import { clusterRef, type ClusterRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { untilPlannable } from '../controllers.ts';
 
 /** Apply Manifest uses the dependencies of all other operations. */
 type Deps = Parameters<typeof applyManifest>[0];
@@ -42,10 +43,11 @@ export function commandDeps(
   const { client, settings } = worker;
   const request = async (
     type: typeof planRequests.run,
-    params: { readonly dryRun?: boolean } | undefined,
+    params: { readonly dryRun?: boolean; readonly operation?: Operation } | undefined,
     token: Token,
   ): Promise<unknown> => {
     if (!params?.dryRun) await before(type.method);
+    if (params?.operation) await untilPlannable(params.operation);
     return client.request(type, params as never, token);
   };
   const deps = {
@@ -65,8 +67,9 @@ async function currentCluster({ client }: TestWorker): Promise<ClusterRef> {
   return clusterRef(await client.request(stateRequests.where));
 }
 
-/** Plans an operation in the worker's current context. */
+/** Plans an operation in the worker's current context, after the controllers have seen all changes. */
 export async function planOf(worker: TestWorker, operation: Operation): Promise<Plan> {
+  await untilPlannable(operation);
   const target = await currentCluster(worker);
   return (await worker.client.request(planRequests.plan, { target, operation })).plan;
 }
@@ -79,6 +82,7 @@ export async function runPlan(
   token?: Token,
 ): Promise<RunResult> {
   savedSetsOf(worker);
+  await untilPlannable(operation);
   const target = await currentCluster(worker);
   const request = { target, operation, confirmed: plan, id: 'test' };
   return worker.client.request(planRequests.run, request, token);

@@ -4,8 +4,7 @@ import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
-import { applying, performWith, verdicts } from './clientSupport.ts';
+import { applying, performWith, planWith, verdicts } from './clientSupport.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -52,7 +51,7 @@ test('applies a CustomResourceDefinition and one of its resources from one manif
   await using backup = backups(ns.name);
   const objects = [backup.resource('at: midnight'), backup.definition('at: {type: string}')];
   const run = async (dryRun: boolean, these = objects) =>
-    verdicts(await (dryRun ? makePlan : performWith)(client, applying(ns.name, ...these)));
+    verdicts(await (dryRun ? planWith : performWith)(client, applying(ns.name, ...these)));
   assert.deepEqual(await run(true), ['deferred', 'created']);
   const compared = await diffAll(client, objects, { defaultNamespace: ns.name });
   assert.deepEqual(verdicts({ outcomes: compared.map(({ outcome }) => outcome) }), ['deferred', 'created']);
@@ -80,7 +79,7 @@ test('applies a resource after its definition was re-created with another scope'
   const [resource, definition] = [backup.resource(''), backup.definition('')];
   const assertApplies = async (...objects: readonly ManifestObject[]): Promise<void> => {
     await performWith(client, applying(ns.name, ...objects));
-    assert.deepEqual(verdicts(await makePlan(client, applying(ns.name, ...objects))), [
+    assert.deepEqual(verdicts(await planWith(client, applying(ns.name, ...objects))), [
       'unchanged',
       'unchanged',
     ]);
@@ -103,6 +102,6 @@ test('a dry run reports custom resources without a CustomResourceDefinition', as
   await using backup = backups(ns.name);
   await performWith(client, applying(ns.name, backup.definition('')));
   const other = { ...backup.resource(''), kind: 'Restore' };
-  const { outcomes } = await makePlan(client, applying(ns.name, other, backup.definition('')));
+  const { outcomes } = await planWith(client, applying(ns.name, other, backup.definition('')));
   assert.equal(outcomes?.[0]?.is, 'failed');
 });

@@ -54,9 +54,8 @@ describe('debug containers on a real node', { skip }, () => {
 
   before(async () => {
     cluster = await realNodeCluster();
-    space = await testNamespace(cluster, 'debug');
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-    await cluster.patch('namespace', space.name, undefined, { metadata: { labels } });
+    space = await testNamespace(cluster, 'debug', labels);
     await cluster.create(space.name, distrolessSet('app'), distrolessSet('crash', { command: ['/false'] }));
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name] });
   });

@@ -26,6 +26,7 @@ import {
   riskCodes,
   stepLabels,
 } from './commandSupport.ts';
+import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -41,13 +42,7 @@ async function claims(namespace: string): Promise<Readonly<Record<string, string
   );
 }
 
-const ready = (namespace: string, name: string, replicas: number): Promise<unknown> =>
-  eventually(`${name} is ready`, async () => {
-    const set = await cluster.get<{ status: { readyReplicas?: number } }>('statefulset', name, namespace);
-    return set?.status.readyReplicas === replicas;
-  });
-
-describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
+describe('Delete Manifest Objects in Order', { concurrency: 6 }, () => {
   test('keeps all claims and volumes when the user chooses Keep Claims', async () => {
     await using ns = await testNamespace(cluster, 'keep');
     await using product = await RecordedWorker.start(cluster, ns.name);
@@ -55,7 +50,7 @@ describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
     const objects = [disk, service('db'), claim('backup'), statefulSet('db', { mounts: 'backup' })];
     await create(ns.name, ...objects);
     try {
-      await ready(ns.name, 'db', 1);
+      await untilReady(cluster, ns.name, 'db');
       const before = await claims(ns.name);
       assert.deepEqual(Object.keys(before).sort(), ['backup', 'data-db-0']);
       const plan = await perform(product.worker, deleting(ns.name, objects, 'data'));
@@ -103,10 +98,10 @@ describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
     await using product = await RecordedWorker.start(cluster, ns.name);
     const objects = [simple('Namespace', ns.name), statefulSet('db', { replicas: 2, whenDeleted: 'Delete' })];
     await create(ns.name, objects[1] as Manifest);
-    await ready(ns.name, 'db', 2);
+    await untilReady(cluster, ns.name, 'db');
     // Scaling down leaves a claim without a pod. The controller doesn't remove the owner references of this claim.
     await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=1']);
-    await ready(ns.name, 'db', 1);
+    await untilReady(cluster, ns.name, 'db');
     const before = await claims(ns.name);
     assert.equal(Object.keys(before).length, 2);
     const plan = await perform(product.worker, deleting(ns.name, objects, 'data'));
@@ -175,7 +170,7 @@ describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
     await using product = await RecordedWorker.start(cluster, ns.name);
     const objects = [simple('Namespace', ns.name), claim('backup', ns.name)];
     await create(ns.name, claim('backup'), statefulSet('other', { templates: [], mounts: 'backup' }));
-    await ready(ns.name, 'other', 1);
+    await untilReady(cluster, ns.name, 'other');
     assert.deepEqual(lostNames(await perform(product.worker, deleting(ns.name, objects))), ['backup']);
     assert.deepEqual(product.changes(), [`DELETE Namespace ${ns.name}`]);
   });
@@ -185,7 +180,7 @@ describe('Delete Manifest Objects in Order', { concurrency: 3 }, () => {
     await using product = await RecordedWorker.start(cluster, ns.name);
     const set = statefulSet('web', { replicas: 2, templates: [] });
     await create(ns.name, set);
-    await ready(ns.name, 'web', 2);
+    await untilReady(cluster, ns.name, 'web');
     // The finalizer keeps the deleted pod, as if its node didn't respond.
     await cluster.must([
       '-n',

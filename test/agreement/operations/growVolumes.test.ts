@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
@@ -9,6 +9,7 @@ import { TestPage } from '../../support/page.ts';
 import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
 import { planProgress } from '../../../src/operations/plan/protocol.ts';
 import { perform, planOf, riskCodes, runPlan, savedSetsOf, stepLabels } from './commandSupport.ts';
+import { untilReady } from '../controllers.ts';
 
 // Grows the volumes of a StatefulSet with the real controllers. Only the volume resizer is a fake.
 
@@ -62,7 +63,7 @@ class World implements AsyncDisposable {
       },
     });
     const world = new World(namespace.name, () => namespace[Symbol.asyncDispose]());
-    await eventually('all pods are ready', async () => (await world.set())?.status.readyReplicas === 2);
+    await untilReady(cluster, namespace.name, 'db');
     return world;
   }
 
@@ -110,106 +111,105 @@ class World implements AsyncDisposable {
   }
 }
 
-for (const whenDeleted of ['Retain', 'Delete']) {
-  test(`grows volumes without restarting pods, even if it is interrupted after each step (whenDeleted: ${whenDeleted})`, async () => {
-    await using world = await World.create({ whenDeleted });
-    const before = await world.pods();
-    const set = await world.ref();
-    const grow = { type: 'grow', set, template: 'data', size: '2Mi' } as const;
-    const steps = [
-      'growClaim PersistentVolumeClaim data-db-0',
-      'growClaim PersistentVolumeClaim data-db-1',
-      'recreateSet StatefulSet db',
-    ];
-    const plan = await planOf(world.worker, grow);
-    assert.deepEqual(stepLabels(plan), steps);
-    const first = new Promise<void>((resolve) =>
-      world.worker.client.on(planProgress, ({ done }) => done > 0 && resolve()),
-    );
-    await Promise.race([first, runPlan(world.worker, grow, plan)]);
-    world.crash();
-    assert.ok(
-      !stepLabels(await planOf(world.worker, grow)).includes(steps[0] ?? ''),
-      "completed steps aren't repeated",
-    );
-
-    // The worker crashes at different times: before, during and after the deletion of the StatefulSet.
-    const remaining = async () => {
-      await eventually(
-        'the old set is usable or gone',
-        async () => !(await world.set())?.metadata.deletionTimestamp,
+describe('Grow Volumes', { concurrency: 4 }, () => {
+  for (const whenDeleted of ['Retain', 'Delete']) {
+    test(`grows volumes without restarting pods, even if it is interrupted after each step (whenDeleted: ${whenDeleted})`, async () => {
+      await using world = await World.create({ whenDeleted });
+      const before = await world.pods();
+      const set = await world.ref();
+      const grow = { type: 'grow', set, template: 'data', size: '2Mi' } as const;
+      const steps = [
+        'growClaim PersistentVolumeClaim data-db-0',
+        'growClaim PersistentVolumeClaim data-db-1',
+        'recreateSet StatefulSet db',
+      ];
+      const plan = await planOf(world.worker, grow);
+      assert.deepEqual(stepLabels(plan), steps);
+      const first = new Promise<void>((resolve) =>
+        world.worker.client.on(planProgress, ({ done }) => done > 0 && resolve()),
       );
-      const { saved } = world;
-      if (saved) return { type: 'resume', saved } as const;
-      return { ...grow, set: await world.ref() };
-    };
-    for (const ms of [0, 30, 80, 200]) {
-      const operation = await remaining();
-      const rest = await planOf(world.worker, operation);
-      const begun = new Promise<void>((resolve) =>
-        world.worker.client.on(planProgress, ({ done }) => done === rest.steps.length - 1 && resolve()),
-      );
-      await Promise.race([begun, runPlan(world.worker, operation, rest)]);
-      await new Promise((resolve) => setTimeout(resolve, ms));
+      await Promise.race([first, runPlan(world.worker, grow, plan)]);
       world.crash();
-    }
-    await perform(world.worker, await remaining());
-    assert.deepEqual((await planOf(world.worker, await remaining())).steps, []);
+      assert.ok(
+        !stepLabels(await planOf(world.worker, grow)).includes(steps[0] ?? ''),
+        "completed steps aren't repeated",
+      );
 
-    const now = await eventually('the new set adopted its pods', async () => {
-      const live = await world.set();
-      return live?.status.readyReplicas === 2 && live.metadata.uid !== set.uid && live;
+      // The worker crashes at different times: before, during and after the deletion of the StatefulSet.
+      const remaining = async () => {
+        await eventually(
+          'the old set is usable or gone',
+          async () => !(await world.set())?.metadata.deletionTimestamp,
+        );
+        const { saved } = world;
+        if (saved) return { type: 'resume', saved } as const;
+        return { ...grow, set: await world.ref() };
+      };
+      for (const ms of [0, 30, 80, 200]) {
+        const operation = await remaining();
+        const rest = await planOf(world.worker, operation);
+        const begun = new Promise<void>((resolve) =>
+          world.worker.client.on(planProgress, ({ done }) => done === rest.steps.length - 1 && resolve()),
+        );
+        await Promise.race([begun, runPlan(world.worker, operation, rest)]);
+        await new Promise((resolve) => setTimeout(resolve, ms));
+        world.crash();
+      }
+      await perform(world.worker, await remaining());
+      assert.deepEqual((await planOf(world.worker, await remaining())).steps, []);
+
+      const now = await eventually('the new set adopted its pods', async () => {
+        const live = await world.set();
+        return live?.status.readyReplicas === 2 && live.metadata.uid !== set.uid && live;
+      });
+      assert.deepEqual(
+        await world.pods(),
+        before.map(([uid]) => [uid, now.metadata.uid]),
+        'no pod was restarted',
+      );
+      assert.deepEqual(now.metadata.labels, { team: 'data' });
+      assert.equal(now.spec.volumeClaimTemplates[0]?.spec.resources.requests.storage, '2Mi');
+      assert.equal(now.spec.persistentVolumeClaimRetentionPolicy.whenDeleted, whenDeleted);
+      await cluster.must(['-n', world.namespace, 'scale', 'statefulset/db', '--replicas=3']);
+      await eventually('a new pod has a claim of the new size', async () =>
+        (await world.claims()).some(
+          ({ metadata, spec }) => metadata.name === 'data-db-2' && spec.resources.requests.storage === '2Mi',
+        ),
+      );
+      const [after] = (await world.claims()).filter(({ metadata }) => metadata.name === 'data-db-0');
+      assert.equal(after?.status.capacity?.storage, '2Mi');
     });
-    assert.deepEqual(
-      await world.pods(),
-      before.map(([uid]) => [uid, now.metadata.uid]),
-      'no pod was restarted',
-    );
-    assert.deepEqual(now.metadata.labels, { team: 'data' });
-    assert.equal(now.spec.volumeClaimTemplates[0]?.spec.resources.requests.storage, '2Mi');
-    assert.equal(now.spec.persistentVolumeClaimRetentionPolicy.whenDeleted, whenDeleted);
-    await cluster.must(['-n', world.namespace, 'scale', 'statefulset/db', '--replicas=3']);
-    await eventually('a new pod has a claim of the new size', async () =>
-      (await world.claims()).some(
-        ({ metadata, spec }) => metadata.name === 'data-db-2' && spec.resources.requests.storage === '2Mi',
-      ),
-    );
-    const [after] = (await world.claims()).filter(({ metadata }) => metadata.name === 'data-db-0');
-    assert.equal(after?.status.capacity?.storage, '2Mi');
-  });
-}
+  }
 
-test('an open map keeps the timelines of the pods while their StatefulSet is replaced', async () => {
-  await using world = await World.create();
-  const { client } = world.worker;
-  await client.request(stateRequests.show, { view: 'pages', visible: true });
-  const set = await eventually(
-    'the set is listed',
-    async () => (await client.request(stateRequests.sets))[0],
-  );
-  const page = new TestPage(world.worker, set);
-  const before = await page.until(({ status }) => assert.equal(status, '2/2 ready'));
-  await perform(world.worker, { type: 'grow', set, template: 'data', size: '2Mi' });
-  await eventually(
-    'the new set adopted its pods',
-    async () => (await world.set())?.status.readyReplicas === 2,
-  );
-  await new TestPage(world.worker, set).until(({ history }) =>
-    assert.deepEqual(history?.timelines, before.history?.timelines),
-  );
-});
-
-test("changes nothing if the storage class doesn't allow expansion, or if the set was replaced", async () => {
-  await using world = await World.create({ expandable: false });
-  const set = await world.ref();
-  const plan = (size: string, uid = set.uid) =>
-    planOf(world.worker, { type: 'grow', set: { ...set, uid }, template: 'data', size });
-  await assert.rejects(plan('2Mi'), {
-    code: 'forbidden',
-    message: /^Storage class \S+ doesn't allow claim \S+ to grow/,
-    remedy: /allowVolumeExpansion/,
+  test('an open map keeps the timelines of the pods while their StatefulSet is replaced', async () => {
+    await using world = await World.create();
+    const { client } = world.worker;
+    await client.request(stateRequests.show, { view: 'pages', visible: true });
+    const set = await eventually(
+      'the set is listed',
+      async () => (await client.request(stateRequests.sets))[0],
+    );
+    const page = new TestPage(world.worker, set);
+    const before = await page.until(({ status }) => assert.equal(status, '2/2 ready'));
+    await perform(world.worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+    await untilReady(cluster, world.namespace, 'db');
+    await new TestPage(world.worker, set).until(({ history }) =>
+      assert.deepEqual(history?.timelines, before.history?.timelines),
+    );
   });
-  await assert.rejects(plan('2Mi', 'other'), { code: 'conflict' });
-  assert.deepEqual(riskCodes(await plan('1k')), ['smaller']);
-  for (const same of ['1Mi', '1024Ki']) assert.deepEqual((await plan(same)).steps, []);
+
+  test("changes nothing if the storage class doesn't allow expansion, or if the set was replaced", async () => {
+    await using world = await World.create({ expandable: false });
+    const set = await world.ref();
+    const plan = (size: string, uid = set.uid) =>
+      planOf(world.worker, { type: 'grow', set: { ...set, uid }, template: 'data', size });
+    await assert.rejects(plan('2Mi'), {
+      code: 'forbidden',
+      message: /^Storage class \S+ doesn't allow claim \S+ to grow/,
+      remedy: /allowVolumeExpansion/,
+    });
+    await assert.rejects(plan('2Mi', 'other'), { code: 'conflict' });
+    assert.deepEqual(riskCodes(await plan('1k')), ['smaller']);
+    for (const same of ['1Mi', '1024Ki']) assert.deepEqual((await plan(same)).steps, []);
+  });
 });

@@ -15,13 +15,12 @@ import { clientOf } from '../support.ts';
 import { commandDeps, savedSetsOf } from './commandSupport.ts';
 import { planProgress, planRequests } from '../../../src/operations/plan/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import type { Listed } from '../../../dev/cluster/objects.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import { growClaim } from '../../../src/operations/volumes/growClaim.worker.ts';
 import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
 import { recreateSet } from '../../../src/operations/volumes/recreateSet.worker.ts';
-import { applying, performWith } from './clientSupport.ts';
+import { applying, performWith, planWith } from './clientSupport.ts';
 import { ApiError } from '../../../src/kube/http/serverErrors.ts';
+import { untilReady } from '../controllers.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
@@ -83,13 +82,10 @@ async function apply(text: string, answers: readonly string[], deps = commandDep
 
 async function create(name: string) {
   await apply(definition(name), ['Apply']);
-  const { uid } = await eventually('the pod is ready', async () => {
-    const live = await cluster.get<Listed & { status: { readyReplicas?: number } }>('sts', name, namespace);
-    return live?.status.readyReplicas === 1 && live.metadata;
-  });
+  const { uid } = (await untilReady(cluster, namespace, name)).metadata;
   const { context } = await worker.client.request(stateRequests.where);
   const set = { kind: 'StatefulSet', context, namespace, name, uid } as const;
-  const { steps } = await makePlan(client, { type: 'grow', set, template: 'data', size: '1.5Mi' });
+  const { steps } = await planWith(client, { type: 'grow', set, template: 'data', size: '1.5Mi' });
   const growth = steps.find((step) => step.type === 'growClaim') ?? assert.fail();
   const recreation = steps.find((step) => step.type === 'recreateSet') ?? assert.fail();
   const unfinished = new Map<string, SavedSet>();
@@ -188,7 +184,7 @@ test('Resume keeps the definition after a failure, and requires the name in a pr
 test('shows the consequences of taking over fields, and asks again if they change', async () => {
   await create('scaled');
   await kubectl('scale', 'sts/scaled', '--replicas=2');
-  await kubectl('rollout', 'status', 'sts/scaled');
+  await untilReady(cluster, namespace, 'scaled');
   await assert.rejects(apply(definition('scaled'), ['Copy as kubectl']), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /Data loss: .*data-scaled-1/);
   assert.match(fake.clipboard, /--force-conflicts/);

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
 import { getObject } from '../../../src/kube/api/typedClients.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { claimTemplate, clientOf, eventually, statefulSet } from '../support.ts';
+import { eventually } from '../../support/worker.ts';
+import { claimTemplate, clientOf, statefulSet } from '../support.ts';
 import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 import { attempt, type ApplyOptions } from '../../../src/operations/apply/apply.worker.ts';
 import { deleteObject } from '../../../src/operations/delete/deleteObject.worker.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
-import { applying, performWith, runSteps, verdicts } from './clientSupport.ts';
+import { applying, performWith, planWith, runSteps, verdicts } from './clientSupport.ts';
 import { keptNames, lostNames, riskCodes, stepLabels } from './commandSupport.ts';
+import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -43,120 +44,6 @@ function causes(outcome: ApplyOutcome): readonly string[] {
   return outcome.causes.map((c) => `${c.field}: ${c.message}`);
 }
 
-test('reports whether an object was created, changed or unchanged, even in a dry run', async () => {
-  await using ns = await testNamespace(cluster, 'apply');
-  const run = (text: string, dryRun = false) =>
-    apply(set(text), { dryRun, force: false, defaultNamespace: ns.name });
-  const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
-  const yaml = `# a comment\n---\n${statefulSet('db', 1)}`;
-  assert.equal((await run(yaml, true)).is, 'created');
-  assert.equal(await getObject(client, path), undefined);
-  assert.equal((await run(yaml)).is, 'created');
-  assert.equal((await run(yaml, true)).is, 'unchanged');
-  assert.equal((await run(yaml)).is, 'unchanged');
-  assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'), true)).is, 'configured');
-  assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 1);
-  assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'))).is, 'configured');
-  assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 2);
-});
-
-test('reports which field each server error refers to', async () => {
-  await using ns = await testNamespace(cluster, 'refuse');
-  const good = statefulSet('db', 1);
-  const run = async (text: string, object = set(text)) => {
-    const outcome = await apply(object, { dryRun: true, force: false, defaultNamespace: ns.name });
-    assert.equal(outcome.is, 'failed', JSON.stringify(outcome));
-    assert.ok('error' in outcome && outcome.error.code !== 'server', JSON.stringify(outcome));
-    return causes(outcome);
-  };
-  assert.deepEqual(await run(good.replace('serviceName', 'serviceNam')), [
-    'spec.serviceNam: field not declared in schema',
-  ]);
-  assert.deepEqual(await run(good.replace('image: main', 'imagee: main')), [
-    'spec.template.spec.containers[name="main"].imagee: field not declared in schema',
-  ]);
-  assert.deepEqual(await run(good.replace('serviceName: db', 'serviceName: on')), [
-    'spec.serviceName: expected string',
-  ]);
-  assert.deepEqual(await run(good.replace('replicas: 1', 'replicas: -1')), [
-    'spec.replicas: Invalid value: -1: must be greater than or equal to 0',
-  ]);
-  assert.match(
-    (await run(good.replace('{labels: {app: db}}', '{labels: {app: x}}')))[0] ?? '',
-    /^spec.template.metadata.labels: .*selector/,
-  );
-  assert.match(
-    (await run(good.replace('serviceName: db', 'serviceName: [db')))[0] ?? '',
-    /^: .*yaml: line \d+/,
-  );
-  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {a: "%%"}\n';
-  assert.match((await run(secret, document('Secret', 's', secret)))[0] ?? '', /^: illegal base64/);
-  assert.match((await run(good, { ...set(good), kind: 'StatefulSett' }))[0] ?? '', /^kind: .*StatefulSett/);
-  assert.match(
-    (await run(good, { ...set(good), apiVersion: 'apps/v2' }))[0] ?? '',
-    /^apiVersion: .*apps\/v2/,
-  );
-  assert.match((await run(good, set(good, '')))[0] ?? '', /^metadata.name: /);
-});
-
-test('reports the owner of a conflicting field, and overwrites the field only with force', async () => {
-  await using ns = await testNamespace(cluster, 'conflict');
-  const yaml = statefulSet('db', 1);
-  await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
-    input: yaml,
-  });
-  const run = (dryRun: boolean) =>
-    apply(set(yaml.replace('replicas: 1', 'replicas: 2')), {
-      dryRun,
-      force: false,
-      defaultNamespace: ns.name,
-    });
-  for (const dryRun of [true, false]) {
-    const outcome = await run(dryRun);
-    assert.equal(outcome.is, 'conflict');
-    assert.deepEqual(causes(outcome), ['spec.replicas: conflict with "someone"']);
-  }
-  const plan = await performWith(client, applying(ns.name, set(yaml.replace('replicas: 1', 'replicas: 2'))));
-  assert.match(plan.risks.find(({ code }) => code === 'conflict')?.message ?? '', /someone: spec.replicas/);
-  assert.equal((await run(true)).is, 'unchanged');
-});
-
-test("creates a manifest's namespace before its objects, and returns warnings", async () => {
-  const name = `own-${crypto.randomUUID().slice(0, 6)}`;
-  const namespace = document(
-    'Namespace',
-    name,
-    `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`,
-  );
-  const inIt = { ...set(statefulSet('db', 0)), namespace: name };
-  const text = statefulSet('db', 0).replace('name: db', `name: db\n  namespace: ${name}`);
-  // The namespace is last in the manifest but must be applied first.
-  const objects = [{ ...inIt, text }, namespace];
-  try {
-    assert.deepEqual(verdicts(await performWith(client, applying('default', ...objects))), [
-      'deferred',
-      'created',
-    ]);
-    assert.ok(await cluster.get('statefulset', 'db', name));
-    const pod = `apiVersion: v1
-kind: Pod
-metadata: {name: w, namespace: ${name}}
-spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, image: i}]}
-`;
-    const { risks } = await makePlan(client, applying(name, document('Pod', 'w', pod, name)));
-    assert.match(
-      risks.find(({ code }) => code === 'warning')?.message ?? '',
-      /beta.kubernetes.io\/os.*deprecated/,
-    );
-    const orphan = { ...inIt, namespace: 'not-there-at-all', text: statefulSet('db', 0) };
-    const refused = await makePlan(client, applying('default', orphan));
-    assert.deepEqual(riskCodes(refused), ['rejected']);
-    assert.equal(refused.risks[0]?.objects?.[0]?.name, 'not-there-at-all');
-  } finally {
-    await cluster.must(['delete', 'namespace', name, '--wait=false', '--ignore-not-found']);
-  }
-});
-
 async function deploy(namespace: string, more: string) {
   const service =
     'apiVersion: v1\nkind: Service\nmetadata: {name: db}\nspec: {clusterIP: None, ports: [{port: 1}]}\n';
@@ -166,162 +53,284 @@ async function deploy(namespace: string, more: string) {
     { ...set(statefulSet('db', 2, more)), namespace },
   ];
   await performWith(client, applying('default', ...objects));
-  await eventually('two pods are ready', async () => {
-    const live = await getObject(client, `/apis/apps/v1/namespaces/${namespace}/statefulsets/db`);
-    return (live?.status as { readyReplicas?: number }).readyReplicas === 2;
-  });
+  await untilReady(cluster, namespace, 'db');
   return objects;
 }
 
 const deleting = (objects: readonly ManifestObject[], keep: 'data' | 'nothing') =>
   ({ type: 'delete', objects, namespace: 'default', keep }) as const;
 
-test('deletes workloads first and namespaces last, with or without claims', async () => {
-  const namespace = `order-${crypto.randomUUID().slice(0, 6)}`;
-  const objects = await deploy(namespace, claimTemplate);
-  const claims = ['data-db-0', 'data-db-1'];
-  const progress: number[] = [];
-  const some = await performWith(client, deleting(objects.slice(1), 'data'), {
-    report: ({ done }) => void progress.push(done),
+describe('operations on manifests', { concurrency: 4 }, () => {
+  test('reports whether an object was created, changed or unchanged, even in a dry run', async () => {
+    await using ns = await testNamespace(cluster, 'apply');
+    const run = (text: string, dryRun = false) =>
+      apply(set(text), { dryRun, force: false, defaultNamespace: ns.name });
+    const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
+    const yaml = `# a comment\n---\n${statefulSet('db', 1)}`;
+    assert.equal((await run(yaml, true)).is, 'created');
+    assert.equal(await getObject(client, path), undefined);
+    assert.equal((await run(yaml)).is, 'created');
+    assert.equal((await run(yaml, true)).is, 'unchanged');
+    assert.equal((await run(yaml)).is, 'unchanged');
+    assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'), true)).is, 'configured');
+    assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 1);
+    assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'))).is, 'configured');
+    assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 2);
   });
-  assert.deepEqual(stepLabels(some), ['delete StatefulSet db', 'delete Service db']);
-  assert.deepEqual(keptNames(some), claims);
-  assert.equal((await cluster.list('pvc', namespace)).length, 2, 'kept');
-  assert.equal(await cluster.must(['get', 'pods,sts,svc', '-n', namespace, '-o', 'name']), '');
-  assert.deepEqual([...new Set(progress)], [0, 1, 2]);
 
-  // The StatefulSet was deleted without its claims. The plan to delete the namespace must still list them.
-  assert.deepEqual(lostNames(await makePlan(client, deleting(objects, 'nothing'))), claims);
-
-  await deploy(namespace, claimTemplate);
-  const all = await performWith(client, deleting(objects, 'nothing'));
-  assert.deepEqual(stepLabels(all), [...stepLabels(some), `delete Namespace ${namespace}`]);
-  assert.deepEqual(lostNames(all), claims);
-  assert.equal(await getObject(client, `/api/v1/namespaces/${namespace}`), undefined);
-  assert.deepEqual((await makePlan(client, deleting(objects, 'nothing'))).steps, []);
-});
-
-test("a deletion reports what blocks it, can be canceled, and doesn't delete a re-created StatefulSet", async () => {
-  await using ns = await testNamespace(cluster, 'blocked');
-  const operation = deleting((await deploy(ns.name, claimTemplate)).slice(1), 'data');
-  const plan = await makePlan(client, operation);
-  const patch = (value: string) =>
-    cluster.must([
-      'patch',
-      'pod',
-      'db-1',
-      '-n',
-      ns.name,
-      '--type=merge',
-      '-p',
-      `{"metadata":{"finalizers":${value}}}`,
+  test('reports which field each server error refers to', async () => {
+    await using ns = await testNamespace(cluster, 'refuse');
+    const good = statefulSet('db', 1);
+    const run = async (text: string, object = set(text)) => {
+      const outcome = await apply(object, { dryRun: true, force: false, defaultNamespace: ns.name });
+      assert.equal(outcome.is, 'failed', JSON.stringify(outcome));
+      assert.ok('error' in outcome && outcome.error.code !== 'server', JSON.stringify(outcome));
+      return causes(outcome);
+    };
+    assert.deepEqual(await run(good.replace('serviceName', 'serviceNam')), [
+      'spec.serviceNam: field not declared in schema',
     ]);
-  await patch('["test.example/hold"]');
-  assert.ok(riskCodes(await makePlan(client, operation)).includes('finalizer'));
-  const messages = new Set<string>();
-  const controller = new AbortController();
-  const run = runSteps(client, operation, plan, {
-    report: ({ message }) => void messages.add(message),
-    signal: controller.signal,
+    assert.deepEqual(await run(good.replace('image: main', 'imagee: main')), [
+      'spec.template.spec.containers[name="main"].imagee: field not declared in schema',
+    ]);
+    assert.deepEqual(await run(good.replace('serviceName: db', 'serviceName: on')), [
+      'spec.serviceName: expected string',
+    ]);
+    assert.deepEqual(await run(good.replace('replicas: 1', 'replicas: -1')), [
+      'spec.replicas: Invalid value: -1: must be greater than or equal to 0',
+    ]);
+    assert.match(
+      (await run(good.replace('{labels: {app: db}}', '{labels: {app: x}}')))[0] ?? '',
+      /^spec.template.metadata.labels: .*selector/,
+    );
+    assert.match(
+      (await run(good.replace('serviceName: db', 'serviceName: [db')))[0] ?? '',
+      /^: .*yaml: line \d+/,
+    );
+    const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {a: "%%"}\n';
+    assert.match((await run(secret, document('Secret', 's', secret)))[0] ?? '', /^: illegal base64/);
+    assert.match((await run(good, { ...set(good), kind: 'StatefulSett' }))[0] ?? '', /^kind: .*StatefulSett/);
+    assert.match(
+      (await run(good, { ...set(good), apiVersion: 'apps/v2' }))[0] ?? '',
+      /^apiVersion: .*apps\/v2/,
+    );
+    assert.match((await run(good, set(good, '')))[0] ?? '', /^metadata.name: /);
   });
-  await eventually('one pod is left', () => messages.has('StatefulSet db: 1 pod left'));
-  controller.abort();
-  await assert.rejects(run);
-  await assert.rejects(
-    deleteObject(client, plan.steps[0] ?? assert.fail(), { report: () => undefined, timeout: 500 }),
-    (e: Error & { code?: string }) => {
-      assert.equal(e.code, 'timeout');
-      assert.match(e.message, /StatefulSet db.*pod db-1 \(finalizers test.example\/hold\)/);
-      return true;
-    },
-  );
-  await patch('null');
-  await eventually('the set is deleted', async () => !(await cluster.get('statefulset', 'db', ns.name)));
-  await deploy(ns.name, '');
-  await assert.rejects(runSteps(client, operation, plan), { code: 'conflict' });
-  assert.ok(await cluster.get('statefulset', 'db', ns.name));
-});
 
-test('compares objects with the result of applying them, and changes nothing', async () => {
-  await using ns = await testNamespace(cluster, 'diff');
-  const diff = (...objects: ManifestObject[]) => diffAll(client, objects, { defaultNamespace: ns.name });
-  const yaml = statefulSet('db', 1);
-  const [fresh] = await diff(set(yaml));
-  assert.equal(fresh?.outcome.is, 'created');
-  assert.equal(fresh.live, undefined);
-  assert.match(fresh.after ?? '', /^apiVersion: apps\/v1\nkind: StatefulSet\n[^]*revisionHistoryLimit: 10\n/);
-  const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
-  assert.equal(await getObject(client, path), undefined);
-
-  await apply(set(yaml), { dryRun: false, force: false, defaultNamespace: ns.name });
-  const [same] = await diff(set(yaml));
-  assert.ok(same?.live);
-  assert.equal(same.after, same.live);
-  const [changed] = await diff(set(yaml.replace('replicas: 1', 'replicas: 2')));
-  assert.equal(changed?.outcome.is, 'configured');
-  assert.equal(changed.after, changed.live?.replace('replicas: 1', 'replicas: 2'));
-  assert.notEqual(changed.after, changed.live);
-  assert.doesNotMatch(changed.live ?? '', /managedFields|resourceVersion|\bstatus:|\buid:|creationTimestamp/);
-  assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 1);
-
-  const [refused, other] = await diff(set(yaml.replace('replicas: 1', 'replicas: -1')), set(yaml));
-  assert.equal(refused?.outcome.is, 'failed');
-  assert.equal(refused.after, undefined);
-  assert.equal(other?.outcome.is, 'unchanged');
-});
-
-test('hides the values of a Secret in a comparison, but shows which ones differ', async () => {
-  await using ns = await testNamespace(cluster, 'diff-secret');
-  const secret = (value: string): ManifestObject => {
-    const text = `apiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {password: ${value}, user: root}\n`;
-    return document('Secret', 's', text);
-  };
-  await cluster.must(['apply', '-n', ns.name, '-f', '-'], { input: secret('first-one').text });
-  const [taken] = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
-  assert.equal(taken?.outcome.is, 'configured');
-  const lines = (text: string | undefined, key: string) =>
-    new RegExp(`^ {2}${key}: .*$`, 'm').exec(text ?? '')?.[0];
-  assert.match(lines(taken.live, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
-  assert.match(lines(taken.after, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
-  assert.notEqual(lines(taken.live, 'password'), lines(taken.after, 'password'));
-  assert.equal(lines(taken.live, 'user'), lines(taken.after, 'user'));
-  for (const value of ['first-one', 'other-one', 'root']) {
-    const text = JSON.stringify(taken);
-    assert.ok(!text.includes(value) && !text.includes(btoa(value)), value);
-  }
-});
-
-test('reports conflicts in a comparison, and shows the result of overwriting the fields', async () => {
-  await using ns = await testNamespace(cluster, 'diff-conflict');
-  const yaml = statefulSet('db', 1);
-  await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
-    input: yaml,
+  test('reports the owner of a conflicting field, and overwrites the field only with force', async () => {
+    await using ns = await testNamespace(cluster, 'conflict');
+    const yaml = statefulSet('db', 1);
+    await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
+      input: yaml,
+    });
+    const run = (dryRun: boolean) =>
+      apply(set(yaml.replace('replicas: 1', 'replicas: 2')), {
+        dryRun,
+        force: false,
+        defaultNamespace: ns.name,
+      });
+    for (const dryRun of [true, false]) {
+      const outcome = await run(dryRun);
+      assert.equal(outcome.is, 'conflict');
+      assert.deepEqual(causes(outcome), ['spec.replicas: conflict with "someone"']);
+    }
+    const plan = await performWith(
+      client,
+      applying(ns.name, set(yaml.replace('replicas: 1', 'replicas: 2'))),
+    );
+    assert.match(plan.risks.find(({ code }) => code === 'conflict')?.message ?? '', /someone: spec.replicas/);
+    assert.equal((await run(true)).is, 'unchanged');
   });
-  const [taken] = await diffAll(client, [set(yaml.replace('replicas: 1', 'replicas: 2'))], {
-    defaultNamespace: ns.name,
-  });
-  assert.ok(taken);
-  assert.deepEqual(causes(taken.outcome), ['spec.replicas: conflict with "someone"']);
-  assert.equal(taken.after, taken.live?.replace('replicas: 1', 'replicas: 2'));
-});
 
-test("compares objects whose namespace doesn't exist yet", async () => {
-  const name = `own-${crypto.randomUUID().slice(0, 6)}`;
-  const namespace = document(
-    'Namespace',
-    name,
-    `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`,
-  );
-  const text = `apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: ${name}}\nstringData: {p: hidden}\n`;
-  const both = await diffAll(client, [document('Secret', 's', text, name), namespace], {
-    defaultNamespace: 'default',
+  test("creates a manifest's namespace before its objects, and returns warnings", async () => {
+    const name = `own-${crypto.randomUUID().slice(0, 6)}`;
+    const namespace = document(
+      'Namespace',
+      name,
+      `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`,
+    );
+    const inIt = { ...set(statefulSet('db', 0)), namespace: name };
+    const text = statefulSet('db', 0).replace('name: db', `name: db\n  namespace: ${name}`);
+    // The namespace is last in the manifest but must be applied first.
+    const objects = [{ ...inIt, text }, namespace];
+    try {
+      assert.deepEqual(verdicts(await performWith(client, applying('default', ...objects))), [
+        'deferred',
+        'created',
+      ]);
+      assert.ok(await cluster.get('statefulset', 'db', name));
+      const pod = `apiVersion: v1
+kind: Pod
+metadata: {name: w, namespace: ${name}}
+spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, image: i}]}
+`;
+      const { risks } = await planWith(client, applying(name, document('Pod', 'w', pod, name)));
+      assert.match(
+        risks.find(({ code }) => code === 'warning')?.message ?? '',
+        /beta.kubernetes.io\/os.*deprecated/,
+      );
+      const orphan = { ...inIt, namespace: 'not-there-at-all', text: statefulSet('db', 0) };
+      const refused = await planWith(client, applying('default', orphan));
+      assert.deepEqual(riskCodes(refused), ['rejected']);
+      assert.equal(refused.risks[0]?.objects?.[0]?.name, 'not-there-at-all');
+    } finally {
+      await cluster.must(['delete', 'namespace', name, '--wait=false', '--ignore-not-found']);
+    }
   });
-  assert.deepEqual(
-    both.map(({ outcome, live }) => [outcome.is, live]),
-    [
-      ['deferred', undefined],
-      ['created', undefined],
-    ],
-  );
-  assert.match(both[0]?.after ?? '', /^stringData:\n {2}p: 6 bytes, /m);
+
+  test('deletes workloads first and namespaces last, with or without claims', async () => {
+    const namespace = `order-${crypto.randomUUID().slice(0, 6)}`;
+    const objects = await deploy(namespace, claimTemplate);
+    const claims = ['data-db-0', 'data-db-1'];
+    const progress: number[] = [];
+    const some = await performWith(client, deleting(objects.slice(1), 'data'), {
+      report: ({ done }) => void progress.push(done),
+    });
+    assert.deepEqual(stepLabels(some), ['delete StatefulSet db', 'delete Service db']);
+    assert.deepEqual(keptNames(some), claims);
+    assert.equal((await cluster.list('pvc', namespace)).length, 2, 'kept');
+    assert.equal(await cluster.must(['get', 'pods,sts,svc', '-n', namespace, '-o', 'name']), '');
+    assert.deepEqual([...new Set(progress)], [0, 1, 2]);
+
+    // The StatefulSet was deleted without its claims. The plan to delete the namespace must still list them.
+    assert.deepEqual(lostNames(await planWith(client, deleting(objects, 'nothing'))), claims);
+
+    await deploy(namespace, claimTemplate);
+    const all = await performWith(client, deleting(objects, 'nothing'));
+    assert.deepEqual(stepLabels(all), [...stepLabels(some), `delete Namespace ${namespace}`]);
+    assert.deepEqual(lostNames(all), claims);
+    assert.equal(await getObject(client, `/api/v1/namespaces/${namespace}`), undefined);
+    assert.deepEqual((await planWith(client, deleting(objects, 'nothing'))).steps, []);
+  });
+
+  test("a deletion reports what blocks it, can be canceled, and doesn't delete a re-created StatefulSet", async () => {
+    await using ns = await testNamespace(cluster, 'blocked');
+    const operation = deleting((await deploy(ns.name, claimTemplate)).slice(1), 'data');
+    const plan = await planWith(client, operation);
+    const patch = (value: string) =>
+      cluster.must([
+        'patch',
+        'pod',
+        'db-1',
+        '-n',
+        ns.name,
+        '--type=merge',
+        '-p',
+        `{"metadata":{"finalizers":${value}}}`,
+      ]);
+    await patch('["test.example/hold"]');
+    assert.ok(riskCodes(await planWith(client, operation)).includes('finalizer'));
+    const messages = new Set<string>();
+    const controller = new AbortController();
+    const run = runSteps(client, operation, plan, {
+      report: ({ message }) => void messages.add(message),
+      signal: controller.signal,
+    });
+    await eventually('one pod is left', () => messages.has('StatefulSet db: 1 pod left'));
+    controller.abort();
+    await assert.rejects(run);
+    await assert.rejects(
+      deleteObject(client, plan.steps[0] ?? assert.fail(), { report: () => undefined, timeout: 500 }),
+      (e: Error & { code?: string }) => {
+        assert.equal(e.code, 'timeout');
+        assert.match(e.message, /StatefulSet db.*pod db-1 \(finalizers test.example\/hold\)/);
+        return true;
+      },
+    );
+    await patch('null');
+    await eventually('the set is deleted', async () => !(await cluster.get('statefulset', 'db', ns.name)));
+    await deploy(ns.name, '');
+    await assert.rejects(runSteps(client, operation, plan), { code: 'conflict' });
+    assert.ok(await cluster.get('statefulset', 'db', ns.name));
+  });
+
+  test('compares objects with the result of applying them, and changes nothing', async () => {
+    await using ns = await testNamespace(cluster, 'diff');
+    const diff = (...objects: ManifestObject[]) => diffAll(client, objects, { defaultNamespace: ns.name });
+    const yaml = statefulSet('db', 1);
+    const [fresh] = await diff(set(yaml));
+    assert.equal(fresh?.outcome.is, 'created');
+    assert.equal(fresh.live, undefined);
+    assert.match(
+      fresh.after ?? '',
+      /^apiVersion: apps\/v1\nkind: StatefulSet\n[^]*revisionHistoryLimit: 10\n/,
+    );
+    const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
+    assert.equal(await getObject(client, path), undefined);
+
+    await apply(set(yaml), { dryRun: false, force: false, defaultNamespace: ns.name });
+    const [same] = await diff(set(yaml));
+    assert.ok(same?.live);
+    assert.equal(same.after, same.live);
+    const [changed] = await diff(set(yaml.replace('replicas: 1', 'replicas: 2')));
+    assert.equal(changed?.outcome.is, 'configured');
+    assert.equal(changed.after, changed.live?.replace('replicas: 1', 'replicas: 2'));
+    assert.notEqual(changed.after, changed.live);
+    assert.doesNotMatch(
+      changed.live ?? '',
+      /managedFields|resourceVersion|\bstatus:|\buid:|creationTimestamp/,
+    );
+    assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 1);
+
+    const [refused, other] = await diff(set(yaml.replace('replicas: 1', 'replicas: -1')), set(yaml));
+    assert.equal(refused?.outcome.is, 'failed');
+    assert.equal(refused.after, undefined);
+    assert.equal(other?.outcome.is, 'unchanged');
+  });
+
+  test('hides the values of a Secret in a comparison, but shows which ones differ', async () => {
+    await using ns = await testNamespace(cluster, 'diff-secret');
+    const secret = (value: string): ManifestObject => {
+      const text = `apiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData: {password: ${value}, user: root}\n`;
+      return document('Secret', 's', text);
+    };
+    await cluster.must(['apply', '-n', ns.name, '-f', '-'], { input: secret('first-one').text });
+    const [taken] = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
+    assert.equal(taken?.outcome.is, 'configured');
+    const lines = (text: string | undefined, key: string) =>
+      new RegExp(`^ {2}${key}: .*$`, 'm').exec(text ?? '')?.[0];
+    assert.match(lines(taken.live, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
+    assert.match(lines(taken.after, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
+    assert.notEqual(lines(taken.live, 'password'), lines(taken.after, 'password'));
+    assert.equal(lines(taken.live, 'user'), lines(taken.after, 'user'));
+    for (const value of ['first-one', 'other-one', 'root']) {
+      const text = JSON.stringify(taken);
+      assert.ok(!text.includes(value) && !text.includes(btoa(value)), value);
+    }
+  });
+
+  test('reports conflicts in a comparison, and shows the result of overwriting the fields', async () => {
+    await using ns = await testNamespace(cluster, 'diff-conflict');
+    const yaml = statefulSet('db', 1);
+    await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
+      input: yaml,
+    });
+    const [taken] = await diffAll(client, [set(yaml.replace('replicas: 1', 'replicas: 2'))], {
+      defaultNamespace: ns.name,
+    });
+    assert.ok(taken);
+    assert.deepEqual(causes(taken.outcome), ['spec.replicas: conflict with "someone"']);
+    assert.equal(taken.after, taken.live?.replace('replicas: 1', 'replicas: 2'));
+  });
+
+  test("compares objects whose namespace doesn't exist yet", async () => {
+    const name = `own-${crypto.randomUUID().slice(0, 6)}`;
+    const namespace = document(
+      'Namespace',
+      name,
+      `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`,
+    );
+    const text = `apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: ${name}}\nstringData: {p: hidden}\n`;
+    const both = await diffAll(client, [document('Secret', 's', text, name), namespace], {
+      defaultNamespace: 'default',
+    });
+    assert.deepEqual(
+      both.map(({ outcome, live }) => [outcome.is, live]),
+      [
+        ['deferred', undefined],
+        ['created', undefined],
+      ],
+    );
+    assert.match(both[0]?.after ?? '', /^stringData:\n {2}p: 6 bytes, /m);
+  });
 });

@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
-import type { V1StatefulSet } from '@kubernetes/client-node';
-import type { Json } from '../../../src/kube/api/types.ts';
+import { after, describe, test } from 'node:test';
 import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
 import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
@@ -19,6 +17,7 @@ import {
 import { type Blocked, rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { untilObserved } from '../controllers.ts';
 
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
 
@@ -91,17 +90,9 @@ async function world(name: string, cluster = shared): Promise<World> {
   return {
     worker,
     row,
-    // A plan changes when the controller creates the new revision.
     apply: async (options) => {
       await cluster.apply(manifest(namespace.name, options));
-      await eventually(
-        'the controller has seen the change',
-        async () => {
-          const set = await cluster.get<Json<V1StatefulSet>>('statefulset', 'db', namespace.name);
-          return set?.status?.observedGeneration === set?.metadata?.generation;
-        },
-        60_000,
-      );
+      await untilObserved(cluster, namespace.name);
     },
     blocked: async () => {
       const set = (await row())?.set ?? assert.fail('no row');
@@ -162,216 +153,224 @@ async function isBlocked(it: World, by: Blocked['by'], pod: string, starting = f
   });
 }
 
-for (const start of [0, 5]) {
-  const name = (offset: number): string => `db-${start + offset}`;
+describe('rolling updates', { concurrency: 4 }, () => {
+  for (const start of [0, 5]) {
+    const name = (offset: number): string => `db-${start + offset}`;
 
-  test(`a broken template blocks its rollout, and reverting it leaves a pod that must be deleted (start ${start})`, async () => {
-    await using it = await world(`stuck-${start}`);
-    await it.apply({ start });
-    await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
-    assert.equal(await it.blocked(), null);
+    test(`a broken template blocks its rollout, and reverting it leaves a pod that must be deleted (start ${start})`, async () => {
+      await using it = await world(`stuck-${start}`);
+      await it.apply({ start });
+      await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
+      assert.equal(await it.blocked(), null);
 
-    await it.apply({ start, version: '2', broken: true });
-    await isBlocked(it, 'template', name(2));
+      await it.apply({ start, version: '2', broken: true });
+      await isBlocked(it, 'template', name(2));
 
-    await it.apply({ start });
-    await isBlocked(it, 'outdated', name(2));
-    const blocked = await it.blocked();
-    assert.deepEqual(
-      blocked?.pods.map((pod) => pod.name),
-      [name(2)],
+      await it.apply({ start });
+      await isBlocked(it, 'outdated', name(2));
+      const blocked = await it.blocked();
+      assert.deepEqual(
+        blocked?.pods.map((pod) => pod.name),
+        [name(2)],
+      );
+      const plan = await perform(it.worker, { type: 'unblock', set: (await it.row())?.set ?? assert.fail() });
+      assert.deepEqual(stepLabels(plan), [`deletePod Pod ${name(2)}`]);
+      await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
+      await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
+    });
+  }
+
+  test("an old pod that isn't ready blocks a rollout until a restart or rollback replaces it", async () => {
+    await using it = await world('old');
+    await it.apply({ broken: true });
+    await eventually('the first pod has a row', async () => (await it.row())?.unready?.member === 'db-0');
+    assert.equal(await it.blocked(), null, 'no rollout yet');
+    await it.apply({ version: '2' });
+    await isBlocked(it, 'outdated', 'db-0');
+
+    const set = (await it.row())?.set ?? assert.fail();
+    assert.ok(
+      stepLabels(await perform(it.worker, { type: 'restart', sets: [set] })).includes('deletePod Pod db-0'),
     );
-    const plan = await perform(it.worker, { type: 'unblock', set: (await it.row())?.set ?? assert.fail() });
-    assert.deepEqual(stepLabels(plan), [`deletePod Pod ${name(2)}`]);
-    await isReady(it, [0, 1, 2].map((i) => `${name(i)}:1`).join(' '));
+    await isReady(it, 'db-0:2 db-1:2 db-2:2');
+
+    await it.apply({ version: '3', broken: true });
+    await isBlocked(it, 'template', 'db-2');
+    assert.deepEqual(effectsOn('Pod', await perform(it.worker, { type: 'rollBack', set })), [
+      'recreate db-2',
+    ]);
+    await isReady(it, 'db-0:2 db-1:2 db-2:2');
+  });
+
+  test('shows a failing readiness probe at once, but a blocked rollout only after the failure threshold', async () => {
+    await using it = await world('probe');
+    await it.apply();
+    await isReady(it, 'db-0:1 db-1:1 db-2:1');
+    const readinessProbe = { exec: { command: ['false'] }, periodSeconds: 600, failureThreshold: 3 };
+    await it.apply({ version: '2', broken: true, readinessProbe });
+    await isBlocked(it, 'template', 'db-2', true);
+    // Move the start of the container back, so that the threshold is reached in a moment.
+    const running = { startedAt: new Date(Date.now() - 1_798_000).toISOString() };
+    const container = {
+      name: 'main',
+      image: 'db:2',
+      imageID: '',
+      ready: false,
+      started: true,
+      restartCount: 0,
+    };
+    await shared.patch('pod', 'db-2/status', (await it.row())?.set.namespace, {
+      status: { containerStatuses: [{ ...container, state: { running } }] },
+    });
+    await eventually(
+      'the probe has failed 3 times',
+      async () => (await it.row())?.blocked?.starting === false,
+    );
+    await it.apply({ version: '3', readinessProbe });
+    await isBlocked(it, 'outdated', 'db-2');
+  });
+
+  test('with the update strategy OnDelete, a restart repairs an unready pod, even after the window leaves the context', async () => {
+    await using it = await world('on-delete');
+    await it.apply({ onDelete: true });
+    await isReady(it, 'db-0:1 db-1:1 db-2:1');
+    await it.apply({ onDelete: true, version: '2', broken: true });
+    const { set } = (await it.row()) ?? assert.fail();
+    await eventually('the controller has seen the template', async () => (await it.row())?.updated === 0);
+    await shared.delete('pod', 'db-1', set.namespace);
+    await eventually('db-1 is broken', () => it.isStuck('template', 'db-1'));
+    await it.apply({ onDelete: true, version: '3' });
+    const { client, settings } = it.worker;
+    const left = new Promise<void>((resolve) => client.on(planProgress, () => resolve())).then(async () => {
+      await client.request(stateRequests.show, { view: 'sets', visible: false });
+      await client.request(stateRequests.configure, { ...settings, context: 'other' });
+    });
+    const plan = await perform(it.worker, { type: 'restart', sets: [set] });
+    await left;
+    assert.deepEqual(stepLabels(plan), ['deletePod Pod db-1', 'replacePod Pod db-2', 'replacePod Pod db-0']);
+    await eventually('all pods are replaced', async () => (await it.ready()) === 'db-0:3 db-1:3 db-2:3');
+  });
+
+  test('a partition puts a rollout on hold, and lowering the partition updates the next pod', async () => {
+    await using it = await world('hold');
+    await it.apply();
+    await isReady(it, 'db-0:1 db-1:1 db-2:1');
+    const set = (await it.row())?.set ?? assert.fail();
+    await perform(it.worker, { type: 'hold', set });
+    await it.apply({ version: '2', partition: 3 });
+    await eventually('on hold', async () => (await it.row())?.held);
+    await eventually('the new revision exists', async () =>
+      (await it.worker.all('sets')).some((row) => row.kind === 'ordinal' && row.pod?.updated === false),
+    );
+    const next = { type: 'continue', set, pods: 'next' } as const;
+    const plan = await perform(it.worker, next);
+    assert.deepEqual(effectsOn('Pod', plan), ['recreate db-2']);
+    await isReady(it, 'db-0:1 db-1:1 db-2:2');
+    assert.deepEqual(effectsOn('Pod', await changedPlan(it.worker, next, plan)), ['recreate db-1']);
+    const ordinals = (await it.worker.all('sets')).filter((row) => row.kind === 'ordinal');
+    assert.deepEqual(
+      ordinals.map((row) => [row.name, row.pod?.updated]),
+      [
+        ['db-0', false],
+        ['db-1', false],
+        ['db-2', true],
+      ],
+    );
+    await perform(it.worker, { ...next, pods: 'all' });
+    await isReady(it, 'db-0:2 db-1:2 db-2:2');
+  });
+
+  test('asks again if a change of the spec gives an operation other effects', async () => {
+    await using it = await world('changed');
+    await it.apply({ replicas: 1 });
+    await isReady(it, 'db-0:1');
+    await it.apply({ replicas: 1, version: '2' });
+    await isReady(it, 'db-0:2');
+    const { set } = (await it.row()) ?? assert.fail();
+    const partition = (partition: number) => ({ updateStrategy: { rollingUpdate: { partition } } });
+    for (const [operation, spec] of [
+      [{ type: 'scale', set, replicas: 0 }, { replicas: 2 }],
+      [{ type: 'restart', sets: [set] }, partition(2)],
+      [{ type: 'rollBack', set }, partition(0)],
+      [{ type: 'hold', set }, { updateStrategy: { type: 'OnDelete', rollingUpdate: null } }],
+    ] as const) {
+      const plan = await planOf(it.worker, operation);
+      await shared.must(['-n', set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
+      await changedPlan(it.worker, operation, plan);
+      await isReady(it, 'db-0:2 db-1:2');
+    }
+  });
+
+  test('Unblock Rollout keeps a pod that is ready by now', async () => {
+    await using it = await world('recovered');
+    await it.apply({ replicas: 1, broken: true });
+    await eventually('db-0 is running', () => it.isStuck('template', 'db-0'));
+    await it.apply({ replicas: 1, broken: true, version: '2', onDelete: true });
+    await eventually('db-0 is outdated', () => it.isStuck('outdated', 'db-0'));
+    const { set } = await eventually('db has a row', () => it.row());
+    const operation = { type: 'unblock', set } as const;
+    const plan = await planOf(it.worker, operation);
+    assert.deepEqual(stepLabels(plan), ['deletePod Pod db-0']);
+    await shared.must(['-n', set.namespace, 'label', 'pod/db-0', `${unreadyLabel}-`]);
+    await isReady(it, 'db-0:1');
+    assert.deepEqual(riskCodes(await changedPlan(it.worker, operation, plan)), ['not-blocked']);
+    assert.equal(await it.ready(), 'db-0:1');
+  });
+
+  test('with Parallel, a broken template blocks its rollout until it is reverted', async () => {
+    await using it = await world('parallel');
+    const options = { parallel: true, replicas: 2 };
+    await it.apply(options);
+    await isReady(it, 'db-0:1 db-1:1');
+    await it.apply({ ...options, version: '2', broken: true });
+    await isBlocked(it, 'template', 'db-1');
+    await it.apply(options);
+    await isReady(it, 'db-0:1 db-1:1');
     await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
   });
-}
 
-test("an old pod that isn't ready blocks a rollout until a restart or rollback replaces it", async () => {
-  await using it = await world('old');
-  await it.apply({ broken: true });
-  await eventually('the first pod has a row', async () => (await it.row())?.unready?.member === 'db-0');
-  assert.equal(await it.blocked(), null, 'no rollout yet');
-  await it.apply({ version: '2' });
-  await isBlocked(it, 'outdated', 'db-0');
-
-  const set = (await it.row())?.set ?? assert.fail();
-  assert.ok(
-    stepLabels(await perform(it.worker, { type: 'restart', sets: [set] })).includes('deletePod Pod db-0'),
-  );
-  await isReady(it, 'db-0:2 db-1:2 db-2:2');
-
-  await it.apply({ version: '3', broken: true });
-  await isBlocked(it, 'template', 'db-2');
-  assert.deepEqual(effectsOn('Pod', await perform(it.worker, { type: 'rollBack', set })), ['recreate db-2']);
-  await isReady(it, 'db-0:2 db-1:2 db-2:2');
-});
-
-test('shows a failing readiness probe at once, but a blocked rollout only after the failure threshold', async () => {
-  await using it = await world('probe');
-  await it.apply();
-  await isReady(it, 'db-0:1 db-1:1 db-2:1');
-  const readinessProbe = { exec: { command: ['false'] }, periodSeconds: 600, failureThreshold: 3 };
-  await it.apply({ version: '2', broken: true, readinessProbe });
-  await isBlocked(it, 'template', 'db-2', true);
-  // Move the start of the container back, so that the threshold is reached in a moment.
-  const running = { startedAt: new Date(Date.now() - 1_798_000).toISOString() };
-  const container = {
-    name: 'main',
-    image: 'db:2',
-    imageID: '',
-    ready: false,
-    started: true,
-    restartCount: 0,
-  };
-  await shared.patch('pod', 'db-2/status', (await it.row())?.set.namespace, {
-    status: { containerStatuses: [{ ...container, state: { running } }] },
+  test('a drain preview counts the pods of a node against their budget', async () => {
+    await using it = await world('budget');
+    await it.apply({ replicas: 0, parallel: true });
+    const { set } = await eventually('db has a row', () => it.row());
+    const kubectl = (...args: readonly string[]): Promise<string> =>
+      shared.must(['-n', set.namespace, ...args]);
+    const nodeName = await kubectl('get', 'nodes', '-o', 'jsonpath={.items[0].metadata.name}');
+    await kubectl(
+      'patch',
+      'sts/db',
+      '-p',
+      JSON.stringify({ spec: { replicas: 2, template: { spec: { nodeName } } } }),
+    );
+    await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
+    await isReady(it, 'db-0:1 db-1:1');
+    await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
+    const { risks } = await planOf(it.worker, { type: 'drain', node: nodeName });
+    // The node may also have pods of other tests.
+    assert.ok(
+      risks.some(
+        ({ code, message }) => code === 'budget' && /\bdb\b.* 1 required, 0 on other nodes/.test(message),
+      ),
+    );
   });
-  await eventually('the probe has failed 3 times', async () => (await it.row())?.blocked?.starting === false);
-  await it.apply({ version: '3', readinessProbe });
-  await isBlocked(it, 'outdated', 'db-2');
-});
 
-test('with the update strategy OnDelete, a restart repairs an unready pod, even after the window leaves the context', async () => {
-  await using it = await world('on-delete');
-  await it.apply({ onDelete: true });
-  await isReady(it, 'db-0:1 db-1:1 db-2:1');
-  await it.apply({ onDelete: true, version: '2', broken: true });
-  const { set } = (await it.row()) ?? assert.fail();
-  await eventually('the controller has seen the template', async () => (await it.row())?.updated === 0);
-  await shared.delete('pod', 'db-1', set.namespace);
-  await eventually('db-1 is broken', () => it.isStuck('template', 'db-1'));
-  await it.apply({ onDelete: true, version: '3' });
-  const { client, settings } = it.worker;
-  const left = new Promise<void>((resolve) => client.on(planProgress, () => resolve())).then(async () => {
-    await client.request(stateRequests.show, { view: 'sets', visible: false });
-    await client.request(stateRequests.configure, { ...settings, context: 'other' });
+  test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
+    const version = await shared.must(['get', '--raw', '/version']);
+    if (Number(/"v1\.(\d+)\./.exec(version)?.[1]) > 36) return t.skip('only up to Kubernetes 1.36');
+    await using cluster = await startCluster({
+      isLean: true,
+      apiServerFlags: ['--feature-gates=MaxUnavailableStatefulSet=true'],
+    });
+    await using it = await world('unavailable', cluster);
+    const options = { parallel: true, replicas: 2 };
+    await it.apply(options);
+    await isReady(it, 'db-0:1 db-1:1');
+    await it.apply({ ...options, version: '2', broken: true });
+    await isBlocked(it, 'template', 'db-1');
+    await it.apply(options);
+    await isBlocked(it, 'outdated', 'db-1');
+    fake.reset('Delete');
+    await unblockRollout(commandDeps(it.worker), { row: await it.row() });
+    await isReady(it, 'db-0:1 db-1:1');
   });
-  const plan = await perform(it.worker, { type: 'restart', sets: [set] });
-  await left;
-  assert.deepEqual(stepLabels(plan), ['deletePod Pod db-1', 'replacePod Pod db-2', 'replacePod Pod db-0']);
-  await eventually('all pods are replaced', async () => (await it.ready()) === 'db-0:3 db-1:3 db-2:3');
-});
-
-test('a partition puts a rollout on hold, and lowering the partition updates the next pod', async () => {
-  await using it = await world('hold');
-  await it.apply();
-  await isReady(it, 'db-0:1 db-1:1 db-2:1');
-  const set = (await it.row())?.set ?? assert.fail();
-  await perform(it.worker, { type: 'hold', set });
-  await it.apply({ version: '2', partition: 3 });
-  await eventually('on hold', async () => (await it.row())?.held);
-  await eventually('the new revision exists', async () =>
-    (await it.worker.all('sets')).some((row) => row.kind === 'ordinal' && row.pod?.updated === false),
-  );
-  const next = { type: 'continue', set, pods: 'next' } as const;
-  const plan = await perform(it.worker, next);
-  assert.deepEqual(effectsOn('Pod', plan), ['recreate db-2']);
-  await isReady(it, 'db-0:1 db-1:1 db-2:2');
-  assert.deepEqual(effectsOn('Pod', await changedPlan(it.worker, next, plan)), ['recreate db-1']);
-  const ordinals = (await it.worker.all('sets')).filter((row) => row.kind === 'ordinal');
-  assert.deepEqual(
-    ordinals.map((row) => [row.name, row.pod?.updated]),
-    [
-      ['db-0', false],
-      ['db-1', false],
-      ['db-2', true],
-    ],
-  );
-  await perform(it.worker, { ...next, pods: 'all' });
-  await isReady(it, 'db-0:2 db-1:2 db-2:2');
-});
-
-test('asks again if a change of the spec gives an operation other effects', async () => {
-  await using it = await world('changed');
-  await it.apply({ replicas: 1 });
-  await isReady(it, 'db-0:1');
-  await it.apply({ replicas: 1, version: '2' });
-  await isReady(it, 'db-0:2');
-  const { set } = (await it.row()) ?? assert.fail();
-  const partition = (partition: number) => ({ updateStrategy: { rollingUpdate: { partition } } });
-  for (const [operation, spec] of [
-    [{ type: 'scale', set, replicas: 0 }, { replicas: 2 }],
-    [{ type: 'restart', sets: [set] }, partition(2)],
-    [{ type: 'rollBack', set }, partition(0)],
-    [{ type: 'hold', set }, { updateStrategy: { type: 'OnDelete', rollingUpdate: null } }],
-  ] as const) {
-    const plan = await planOf(it.worker, operation);
-    await shared.must(['-n', set.namespace, 'patch', 'sts/db', '-p', JSON.stringify({ spec })]);
-    await changedPlan(it.worker, operation, plan);
-    await isReady(it, 'db-0:2 db-1:2');
-  }
-});
-
-test('Unblock Rollout keeps a pod that is ready by now', async () => {
-  await using it = await world('recovered');
-  await it.apply({ replicas: 1, broken: true });
-  await eventually('db-0 is running', () => it.isStuck('template', 'db-0'));
-  await it.apply({ replicas: 1, broken: true, version: '2', onDelete: true });
-  await eventually('db-0 is outdated', () => it.isStuck('outdated', 'db-0'));
-  const { set } = await eventually('db has a row', () => it.row());
-  const operation = { type: 'unblock', set } as const;
-  const plan = await planOf(it.worker, operation);
-  assert.deepEqual(stepLabels(plan), ['deletePod Pod db-0']);
-  await shared.must(['-n', set.namespace, 'label', 'pod/db-0', `${unreadyLabel}-`]);
-  await isReady(it, 'db-0:1');
-  assert.deepEqual(riskCodes(await changedPlan(it.worker, operation, plan)), ['not-blocked']);
-  assert.equal(await it.ready(), 'db-0:1');
-});
-
-test('with Parallel, a broken template blocks its rollout until it is reverted', async () => {
-  await using it = await world('parallel');
-  const options = { parallel: true, replicas: 2 };
-  await it.apply(options);
-  await isReady(it, 'db-0:1 db-1:1');
-  await it.apply({ ...options, version: '2', broken: true });
-  await isBlocked(it, 'template', 'db-1');
-  await it.apply(options);
-  await isReady(it, 'db-0:1 db-1:1');
-  await eventually('nothing is blocked', async () => (await it.row())?.blocked === undefined);
-});
-
-test('a drain preview counts the pods of a node against their budget', async () => {
-  await using it = await world('budget');
-  await it.apply({ replicas: 0, parallel: true });
-  const { set } = await eventually('db has a row', () => it.row());
-  const kubectl = (...args: readonly string[]): Promise<string> =>
-    shared.must(['-n', set.namespace, ...args]);
-  const nodeName = await kubectl('get', 'nodes', '-o', 'jsonpath={.items[0].metadata.name}');
-  await kubectl(
-    'patch',
-    'sts/db',
-    '-p',
-    JSON.stringify({ spec: { replicas: 2, template: { spec: { nodeName } } } }),
-  );
-  await kubectl('create', 'pdb', 'db', '--selector=app=db', '--min-available=1');
-  await isReady(it, 'db-0:1 db-1:1');
-  await kubectl('wait', 'pdb/db', '--for=jsonpath={.status.disruptionsAllowed}=1');
-  const { risks } = await planOf(it.worker, { type: 'drain', node: nodeName });
-  // The node may also have pods of other tests.
-  assert.ok(
-    risks.some(
-      ({ code, message }) => code === 'budget' && /\bdb\b.* 1 required, 0 on other nodes/.test(message),
-    ),
-  );
-});
-
-test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
-  const version = await shared.must(['get', '--raw', '/version']);
-  if (Number(/"v1\.(\d+)\./.exec(version)?.[1]) > 36) return t.skip('only up to Kubernetes 1.36');
-  await using cluster = await startCluster({
-    apiServerFlags: ['--feature-gates=MaxUnavailableStatefulSet=true'],
-  });
-  await using it = await world('unavailable', cluster);
-  const options = { parallel: true, replicas: 2 };
-  await it.apply(options);
-  await isReady(it, 'db-0:1 db-1:1');
-  await it.apply({ ...options, version: '2', broken: true });
-  await isBlocked(it, 'template', 'db-1');
-  await it.apply(options);
-  await isBlocked(it, 'outdated', 'db-1');
-  fake.reset('Delete');
-  await unblockRollout(commandDeps(it.worker), { row: await it.row() });
-  await isReady(it, 'db-0:1 db-1:1');
 });

@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
-import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
 import { hasCode } from '../../../src/base/errors.ts';
-import type { Json } from '../../../src/kube/api/types.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { fake, Uri, window } from '../../support/fakeVscode.ts';
 import { eventually } from '../../support/worker.ts';
+import { isReady, untilReady, type LiveSet, type Pod } from '../controllers.ts';
 import { targetOf } from '../support.ts';
 import type { Manifest } from './deleteSupport.ts';
 
-export type Pod = Json<V1Pod> & Listed;
-export type LiveSet = Json<V1StatefulSet> & Listed;
+export { isReady, type LiveSet, type Pod };
 
 export interface SetOptions {
   readonly replicas?: number;
@@ -35,9 +33,6 @@ export const claimSpec = {
 export const ordered = { podManagementPolicy: 'OrderedReady' };
 export const onDelete = { updateStrategy: { type: 'OnDelete' } };
 export const noClaims = { volumeClaimTemplates: [] };
-
-/** Waits for controllers. After a conflict, some try again only at their next resync. */
-const settled: typeof eventually = (what, probe) => eventually(what, probe, 60_000);
 
 /** A namespace in which a test prepares a situation, and checks what a command has done. */
 export class Scenario implements AsyncDisposable {
@@ -91,12 +86,7 @@ export class Scenario implements AsyncDisposable {
 
   /** Waits until the controller has seen the latest change, and all pods are ready. */
   async ready(name: string): Promise<SetRef> {
-    const { uid } = await settled(`the pods of ${name} are ready`, async () => {
-      const { metadata, spec = {}, status = {} } = await this.set(name);
-      const counts = [status.replicas, status.readyReplicas ?? 0];
-      const isObserved = status.observedGeneration === metadata.generation;
-      return isObserved && counts.every((count) => count === spec.replicas) && metadata;
-    });
+    const { uid } = (await untilReady(this.cluster, this.namespace, name)).metadata;
     return { kind: 'StatefulSet', context: this.context, namespace: this.namespace, name, uid };
   }
 
@@ -122,7 +112,7 @@ export class Scenario implements AsyncDisposable {
 
   /** Waits until an object no longer exists. With `uid`, a successor doesn't count. */
   async gone(kind: string, name: string, uid?: string): Promise<void> {
-    await settled(`${kind} ${name} is gone`, async () => {
+    await eventually(`${kind} ${name} is gone`, async () => {
       const live = await this.get(kind, name);
       return !live || (uid !== undefined && live.metadata.uid !== uid);
     });
@@ -130,7 +120,7 @@ export class Scenario implements AsyncDisposable {
 
   /** Waits until the pods of a workload are ready and have these images. */
   async runs(app: string, images: readonly string[]): Promise<void> {
-    await settled(`the pods of ${app} run ${images.join(', ')}`, async () => {
+    await eventually(`the pods of ${app} run ${images.join(', ')}`, async () => {
       const pods = await this.pods(app);
       return (
         pods.every(isReady) && pods.map((pod) => pod.spec?.containers?.[0]?.image).join() === images.join()
@@ -141,7 +131,7 @@ export class Scenario implements AsyncDisposable {
   /** Changes the spec of a StatefulSet as another user, and waits until the controller has seen the change. */
   async change(name: string, spec: object): Promise<void> {
     await this.cluster.patch('sts', name, this.namespace, { spec });
-    await settled(`the change of ${name} is observed`, async () => {
+    await eventually(`the change of ${name} is observed`, async () => {
       const { metadata, status } = await this.set(name);
       return status?.observedGeneration === metadata.generation;
     });
@@ -151,7 +141,7 @@ export class Scenario implements AsyncDisposable {
     await this.cluster.patch('pod', pod, this.namespace, {
       metadata: { labels: { [unreadyLabel]: 'true' } },
     });
-    await settled(`${pod} isn't ready`, async () => !isReady(await this.get<Pod>('pod', pod)));
+    await eventually(`${pod} isn't ready`, async () => !isReady(await this.get<Pod>('pod', pod)));
   }
 
   /** Returns the argument of a command that runs on the row of a pod. */
@@ -164,17 +154,12 @@ export class Scenario implements AsyncDisposable {
   async quota(hard: Readonly<Record<string, string>>): Promise<() => Promise<void>> {
     const { cluster, namespace } = this;
     await cluster.create(namespace, this.object('v1', 'ResourceQuota', 'limit', { spec: { hard } }));
-    await settled('the quota is enforced', async () => {
+    await eventually('the quota is enforced', async () => {
       const quota = await this.get<{ status?: { used?: object } }>('quota', 'limit');
       return Object.keys(quota?.status?.used ?? {}).length > 0;
     });
     return () => cluster.delete('quota', 'limit', namespace);
   }
-}
-
-export function isReady(pod: Pod | undefined): boolean {
-  const ready = pod?.status?.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status === 'True' && !pod?.metadata.deletionTimestamp;
 }
 
 /** Returns the part of a set's spec that gives its pods another image. */

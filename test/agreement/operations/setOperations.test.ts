@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { changeText } from '../../../src/operations/plan/changeText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { statefulSet } from './deleteSupport.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
-import { performWith, runSteps } from './clientSupport.ts';
+import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { effectsOn, keptNames, riskCodes } from './commandSupport.ts';
 import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
+import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();
 const client = await clientOf(cluster.kubeconfig);
@@ -33,77 +33,85 @@ const live = async (namespace: string): Promise<Live> => {
 
 async function create(namespace: string): Promise<SetRef> {
   await cluster.apply(statefulSet('db', { namespace, replicas: 3 }));
-  await eventually('3 pods are ready', async () => (await live(namespace)).status.readyReplicas === 3);
-  const { uid } = (await live(namespace)).metadata;
+  const { uid } = (await untilReady(cluster, namespace, 'db')).metadata;
   return { context: '', kind: 'StatefulSet', namespace, name: 'db', uid };
 }
 
-test("scales a set only if it hasn't changed since the confirmation", async () => {
-  await using namespace = await testNamespace(cluster, 'scale');
-  const set = await create(namespace.name);
-  const autoscale = ['-n', namespace.name, 'autoscale', 'statefulset/db', '--min=1', '--max=5'];
-  await cluster.must([...autoscale, '--name=load']);
-  const toZero = { type: 'scale', set, replicas: 0 } as const;
-  const stale = await makePlan(client, toZero);
-  assert.deepEqual(riskCodes(stale), ['no-ready-pod', 'autoscaler']);
-  await cluster.must(['-n', namespace.name, 'delete', 'hpa', 'load']);
+describe('operations on a StatefulSet', { concurrency: 4 }, () => {
+  test("scales a set only if it hasn't changed since the confirmation", async () => {
+    await using namespace = await testNamespace(cluster, 'scale');
+    const set = await create(namespace.name);
+    const autoscale = ['-n', namespace.name, 'autoscale', 'statefulset/db', '--min=1', '--max=5'];
+    await cluster.must([...autoscale, '--name=load']);
+    const toZero = { type: 'scale', set, replicas: 0 } as const;
+    const stale = await planWith(client, toZero);
+    assert.deepEqual(riskCodes(stale), ['no-ready-pod', 'autoscaler']);
+    await cluster.must(['-n', namespace.name, 'delete', 'hpa', 'load']);
 
-  const plan = await performWith(client, { type: 'scale', set, replicas: 1 });
-  assert.deepEqual(effectsOn('Pod', plan), ['delete db-1', 'delete db-2']);
-  assert.deepEqual(keptNames(plan), ['data-db-1', 'data-db-2']);
-  await assert.rejects(runSteps(client, toZero, stale), { code: 'conflict' });
-  assert.equal((await live(namespace.name)).spec.replicas, 1);
-});
-
-test('restarts all pods', async () => {
-  await using namespace = await testNamespace(cluster, 'restart');
-  const set = await create(namespace.name);
-  const uids = async (): Promise<readonly string[]> =>
-    (await cluster.list('pods', namespace.name)).map(({ metadata }) => metadata.uid);
-  const before = await uids();
-  const plan = await performWith(client, { type: 'restart', sets: [set] });
-  assert.deepEqual(effectsOn('Pod', plan), ['recreate db-0', 'recreate db-1', 'recreate db-2']);
-  await eventually('all pods are new and ready', async () => {
-    const now = await uids();
-    const { readyReplicas } = (await live(namespace.name)).status;
-    return now.length === 3 && readyReplicas === 3 && !now.some((uid) => before.includes(uid));
+    const plan = await performWith(client, { type: 'scale', set, replicas: 1 });
+    assert.deepEqual(effectsOn('Pod', plan), ['delete db-1', 'delete db-2']);
+    assert.deepEqual(keptNames(plan), ['data-db-1', 'data-db-2']);
+    await assert.rejects(runSteps(client, toZero, stale), { code: 'conflict' });
+    assert.equal((await live(namespace.name)).spec.replicas, 1);
   });
-});
 
-test("doesn't delete pods that have become ready", async () => {
-  await using namespace = await testNamespace(cluster, 'recovered');
-  const set = await create(namespace.name);
-  const pod = async (): Promise<string> =>
-    cluster.must(['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}']);
-  const uid = await pod();
-  await deletePod(client, { object: { namespace: namespace.name, name: 'db-0', uid }, after: set });
-  assert.equal(await pod(), uid);
-  const deleted = ['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.deletionTimestamp}'];
-  assert.equal(await cluster.must(deleted), '');
-});
-
-test('lists revisions with their pods, and rolls back to an earlier revision', async () => {
-  await using namespace = await testNamespace(cluster, 'revisions');
-  const set = await create(namespace.name);
-  const image = async (): Promise<string> => {
-    const path = 'jsonpath={.spec.template.spec.containers[0].image}';
-    return cluster.must(['-n', namespace.name, 'get', 'statefulset/db', '-o', path]);
-  };
-  await cluster.must(['-n', namespace.name, 'set', 'image', 'statefulset/db', 'main=main:2']);
-  const revisions = await eventually('all pods run the new revision', async () => {
-    const found = await listRevisions(client, set);
-    return found.length === 2 && found[0]?.pods.length === 3 ? found : undefined;
+  test('restarts all pods', async () => {
+    await using namespace = await testNamespace(cluster, 'restart');
+    const set = await create(namespace.name);
+    const uids = async (): Promise<readonly string[]> =>
+      (await cluster.list('pods', namespace.name)).map(({ metadata }) => metadata.uid);
+    const before = await uids();
+    const plan = await performWith(client, { type: 'restart', sets: [set] });
+    assert.deepEqual(effectsOn('Pod', plan), ['recreate db-0', 'recreate db-1', 'recreate db-2']);
+    await eventually('all pods are new and ready', async () => {
+      const now = await uids();
+      const { readyReplicas } = (await live(namespace.name)).status;
+      return now.length === 3 && readyReplicas === 3 && !now.some((uid) => before.includes(uid));
+    });
   });
-  assert.deepEqual(
-    revisions.map(({ number, images, pods, changes }) => [number, images, pods.length, changeText(changes)]),
-    [
-      [2, ['main:2'], 3, 'main: image main → main:2'],
-      [1, ['main'], 0, ''],
-    ],
-  );
-  const [current, previous] = revisions.map(({ name }) => name);
-  for (const revision of [current, 'db-none'])
-    assert.deepEqual(riskCodes(await makePlan(client, { type: 'rollBack', set, revision })), ['no-revision']);
-  await performWith(client, { type: 'rollBack', set, revision: previous });
-  assert.equal(await image(), 'main');
+
+  test("doesn't delete pods that have become ready", async () => {
+    await using namespace = await testNamespace(cluster, 'recovered');
+    const set = await create(namespace.name);
+    const pod = async (): Promise<string> =>
+      cluster.must(['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}']);
+    const uid = await pod();
+    await deletePod(client, { object: { namespace: namespace.name, name: 'db-0', uid }, after: set });
+    assert.equal(await pod(), uid);
+    const deleted = ['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.deletionTimestamp}'];
+    assert.equal(await cluster.must(deleted), '');
+  });
+
+  test('lists revisions with their pods, and rolls back to an earlier revision', async () => {
+    await using namespace = await testNamespace(cluster, 'revisions');
+    const set = await create(namespace.name);
+    const image = async (): Promise<string> => {
+      const path = 'jsonpath={.spec.template.spec.containers[0].image}';
+      return cluster.must(['-n', namespace.name, 'get', 'statefulset/db', '-o', path]);
+    };
+    await cluster.must(['-n', namespace.name, 'set', 'image', 'statefulset/db', 'main=main:2']);
+    const revisions = await eventually('all pods run the new revision', async () => {
+      const found = await listRevisions(client, set);
+      return found.length === 2 && found[0]?.pods.length === 3 ? found : undefined;
+    });
+    assert.deepEqual(
+      revisions.map(({ number, images, pods, changes }) => [
+        number,
+        images,
+        pods.length,
+        changeText(changes),
+      ]),
+      [
+        [2, ['main:2'], 3, 'main: image main → main:2'],
+        [1, ['main'], 0, ''],
+      ],
+    );
+    const [current, previous] = revisions.map(({ name }) => name);
+    for (const revision of [current, 'db-none'])
+      assert.deepEqual(riskCodes(await planWith(client, { type: 'rollBack', set, revision })), [
+        'no-revision',
+      ]);
+    await performWith(client, { type: 'rollBack', set, revision: previous });
+    assert.equal(await image(), 'main');
+  });
 });

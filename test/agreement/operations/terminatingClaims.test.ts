@@ -10,6 +10,7 @@ import { commandDeps, keptNames, lostNames, planOf, riskCodes } from './commandS
 import { claim, deleting, statefulSet, written, type Manifest, type SetOptions } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { planRequests, type Operation } from '../../../src/operations/plan/protocol.ts';
+import { untilReady } from '../controllers.ts';
 
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 
@@ -82,7 +83,7 @@ await kubectl('set', 'image', 'statefulset/held', 'main=main:2');
 await row('stuck', (one) => one.kind === 'statefulset' && one.blocked?.by === 'outdated');
 await row('held-0', (one) => one.kind === 'ordinal' && one.pod?.updated === false);
 await kubectl('set', 'image', 'statefulset/rolled', 'main=main:2');
-await kubectl('rollout', 'status', 'statefulset/rolled');
+await untilReady(cluster, namespace, 'rolled');
 const doomed = [
   'data-rolled-0',
   'data-db-1',
@@ -172,10 +173,6 @@ test("promises nothing if the user can't read claims", async () => {
   await kubectl('create', 'rolebinding', user, `--role=${user}`, `--user=${user}`);
   const limited = new TestWorker({ kubeconfig: [await cluster.user(user, [], namespace)] });
   try {
-    await eventually('the role is in effect', async () => {
-      const { code } = await cluster.kubectl(['-n', namespace, 'get', 'pods', `--as=${user}`]);
-      return code === 0;
-    });
     const { risks, kept } = await planOf(limited, pods('db-1'));
     assert.deepEqual([risks[0]?.code, risks[0]?.level], ['unchecked', 'data']);
     assert.deepEqual(kept, []);
@@ -198,11 +195,9 @@ test('asks again if the claim of a pod is deleted while the dialog is open', asy
 });
 
 test('deletes the pod after the warning, and the claim disappears with it', async () => {
-  const uid = (): Promise<string> =>
-    kubectl('get', 'pvc/uploads', '--ignore-not-found', '-o', 'jsonpath={.metadata.uid}');
-  assert.notEqual(await uid(), '');
+  assert.ok(await cluster.get('pvc', 'uploads', namespace));
   fake.reset('Delete and Lose Data');
   await deletePod(commandDeps(worker), { row: await row('web-0') });
   assert.match(fake.texts('dialog').join(), /^.*\nData loss: .*uploads/);
-  await eventually('the claim is gone', async () => (await uid()) === '');
+  await eventually('the claim is gone', async () => !(await cluster.get('pvc', 'uploads', namespace)));
 });

@@ -44,7 +44,7 @@ const oidc = (token: string): object => ({
   },
 });
 
-describe('new credentials in the kubeconfig', { ...posix, concurrency: 3 }, () => {
+describe('new credentials in the kubeconfig', { ...posix, concurrency: 4 }, () => {
   test('uses a new token for the same user without Refresh, after the old one was revoked', async () => {
     await using space = await workspace(cluster);
     await space.grant('ann', DEVELOPER);

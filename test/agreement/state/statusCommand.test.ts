@@ -9,7 +9,7 @@ import { eventually, TestWorker } from '../../support/worker.ts';
 
 // Runs `cli status` as a process. The cases add nodes, so they have their own cluster.
 
-const cluster = await startCluster();
+const cluster = await startCluster({ isLean: true });
 after(() => cluster.stop());
 const { kubeconfig } = cluster;
 

@@ -52,7 +52,7 @@ interface Listed {
   readonly status?: { readonly phase?: string };
 }
 
-describe('the worker on a real control plane', { concurrency: 2 }, () => {
+describe('the worker on a real control plane', { concurrency: 5 }, () => {
   let cluster: Cluster;
   before(async () => {
     cluster = await sharedCluster();

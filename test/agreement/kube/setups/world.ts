@@ -13,7 +13,8 @@ import { statefulSet } from '../../../journeys/sets.ts';
 import { echoServer } from '../../../support/echo.ts';
 import { fakeIssuer, jwtUntil, type FakeIssuerOptions } from '../../../support/fakeIssuer.ts';
 import { startNginx, type NginxOptions } from '../../../support/nginx.ts';
-import { clientOf, eventually, TestProxy } from '../../support.ts';
+import { eventually } from '../../../support/worker.ts';
+import { clientOf, TestProxy } from '../../support.ts';
 
 // What the cases share: a namespace with the StatefulSet `web`, and the service account `robot`, which administers it.
 

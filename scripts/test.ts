@@ -11,7 +11,6 @@ import {
   type ClusterOptions,
   exclusiveOptions,
   realNodeOptions,
-  sharedOptions,
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
@@ -225,7 +224,7 @@ async function agreement(stage: Stage): Promise<Outcome> {
     onCluster(
       files.filter((file) => !isExclusive(file)),
       4,
-      sharedOptions,
+      { keepsNamespaces: true },
       stage,
     ),
   ]);

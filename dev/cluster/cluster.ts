@@ -383,7 +383,7 @@ export function sharedCluster(options = sharedOptions): Promise<Cluster> {
 }
 
 /** The options of the cluster that all tests of the real node share. */
-export const realNodeOptions: ClusterOptions = { realNode: true, isLean: true };
+export const realNodeOptions: ClusterOptions = { ...sharedOptions, realNode: true };
 
 /** The options of the cluster that test files use one after the other. */
 export const exclusiveOptions: ClusterOptions = { ...sharedOptions, apiServerFlags: [checkServiceAccounts] };

@@ -13,9 +13,6 @@ export interface KubectlOptions {
   readonly kubeconfig?: string;
 }
 
-/** Variables for a Go program that ends soon, and so needn't collect garbage. */
-export const shortLived = { GOGC: 'off', GOMEMLIMIT: '1GiB', GOMAXPROCS: '1' };
-
 /** Runs the cluster's version of kubectl. Returns the result even if the command fails. */
 export function runKubectl(
   cluster: { readonly kubectl: string; readonly kubeconfig: string; readonly dir: string },
@@ -23,8 +20,13 @@ export function runKubectl(
   options: KubectlOptions = {},
 ): Promise<Answer> {
   const kubeconfig = options.kubeconfig ?? cluster.kubeconfig;
-  const flags = ['--kubeconfig', kubeconfig, '--cache-dir', `${cluster.dir}/cache`];
-  const child = spawn(cluster.kubectl, [...flags, ...args], { env: { ...process.env, ...shortLived } });
+  const child = spawn(cluster.kubectl, [
+    '--kubeconfig',
+    kubeconfig,
+    '--cache-dir',
+    `${cluster.dir}/cache`,
+    ...args,
+  ]);
   let stdout = '';
   let stderr = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));

@@ -104,7 +104,7 @@ async function playAll(cluster: Cluster, cases: readonly CauseCase[], timeout: n
   );
   const seen = new Map<string, WorkloadStatus | undefined>();
   let open = cases;
-  for (const end = Date.now() + timeout; open.length > 0 && Date.now() < end; await sleep(3_000)) {
+  for (const end = Date.now() + timeout; Date.now() < end; await sleep(3_000)) {
     const all = (await statuses(cluster.kubeconfig)).filter(({ name }) => name !== 'first');
     for (const { namespace } of open)
       seen.set(
@@ -112,6 +112,7 @@ async function playAll(cluster: Cluster, cases: readonly CauseCase[], timeout: n
         all.find((one) => one.namespace === namespace),
       );
     open = open.filter(({ namespace, want }) => !want.test(seen.get(namespace)?.cause?.summary ?? ''));
+    if (open.length === 0) break;
   }
   for (const { namespace } of cases) await cluster.removeNamespace(namespace);
   return seen;

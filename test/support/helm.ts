@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { condaForge } from '../../dev/cluster/condaForge.ts';
-import { shortLived } from '../../dev/cluster/kubectl.ts';
 
 /** Installs Helm, and returns the folder with the program. */
 export async function helmFolder(version: '3' | '4' = '4'): Promise<string> {
@@ -14,7 +13,7 @@ export async function helmFolder(version: '3' | '4' = '4'): Promise<string> {
 
 /** Runs the real Helm against a cluster. `home` receives its caches. */
 export async function helm(kubeconfig: string, home: string, args: readonly string[]): Promise<void> {
-  const env = { HOME: home, KUBECONFIG: kubeconfig, ...shortLived };
+  const env = { HOME: home, KUBECONFIG: kubeconfig };
   await promisify(execFile)(join(await helmFolder(), 'helm'), args, { env, timeout: 120_000 });
 }
 

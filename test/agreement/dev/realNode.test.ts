@@ -29,7 +29,7 @@ function manifest(id: string, answers: Record<string, string>): string {
   return scaffold(system, answers, (count) => randomBytes(count)).text;
 }
 
-describe('scaffolds on a node with real containers', { skip, concurrency: false }, () => {
+describe('scaffolds on a node with real containers', { skip, concurrency: true }, () => {
   let cluster: Cluster;
 
   before(async () => {
@@ -79,62 +79,6 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
       '--timeout=120s',
     );
 
-  test('MongoDB keeps its data when a pod is re-created', async () => {
-    const input = manifest('mongodb', { name: 'mongodb', namespace: 'mongodb', replicas: '3' });
-    await cluster.must(['apply', '-f', '-'], { input });
-    await inNamespace('scale', 'sts/mongodb', '--replicas=2');
-    await ready(2);
-    const before = await facts('mongodb-0');
-    assert.equal(before.node, 'real-1');
-    const orders = Array.from({ length: 100 }, (_, n) => ({ n }));
-    await connected('mongodb-0', (client) => client.db('shop').collection('orders').insertMany(orders));
-
-    await inNamespace('delete', 'pod', 'mongodb-0');
-    await inNamespace('wait', '--for=create', 'pod/mongodb-0', '--timeout=120s');
-    await inNamespace('wait', '--for=condition=Ready', 'pod/mongodb-0', '--timeout=120s');
-    const after = await facts('mongodb-0');
-    assert.notEqual(after.uid, before.uid);
-    assert.equal(after.claim, before.claim);
-    const count = await connected('mongodb-0', (client) =>
-      client.db('shop').collection('orders').countDocuments(),
-    );
-    assert.equal(count, 100);
-    const other = await connected('mongodb-1', (client) =>
-      client.db('shop').collection('orders').countDocuments(),
-    );
-    assert.equal(other, 0, 'each pod has its own volume');
-  });
-
-  test('MongoDB requires the password from the Secret', async () => {
-    await assert.rejects(
-      connected('mongodb-0', async (client) => {
-        const { host, port } = client.options.hosts[0] as { host: string; port: number };
-        await using wrong = new MongoClient(`mongodb://root:wrong@${host}:${port}/?directConnection=true`);
-        return await wrong.db('shop').command({ ping: 1 });
-      }),
-      /Authentication failed/,
-    );
-  });
-
-  test("kubectl shows the container's log, and runs commands in the container", async () => {
-    assert.match(await inNamespace('logs', 'mongodb-0'), /"Waiting for connections"/);
-    assert.equal(await inNamespace('exec', 'mongodb-0', '--', 'hostname'), 'mongodb-0\n');
-    assert.equal(await inNamespace('exec', 'mongodb-0', '--', 'id', '-u'), '999\n');
-  });
-
-  test("kubectl reports the kubelet's error if nothing listens on a port", async () => {
-    const [port = 0] = await freePorts(1);
-    const where = ['--kubeconfig', cluster.kubeconfig, '-n', 'mongodb'];
-    const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', 'pod/mongodb-0', `${port}:9999`]);
-    let output = '';
-    forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    forward.stderr.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
-    await fetch(`http://127.0.0.1:${port}`).catch(() => undefined);
-    await until('the error', 30_000, () => output.includes('refused'));
-    forward.kill();
-  });
-
   /** Forwards a port to the set's first pod. Runs `work` with a function that copies the connection string. */
   async function forwarded<T>(
     namespace: string,
@@ -180,10 +124,68 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
     }
   }
 
-  test('MongoDB accepts the copied connection string', async () => {
-    await forwarded('mongodb', 'mongodb', 'mongodb', async (copied) => {
-      await using client = new MongoClient(await copied());
-      assert.equal(await client.db('shop').collection('orders').countDocuments(), 100);
+  describe('MongoDB', { concurrency: false }, () => {
+    test('MongoDB keeps its data when a pod is re-created', async () => {
+      const input = manifest('mongodb', { name: 'mongodb', namespace: 'mongodb', replicas: '3' });
+      await cluster.must(['apply', '-f', '-'], { input });
+      await inNamespace('scale', 'sts/mongodb', '--replicas=2');
+      await ready(2);
+      const before = await facts('mongodb-0');
+      assert.equal(before.node, 'real-1');
+      const orders = Array.from({ length: 100 }, (_, n) => ({ n }));
+      await connected('mongodb-0', (client) => client.db('shop').collection('orders').insertMany(orders));
+
+      await inNamespace('delete', 'pod', 'mongodb-0');
+      await inNamespace('wait', '--for=create', 'pod/mongodb-0', '--timeout=120s');
+      await inNamespace('wait', '--for=condition=Ready', 'pod/mongodb-0', '--timeout=120s');
+      const after = await facts('mongodb-0');
+      assert.notEqual(after.uid, before.uid);
+      assert.equal(after.claim, before.claim);
+      const count = await connected('mongodb-0', (client) =>
+        client.db('shop').collection('orders').countDocuments(),
+      );
+      assert.equal(count, 100);
+      const other = await connected('mongodb-1', (client) =>
+        client.db('shop').collection('orders').countDocuments(),
+      );
+      assert.equal(other, 0, 'each pod has its own volume');
+    });
+
+    test('MongoDB requires the password from the Secret', async () => {
+      await assert.rejects(
+        connected('mongodb-0', async (client) => {
+          const { host, port } = client.options.hosts[0] as { host: string; port: number };
+          await using wrong = new MongoClient(`mongodb://root:wrong@${host}:${port}/?directConnection=true`);
+          return await wrong.db('shop').command({ ping: 1 });
+        }),
+        /Authentication failed/,
+      );
+    });
+
+    test("kubectl shows the container's log, and runs commands in the container", async () => {
+      assert.match(await inNamespace('logs', 'mongodb-0'), /"Waiting for connections"/);
+      assert.equal(await inNamespace('exec', 'mongodb-0', '--', 'hostname'), 'mongodb-0\n');
+      assert.equal(await inNamespace('exec', 'mongodb-0', '--', 'id', '-u'), '999\n');
+    });
+
+    test("kubectl reports the kubelet's error if nothing listens on a port", async () => {
+      const [port = 0] = await freePorts(1);
+      const where = ['--kubeconfig', cluster.kubeconfig, '-n', 'mongodb'];
+      const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', 'pod/mongodb-0', `${port}:9999`]);
+      let output = '';
+      forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
+      forward.stderr.on('data', (data: Buffer) => (output += data.toString()));
+      await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
+      await fetch(`http://127.0.0.1:${port}`).catch(() => undefined);
+      await until('the error', 30_000, () => output.includes('refused'));
+      forward.kill();
+    });
+
+    test('MongoDB accepts the copied connection string', async () => {
+      await forwarded('mongodb', 'mongodb', 'mongodb', async (copied) => {
+        await using client = new MongoClient(await copied());
+        assert.equal(await client.db('shop').collection('orders').countDocuments(), 100);
+      });
     });
   });
 
@@ -241,7 +243,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
     await cluster.must(['apply', '-f', '-'], { input });
     // The DaemonSet runs on the worker, the cordoned node and the real node. It doesn't tolerate the taints of the control plane and the
     // database node.
-    await until('three agents', 60_000, async () => {
+    await until('three agents', 180_000, async () => {
       const set = await cluster.get<{ status: Record<string, number> }>('ds', 'fluentd', 'logging');
       return set?.status['desiredNumberScheduled'] === 3 && set.status['numberReady'] === 3;
     });
@@ -254,11 +256,12 @@ describe('scaffolds on a node with real containers', { skip, concurrency: false 
       '-o',
       'name',
     ]);
+    // MongoDB starts at the same time.
     await until(
       "the database's log in the agent's",
-      20_000,
+      180_000,
       async () => (await cluster.must(['-n', 'logging', 'logs', pod.trim()])).includes('mongodb'),
-      500,
+      2_000,
     );
   });
 });

@@ -215,6 +215,8 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       downloads.map(() => [SIZE, undefined]),
     );
 
+    // The server ignores SIGTERM, so don't wait for the rest of its grace period.
+    await cluster.api.delete('/api/v1/namespaces/default/pods/peer-0', { gracePeriodSeconds: 1 });
     await until('the successor', 60_000, () => forwards.every(({ state }) => state.is === 'listening'));
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import type { Answers } from '../../../src/manifests/scaffold/system.ts';
@@ -75,35 +75,48 @@ test('Port Forward All uses the ports that Kafka advertises, and no others', asy
   await cluster.removeNamespace(kafka.namespace);
 });
 
-for (const [id, answers, name, replicas, expected] of [
+/** Scaffolds, each with sets, numbers of replicas, and the warning that scaling to them causes. */
+const scalings = [
   [
     'postgresql',
     {},
-    'postgresql',
-    2,
-    /^separate-servers: postgresql: The pods will be 2 separate PostgreSQL servers/,
+    [['postgresql', 2, /^separate-servers: postgresql: The pods will be 2 separate PostgreSQL servers/]],
   ],
-  ['kafka', {}, 'kafka', 2, /^members: kafka: Pods that KAFKA_CONTROLLER_QUORUM_VOTERS .* 1 of 2/],
-  ['kafka', { shape: 'cluster' }, 'kafka-controller', 4, /^members: .* lists 3 of 4/],
-  ['kafka', { shape: 'cluster' }, 'kafka-broker', 4, /^$/],
-  ['kafka', { shape: 'cluster' }, 'kafka-broker', 2, /^members: .*kafka-reassign-partitions/],
-  ['zookeeper', {}, 'zookeeper', 4, /^members: zookeeper: Pods that ZOO_SERVERS .* 3 of 4/],
-  ['zookeeper', {}, 'zookeeper', 2, /^members: zookeeper: ZOO_SERVERS lists 3 pods, but replicas is 2/],
-  ['zookeeper', {}, 'zookeeper', 0, /^$/],
-  ['cassandra', { replicas: '3' }, 'cassandra', 2, /^members: .*nodetool decommission/],
-  ['mongodb', { replicas: 'replicaSet' }, 'mongodb', 5, /^members: .*rs\.add\(\)/],
-] as const) {
-  test(`plans scaling ${name} ${JSON.stringify(answers)} to ${replicas}`, async () => {
+  ['kafka', {}, [['kafka', 2, /^members: kafka: Pods that KAFKA_CONTROLLER_QUORUM_VOTERS .* 1 of 2/]]],
+  [
+    'kafka',
+    { shape: 'cluster' },
+    [
+      ['kafka-controller', 4, /^members: .* lists 3 of 4/],
+      ['kafka-broker', 4, /^$/],
+      ['kafka-broker', 2, /^members: .*kafka-reassign-partitions/],
+    ],
+  ],
+  [
+    'zookeeper',
+    {},
+    [
+      ['zookeeper', 4, /^members: zookeeper: Pods that ZOO_SERVERS .* 3 of 4/],
+      ['zookeeper', 2, /^members: zookeeper: ZOO_SERVERS lists 3 pods, but replicas is 2/],
+      ['zookeeper', 0, /^$/],
+    ],
+  ],
+  ['cassandra', { replicas: '3' }, [['cassandra', 2, /^members: .*nodetool decommission/]]],
+  ['mongodb', { replicas: 'replicaSet' }, [['mongodb', 5, /^members: .*rs\.add\(\)/]]],
+] as const;
+
+for (const [id, answers, cases] of scalings) {
+  test(`plans scaling ${id} ${JSON.stringify(answers)}`, async (t) => {
     const deployment = await deployed(id, answers);
-    const { risks } = await planOf(deployment.worker, {
-      type: 'scale',
-      set: await deployment.set(name),
-      replicas,
-    });
-    const named = risks.filter(({ code }) => code === 'members' || code === 'separate-servers');
-    assert.match(named.map(({ code, message }) => `${code}: ${message}`).join(), expected);
-    deployment.worker.dispose();
-    await cluster.removeNamespace(deployment.namespace);
+    t.after(() => cluster.removeNamespace(deployment.namespace));
+    for (const [name, replicas, expected] of cases) {
+      await t.test(`${name} to ${replicas}`, async () => {
+        const set = await deployment.set(name);
+        const { risks } = await planOf(deployment.worker, { type: 'scale', set, replicas });
+        const named = risks.filter(({ code }) => code === 'members' || code === 'separate-servers');
+        assert.match(named.map(({ code, message }) => `${code}: ${message}`).join(), expected);
+      });
+    }
   });
 }
 
@@ -185,52 +198,54 @@ const examples: Readonly<Record<string, Example>> = {
   },
 };
 
-for (const [
-  title,
-  { image, env = {}, volumes, text, warning = /^$/, mayNeedLogin = false, ...rest },
-] of Object.entries(examples)) {
-  test(`copies the connection string of a pod with ${title}`, async (t) => {
-    await using namespace = await testNamespace(cluster, 'strings');
-    const container = {
-      name: 'main',
-      image,
-      env: Object.entries(env).map(([name, value]) => ({ name, value })),
-      ...rest,
-    };
-    await cluster.create(
-      namespace.name,
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: { name: 'db' },
-        stringData: { password: 's/1\n', PASSWORD: 's2' },
-      },
-      {
-        ...{
+describe('connection strings', { concurrency: 4 }, () => {
+  for (const [
+    title,
+    { image, env = {}, volumes, text, warning = /^$/, mayNeedLogin = false, ...rest },
+  ] of Object.entries(examples)) {
+    test(`copies the connection string of a pod with ${title}`, async (t) => {
+      await using namespace = await testNamespace(cluster, 'strings');
+      const container = {
+        name: 'main',
+        image,
+        env: Object.entries(env).map(([name, value]) => ({ name, value })),
+        ...rest,
+      };
+      await cluster.create(
+        namespace.name,
+        {
           apiVersion: 'v1',
-          kind: 'Pod',
-          metadata: { name: 'db', labels: { 'controller-revision-hash': 'a' } },
+          kind: 'Secret',
+          metadata: { name: 'db' },
+          stringData: { password: 's/1\n', PASSWORD: 's2' },
         },
-        spec: { containers: [container], volumes },
-      },
-    );
-    const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
-    t.after(() => worker.dispose());
-    const identity = {
-      context: 'kube-sets',
-      namespace: namespace.name,
-      member: { kind: 'pod', name: 'db' },
-      remotePort: 1,
-    } as const;
-    const { id } = await worker.forwards.start({ identity, localPort: 0 });
-    await eventually('the pod runs', async () =>
-      (await worker.client.request(forwardRequests.forwards)).some(
-        (row) => row.kind === 'forward' && row.state.is === 'listening',
-      ),
-    );
-    const copied = await worker.client.request(forwardRequests.connectionString, { id, address: 'host:1' });
-    assert.equal(copied.text, text);
-    if (copied.isAddress) assert.equal(copied.mayNeedLogin, mayNeedLogin);
-    assert.match(copied.warnings.join(), warning);
-  });
-}
+        {
+          ...{
+            apiVersion: 'v1',
+            kind: 'Pod',
+            metadata: { name: 'db', labels: { 'controller-revision-hash': 'a' } },
+          },
+          spec: { containers: [container], volumes },
+        },
+      );
+      const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
+      t.after(() => worker.dispose());
+      const identity = {
+        context: 'kube-sets',
+        namespace: namespace.name,
+        member: { kind: 'pod', name: 'db' },
+        remotePort: 1,
+      } as const;
+      const { id } = await worker.forwards.start({ identity, localPort: 0 });
+      await eventually('the pod runs', async () =>
+        (await worker.client.request(forwardRequests.forwards)).some(
+          (row) => row.kind === 'forward' && row.state.is === 'listening',
+        ),
+      );
+      const copied = await worker.client.request(forwardRequests.connectionString, { id, address: 'host:1' });
+      assert.equal(copied.text, text);
+      if (copied.isAddress) assert.equal(copied.mayNeedLogin, mayNeedLogin);
+      assert.match(copied.warnings.join(), warning);
+    });
+  }
+});

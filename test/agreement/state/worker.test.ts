@@ -166,10 +166,11 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       await live(worker);
       assert.deepEqual(worker.state?.namespaces, [namespace.name]);
       await eventually(
-        'the pods are ready',
+        'the pods are ready, and nodes with a pod have a row',
         async () => {
           const rows = await worker.all('sets');
-          return rows.filter((row) => row.kind === 'ordinal' && row.state === 'ready').length === 2;
+          const ready = rows.filter((row) => row.kind === 'ordinal' && row.state === 'ready');
+          return ready.length === 2 && rows.some((row) => row.kind === 'nodeMember');
         },
         60_000,
       );
@@ -182,8 +183,6 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
         rows.some((row) => row.kind === 'problem' && row.what === 'persistentvolumeclaims'),
         "a row explains that claims can't be listed",
       );
-      const agents = rows.filter((row) => row.kind === 'nodeMember');
-      assert.ok(agents.length > 0, 'nodes with a pod have a row');
       const row = rows.find((row): row is OrdinalRow => row.kind === 'ordinal');
       await assert.rejects(
         worker.client.request(forwardRequests.startForward, {

@@ -13,6 +13,7 @@ import {
   exclusiveOptions,
   prepareRealNode,
   realNodeOptions,
+  sharedOptions,
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runIntegration } from '../test/integration/run.ts';
@@ -255,7 +256,7 @@ async function agreement(): Promise<Counts> {
   return sum(
     await Promise.all([
       onCluster(files.filter(isExclusive), 1, { ...exclusiveOptions, databases: true }),
-      onCluster(sharing, lanes, { keepsNamespaces: true }),
+      onCluster(sharing, lanes, sharedOptions),
     ]),
   );
 }

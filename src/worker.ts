@@ -22,5 +22,9 @@ process.on('uncaughtException', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'UND_ERR_SOCKET') throw error;
   router.log('warn', `A connection broke: ${error.stack ?? error.message}`);
 });
-router.onNotification(exit, () => process.exit());
+router.onNotification(exit, () => {
+  served.dispose();
+  // Let the sockets close first. Node.js 24.18 crashes the whole process if a thread exits while it resets HTTP/2 streams.
+  setTimeout(() => process.exit());
+});
 connection.listen();

@@ -10,6 +10,7 @@ import { stateRequests } from '../../../src/state/protocol.ts';
 import { daemonSet, statefulSet } from '../../journeys/sets.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
+import { isReady, type Pod } from '../controllers.ts';
 
 // No view is visible in these tests, so the page must ask for everything that it needs.
 
@@ -104,6 +105,13 @@ test("investigates a pod that isn't ready, and continues after the worker has cr
   await kubectl('rollout', 'status', 'statefulset/db');
   const uid = await kubectl('get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}');
   await kubectl('label', 'pod/db-0', `${unreadyLabel}=true`);
+  const [container] = await eventually('the probe fails', async () => {
+    const pod = await cluster.get<Pod>('pod', 'db-0', namespace);
+    return !isReady(pod) && pod?.status?.containerStatuses;
+  });
+  // A failing readiness probe isn't reported until the container has run for 30 s.
+  const state = { running: { startedAt: new Date(Date.now() - 60_000).toISOString() } };
+  await cluster.patch('pod', 'db-0/status', namespace, { status: { containerStatuses: [{ ...container, state }] } });
   // The kubelet's event is a fake.
   await cluster.create(namespace, {
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, type: 'Warning', reason: 'Unhealthy' },

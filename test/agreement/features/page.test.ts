@@ -111,7 +111,9 @@ test("investigates a pod that isn't ready, and continues after the worker has cr
   });
   // A failing readiness probe isn't reported until the container has run for 30 s.
   const state = { running: { startedAt: new Date(Date.now() - 60_000).toISOString() } };
-  await cluster.patch('pod', 'db-0/status', namespace, { status: { containerStatuses: [{ ...container, state }] } });
+  await cluster.patch('pod', 'db-0/status', namespace, {
+    status: { containerStatuses: [{ ...container, state }] },
+  });
   // The kubelet's event is a fake.
   await cluster.create(namespace, {
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, type: 'Warning', reason: 'Unhealthy' },

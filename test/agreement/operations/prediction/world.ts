@@ -139,7 +139,10 @@ export class World implements AsyncDisposable {
       const live = await this.#cluster.get<Live>(kind, name, this.namespace);
       if (live?.metadata.uid !== uid || live.metadata.deletionTimestamp) return object;
       const isInView = this.view.objects.get(uid)?.metadata.resourceVersion === live.metadata.resourceVersion;
-      return live.status?.observedGeneration === live.metadata.generation && isInView && live;
+      // The sync of a budget fails if it needs the scale of a DaemonSet.
+      const hasFailed = live.status?.conditions?.some(({ reason }) => reason === 'SyncFailed') === true;
+      const isObserved = live.status?.observedGeneration === live.metadata.generation;
+      return (isObserved || hasFailed) && isInView && live;
     };
     return eventually(`the controller has synced ${object.kind} ${name}`, probe, PATIENCE);
   }

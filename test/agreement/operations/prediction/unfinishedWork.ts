@@ -65,7 +65,8 @@ function isSetBehind(set: Live, view: View): boolean {
   if (isTerminating(set) || view.all('Namespace').some(isTerminating)) return false;
   if (status.observedGeneration !== metadata.generation) return true;
   // A re-created set doesn't adopt a pod that is terminating.
-  const isOwn = (pod: Live): boolean => !isTerminating(pod) || pod.metadata.ownerReferences?.[0]?.uid === metadata.uid;
+  const isOwn = (pod: Live): boolean =>
+    !isTerminating(pod) || pod.metadata.ownerReferences?.[0]?.uid === metadata.uid;
   const pods = view.all('Pod').filter((pod) => pod.metadata.labels?.['app'] === metadata.name && isOwn(pod));
   const isStateful = kind === 'StatefulSet';
   // A StatefulSet counts a terminating pod as ready for as long as the pod has the condition.

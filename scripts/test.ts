@@ -13,6 +13,7 @@ import {
   exclusiveOptions,
   prepareRealNode,
   realNodeOptions,
+  sharedOptions,
 } from '../dev/cluster/cluster.ts';
 import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/support.ts';
 import { runDesktop } from '../test/integration/desktop/run.ts';
@@ -253,7 +254,7 @@ async function agreement(): Promise<Counts> {
   return sum(
     await Promise.all([
       onCluster(files.filter(isExclusive), 1, { ...exclusiveOptions, databases: true }),
-      onCluster(sharing, lanes, { keepsNamespaces: true }),
+      onCluster(sharing, lanes, sharedOptions),
     ]),
   );
 }

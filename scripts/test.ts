@@ -3,7 +3,6 @@ import { randomInt } from 'node:crypto';
 import { globSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { UserError } from '../src/base/errors.ts';
 import releases from '../src/manifests/schema/releases.json' with { type: 'json' };
@@ -120,7 +119,9 @@ let packaging: Promise<boolean> | undefined;
 
 /** Builds `dist` and the packages, once. Returns whether that succeeded. */
 function buildPackage(): Promise<boolean> {
-  packaging ??= runNode([join(root, 'scripts/package.ts')], { cwd: root }).then((code) => code === 0);
+  // Coverage needs the source maps of a development build.
+  const script = coverage ? 'scripts/build.ts' : 'scripts/package.ts';
+  packaging ??= runNode([join(root, script)], { cwd: root }).then((code) => code === 0);
   return packaging;
 }
 
@@ -210,13 +211,11 @@ async function onCluster(
   parallel: number,
   options: ClusterOptions,
 ): Promise<Counts> {
-  // Coverage is measured on the sources.
-  const worker = coverage ? {} : { KUBESETS_WORKER: pathToFileURL(join(root, 'dist/worker.js')).href };
   let starting: Promise<Cluster> | undefined;
   let cluster: Cluster | undefined;
   const lane = async (): Promise<NodeJS.ProcessEnv> => {
     cluster = await (starting ??= startTestCluster(report, options));
-    return { KUBESETS_CLUSTER: cluster.stateFile, ...worker };
+    return { KUBESETS_CLUSTER: cluster.stateFile };
   };
   try {
     // Files that can't run in parallel go first, so that no core is idle at the end.
@@ -354,7 +353,14 @@ for (const name of wanted) {
 
 if (coverage) {
   delete env['NODE_V8_COVERAGE'];
-  const options = ['--all', '--src=src', '--include=src/**/*.ts', '--reporter=html', '--reporter=text'];
+  const options = [
+    '--all',
+    '--src=src',
+    '--include=src/**/*.ts',
+    '--exclude-after-remap',
+    '--reporter=html',
+    '--reporter=text',
+  ];
   const folders = [`--temp-directory=${coverageData}`, '--reports-dir=test/artifacts/coverage'];
   const c8 = join(root, 'node_modules/c8/bin/c8.js');
   if ((await runNode([c8, 'report', '--merge-async', ...options, ...folders], { cwd: root })) !== 0)

@@ -3,12 +3,12 @@ import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { pageMarkdown } from '../../../src/features/details/markdown.ts';
 import { toolRequests } from '../../../src/features/tools/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
+import { builtFile } from '../../support/built.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { noClaims, onDelete, Scenario } from '../operations/scenarioSupport.ts';
 
@@ -25,7 +25,7 @@ after(async () => {
 });
 
 function cli(kubeconfig: string, ...args: readonly string[]): Promise<string> {
-  const script = fileURLToPath(new URL('../../../src/cli.ts', import.meta.url));
+  const script = builtFile('cli.js');
   return new Promise((resolve) => {
     execFile(
       process.execPath,

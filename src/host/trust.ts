@@ -13,5 +13,7 @@ export function requireTrust(message = vscode.l10n.t("Clusters aren't available 
 
 /** Returns the paths of the workspace's folders. Symbolic links in charts and kustomizations must not leave them. */
 export function workspacePaths(): readonly string[] {
-  return (vscode.workspace.workspaceFolders ?? []).map(({ uri }) => uri.fsPath);
+  const folders = vscode.workspace.workspaceFolders ?? [];
+  // The path of a virtual folder is often `/`, which would allow any link.
+  return folders.filter(({ uri }) => uri.scheme === 'file').map(({ uri }) => uri.fsPath);
 }

@@ -12,7 +12,7 @@ import { Boundary, ifReadable } from './links.worker.ts';
 import { withMarkers } from './markers.ts';
 import type { ChartRequest, RenderedChart, Source } from './protocol.ts';
 import { run } from './run.worker.ts';
-import { hasOnlyLocalSchemas } from './schemas.worker.ts';
+import { findRemoteSchema } from './schemas.worker.ts';
 
 /** The time limit of one run of Helm, in ms. */
 const TIMEOUT = 30_000;
@@ -78,12 +78,10 @@ async function render(
     const text = await ifReadable(readFile(file, 'utf8'));
     if (text !== undefined) sources.set(file, { uri: pathToFileURL(file).href, text });
   }
+  const remoteSchema = await findRemoteSchema(loaded).then((file) => file && pathOf(file));
   const temporary = await mkdtemp(join(tmpdir(), 'kubesets-chart-'));
   try {
-    const flags = [
-      ...flagsOf(request),
-      ...((await hasOnlyLocalSchemas(loaded)) ? [] : ['--skip-schema-validation']),
-    ];
+    const flags = [...flagsOf(request), ...(remoteSchema === undefined ? [] : ['--skip-schema-validation'])];
     const template = (chart: string, ...more: string[]) =>
       helm(['template', ...flags, ...more, chart], join(temporary, 'plugins'));
     const copy = join(temporary, 'chart');
@@ -91,7 +89,7 @@ async function render(
     const [output, marked] = await Promise.all([template(folder), template(copy, '--debug')]);
     // Helm's line numbers in this error refer to its output, which it prints only with --debug.
     const { text } = output.error?.includes('YAML parse error') ? await template(folder, '--debug') : output;
-    return { ...output, ...result, sources: [...sources.values()], text, marked: marked.text };
+    return { ...output, ...result, sources: [...sources.values()], text, marked: marked.text, remoteSchema };
   } finally {
     await rm(temporary, { recursive: true, force: true });
   }

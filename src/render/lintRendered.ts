@@ -10,7 +10,7 @@ import { documentAt, nodeAt } from '../manifests/yaml/locate.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
 import { helmFailures, type Failure } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
-import type { Rendered, RenderedKustomization } from './protocol.ts';
+import type { Rendered, RenderedChart, RenderedKustomization } from './protocol.ts';
 import { filesOf, lineAround, type Location, type Trace } from './trace.ts';
 import { ChartTracer } from './traceChart.ts';
 import { kustomizationTracer, kustomizeFailure } from './traceKustomization.ts';
@@ -155,15 +155,19 @@ export class RenderedManifest {
   #failures(): readonly TracedFinding[] {
     const { rendered } = this;
     const failures =
-      rendered.type === 'kustomization'
-        ? this.#kustomizeFailures(rendered)
-        : rendered.error !== undefined && this.#chart && helmFailures(rendered, rendered.error, this.#chart);
-    return (failures || []).map((failure) => ({
-      ...renderFailed,
-      ...failure,
-      path: '',
-      document: 0,
-    }));
+      rendered.type === 'chart' ? this.#chartFailures(rendered) : this.#kustomizeFailures(rendered);
+    return failures.map((failure) => ({ ...renderFailed, ...failure, path: '', document: 0 }));
+  }
+
+  #chartFailures(chart: RenderedChart): readonly Failure[] {
+    if (!this.#chart) return [];
+    if (chart.error !== undefined) return helmFailures(chart, chart.error, this.#chart);
+    if (chart.remoteSchema === undefined) return [];
+    const message = l10n.t(
+      'The values aren\'t checked against a schema, because {0} may need a download. If you trust the chart, run "helm lint".',
+      chart.remoteSchema,
+    );
+    return [{ ...this.#chart.dependency(undefined), message, severity: 'info' }];
   }
 
   #kustomizeFailures(built: RenderedKustomization): readonly Failure[] {

@@ -44,6 +44,8 @@ export interface RenderedChart extends Output {
   readonly values: readonly string[];
   /** The output of a copy of the chart whose lines end with [markers](./markers.ts). Empty if that copy can't be rendered. */
   readonly marked: string;
+  /** The path within the chart of a schema or archive that may refer to another document. If there is one, no schema was applied. */
+  readonly remoteSchema?: string | undefined;
 }
 
 export interface RenderedKustomization extends Output {

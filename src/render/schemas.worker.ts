@@ -21,8 +21,8 @@ const DRAFT = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09
  */
 const HARMLESS_ID = /^(?:#|[\w.-]*$|https?:\/\/(?:[a-z\d-]+\.)+[a-z]+\/)/;
 
-/** Returns whether Helm can apply the schemas of a chart and its dependencies without loading another document. */
-export async function hasOnlyLocalSchemas(files: readonly string[]): Promise<boolean> {
+/** Returns the first schema or archive among the files of a chart for which Helm may load another document. */
+export async function findRemoteSchema(files: readonly string[]): Promise<string | undefined> {
   for (const file of files) {
     const isArchive = file.endsWith('.tgz');
     if (!isArchive && basename(file) !== SCHEMA_FILE) continue;
@@ -33,9 +33,9 @@ export async function hasOnlyLocalSchemas(files: readonly string[]): Promise<boo
           : [bytes],
       ),
     );
-    if (!schemas?.every(isSelfContained)) return false;
+    if (!schemas?.every(isSelfContained)) return file;
   }
-  return true;
+  return undefined;
 }
 
 /** Of duplicate keys, both Go and JavaScript keep the last one. */
@@ -64,7 +64,7 @@ function isSelfContained(schema: Buffer): boolean {
 
 /**
  * Returns the schemas in a tar archive like those of `helm package`. Returns undefined for anything else that can hold or rename a schema,
- * such as an inner archive or an extended header. Helm doesn't follow links in archives.
+ * such as an inner archive. Helm doesn't follow links in archives.
  */
 function schemasIn(tar: Buffer): readonly Buffer[] | undefined {
   const schemas: Buffer[] = [];
@@ -75,10 +75,17 @@ function schemasIn(tar: Buffer): readonly Buffer[] | undefined {
     const type = header.charAt(156);
     const isFolderOrLink = ['1', '2', '5'].includes(type) && size === 0;
     if (isFolderOrLink) continue;
-    if (type !== '0' || Number.isNaN(size) || header.includes('.tgz')) return undefined;
+    if (Number.isNaN(size) || header.includes('.tgz')) return undefined;
+    const content = tar.subarray(offset, offset + size);
+    if (type === 'x' ? !namesOrdinaryFile(content.toString('latin1')) : type !== '0') return undefined;
     // Helm normalizes paths such as `values.schema.json/.`.
-    if (header.includes(SCHEMA_FILE)) schemas.push(tar.subarray(offset, offset + size));
+    if (type === '0' && header.includes(SCHEMA_FILE)) schemas.push(content);
     offset += Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
   }
   return schemas;
+}
+
+/** An extended header has the next file's path if that is long or isn't ASCII. Its other records can change how the archive is read. */
+function namesOrdinaryFile(records: string): boolean {
+  return /^\d+ path=[^\n]*\n$/.test(records) && !records.includes(SCHEMA_FILE) && !records.includes('.tgz');
 }

@@ -98,6 +98,15 @@ describe("a schema can't make Helm send a request", () => {
     });
   }
 
+  test('an archive whose extended header names the schema', async (t) => {
+    const long = 'é'.repeat(60);
+    const root = await temporaryFolder(t, { ...inFolder('shop', parent), ...inFolder(long, dependency) });
+    await mkdir(join(root, 'shop/charts'));
+    const onlyPaths = ['--format=pax', '--mtime=@0', '--pax-option=delete=?time,exthdr.name=header'];
+    await tar(root, '-czf', 'shop/charts/db.tgz', ...onlyPaths, long);
+    await assertOffline(join(root, 'shop'));
+  });
+
   test('an archive in an archive', async (t) => {
     const root = await temporaryFolder(t, {
       ...inFolder('top', { 'Chart.yaml': parent['Chart.yaml'].replace('shop', 'top'), 'charts/.keep': '' }),
@@ -118,11 +127,33 @@ test('applies a schema that refers only to itself, also in an archive', async (t
     definitions: { size: { type: 'string' } },
   };
   const root = await temporaryFolder(t, {
-    ...inFolder('db', { ...chart, 'values.schema.json': JSON.stringify(schema) }),
+    // `helm package` writes an extended header for these names.
+    ...inFolder('db', {
+      ...chart,
+      'values.schema.json': JSON.stringify(schema),
+      é: '',
+      ['x'.repeat(120)]: '',
+    }),
     ...inFolder('shop', { ...parent, 'values.yaml': 'db: {size: 1}' }),
   });
   await exec(helm, ['package', 'db', '--destination=shop/charts'], { cwd: root });
   assert.match((await render(join(root, 'shop'))).error ?? '', /size.*want string/);
+});
+
+test("says that a schema isn't applied, and checks the output", async (t) => {
+  const root = await temporaryFolder(t, {
+    ...chart,
+    'values.schema.json': `{"$ref": "${url}"}`,
+    'templates/a.yaml': configMap('1'),
+  });
+  const { results } = await lintPaths(parseOptions([root]));
+  const [note, ...others] = results.flatMap(({ findings }) => findings);
+  assert.equal(note?.severity, 'info');
+  assert.match(note.message, /^The values aren't checked against a schema, because values\.schema\.json /);
+  assert.deepEqual(
+    others.map(({ severity }) => severity),
+    ['error'],
+  );
 });
 
 describe("a kustomization can't make kubectl send a request", () => {

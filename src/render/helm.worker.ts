@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
 import { UserError, withRemedy } from '../base/errors.ts';
+import { decodeText } from '../base/text.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
 import type { Env } from '../kube/auth/types.ts';
 import { kinds } from '../manifests/schema/kinds.ts';
@@ -75,7 +76,7 @@ async function render(
   const isSource = (file: string): boolean => SOURCE.test(pathOf(file));
   const sources = new Map<string, Source>();
   for (const file of [...files.filter(isSource), ...values]) {
-    const text = await ifReadable(readFile(file, 'utf8'));
+    const text = await ifReadable(readFile(file).then(decodeText));
     if (text !== undefined) sources.set(file, { uri: pathToFileURL(file).href, text });
   }
   const temporary = await mkdtemp(join(tmpdir(), 'kubesets-chart-'));
@@ -108,7 +109,7 @@ async function loadedFiles({
   try {
     const boundary = await Boundary.around(folder, workspace);
     const real = await boundary.resolve(file);
-    if (real !== undefined && (await stat(real)).isFile()) text = await readFile(real, 'utf8');
+    if (real !== undefined && (await stat(real)).isFile()) text = decodeText(await readFile(real));
     for (const one of values) await boundary.resolve(one);
     return await filesOfChart(folder, boundary);
   } catch (error) {

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
 import { YAMLException } from 'js-yaml';
 import { UserError } from '../base/errors.ts';
+import { decodeText } from '../base/text.ts';
 import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import type { YamlNode } from '../manifests/yaml/nodes.ts';
 import { Boundary, ifReadable } from './links.worker.ts';
@@ -121,11 +122,12 @@ class Walk {
     const real = await this.#boundary.resolve(file);
     // Reading a pipe or a device never ends.
     if (real === undefined || !(await ifReadable(stat(real)))?.isFile()) return undefined;
-    const text = await ifReadable(readFile(real, 'utf8'));
+    const bytes = await ifReadable(readFile(real));
     const uri = pathToFileURL(file).href;
-    if (text !== undefined && (isKustomization(uri) || /\.(?:ya?ml|json)$/i.test(uri)))
-      this.sources.set(uri, { uri, text });
-    return text;
+    if (bytes && (isKustomization(uri) || /\.(?:ya?ml|json)$/i.test(uri)))
+      this.sources.set(uri, { uri, text: decodeText(bytes) });
+    // Kustomize's parsers may differ in how they read UTF-16, so the search for downloads must see it, and reject it.
+    return bytes?.toString();
   }
 
   #parse(text: string, file: string): readonly YamlNode[] {

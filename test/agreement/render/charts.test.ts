@@ -11,7 +11,15 @@ import { promisify } from 'node:util';
 import { readRuleDocs } from '../../../scripts/lib/ruleDocs.ts';
 import { renderChart } from '../../../src/render/helm.worker.ts';
 import { chartFiles, helmFolder, inFolder } from '../../support/helm.ts';
-import { assertFindings, changed, messagesOf, temporaryFolder, writeFiles, type Files } from './support.ts';
+import {
+  assertFindings,
+  changed,
+  convertToUtf16,
+  messagesOf,
+  temporaryFolder,
+  writeFiles,
+  type Files,
+} from './support.ts';
 
 // Lints charts with the real Helm.
 
@@ -335,6 +343,16 @@ test('stops Helm after the time limit, and leaves no files', async (t) => {
     'Stopped helm after 0.5 seconds. Run it in a terminal to find the cause.',
   );
   assert.deepEqual(await readdir(join(root, 'tmp')), ['keep']);
+});
+
+// Helm 4 rejects such a file.
+test('reports the line that causes a finding in UTF-16 values', async (t) => {
+  process.env['PATH'] = helms[3];
+  t.after(() => (process.env['PATH'] = helms[4]));
+  const files = values('size: 1Mi', 'size: 1GB ← quantity-invalid');
+  const root = await temporaryFolder(t, files);
+  await convertToUtf16(join(root, 'values.yaml'));
+  await assertFindings(root, files);
 });
 
 test('reports links that loop in a chart', async (t) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
-import { assertFindings, changed, temporaryFolder, type Files } from './support.ts';
+import { assertFindings, changed, convertToUtf16, temporaryFolder, type Files } from './support.ts';
 
 // Lints the output of the real kubectl.
 
@@ -114,6 +114,14 @@ for (const [name, files] of Object.entries(cases)) {
     await assertFindings(root, files, [join(root, 'prod')]);
   });
 }
+
+test('reports the line that causes a finding in a UTF-16 resource', async (t) => {
+  const files = changed(overlay(''), 'base/agent.yaml', 'emptyDir: {}', 'emptydir: {} ← unknown-field');
+  const root = await temporaryFolder(t, files);
+  await convertToUtf16(join(root, 'base/agent.yaml'));
+  await assertFindings(root, files);
+  await assertFindings(root, files, [join(root, 'prod')]);
+});
 
 test('skips kustomizations that need a download or could run a command', async (t) => {
   const files = {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -23,6 +23,12 @@ export async function writeFiles(root: string, files: Files): Promise<void> {
     await mkdir(dirname(join(root, name)), { recursive: true });
     await writeFile(join(root, name), text.replace(EXPECTED, ''));
   }
+}
+
+/** Rewrites a file as Windows PowerShell would have written it. */
+export async function convertToUtf16(path: string): Promise<void> {
+  const text = await readFile(path, 'utf8');
+  await writeFile(path, `\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le');
 }
 
 /** Returns the files with one text replaced. */

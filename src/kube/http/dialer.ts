@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect as netConnect, isIP, type Socket } from 'node:net';
+import { unescape } from 'node:querystring';
 import {
   checkServerIdentity,
   connect as tlsConnect,
@@ -138,8 +139,8 @@ export class Dialer {
         host: hostOf(proxy),
         port: Number(proxy.port || 1080),
         type: 5,
-        ...(proxy.username === '' ? {} : { userId: decodeURIComponent(proxy.username) }),
-        ...(proxy.password === '' ? {} : { password: decodeURIComponent(proxy.password) }),
+        ...(proxy.username === '' ? {} : { userId: unescape(proxy.username) }),
+        ...(proxy.password === '' ? {} : { password: unescape(proxy.password) }),
       },
       command: 'connect',
       destination: this.#address,
@@ -153,7 +154,7 @@ export class Dialer {
 
   async #viaConnect(proxy: URL, tls: TlsMaterial, signal: AbortSignal): Promise<Socket> {
     const target = `${this.#server.hostname}:${portOf(this.#server)}`;
-    const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
+    const credentials = `${unescape(proxy.username)}:${unescape(proxy.password)}`;
     const send = proxy.protocol === 'https:' ? httpsRequest : httpRequest;
     return new Promise((resolve, reject) => {
       const request = send({

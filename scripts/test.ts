@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { globSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism, cpus } from 'node:os';
+import { globSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { availableParallelism, cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { UserError } from '../src/base/errors.ts';
@@ -90,6 +90,8 @@ const jobs = new Jobs(lanes);
 endOnSignals(endChildren);
 
 const { env } = process;
+// Git and file watchers report real paths, but this folder is behind a link on macOS, and can have a short name on Windows.
+env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 const coverageData = join(cache, 'coverage');
 if (coverage) {
   rmSync(coverageData, { recursive: true, force: true });

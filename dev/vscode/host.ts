@@ -24,6 +24,8 @@ const quiet = {
   'editor.cursorBlinking': 'solid',
   'terminal.integrated.cursorBlinking': false,
   'chat.disableAIFeatures': true,
+  // On Windows, new documents would have CRLF.
+  'files.eol': '\n',
   'git.enabled': false,
   'remote.autoForwardPorts': false,
 };

@@ -1,4 +1,4 @@
-import { realpath } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
@@ -54,11 +54,19 @@ export class Boundary {
 
   /**
    * Returns the path without links, or undefined if it doesn't exist. A path may be outside, such as `../base`, unless a link leads there.
-   * @throws UserError if the path passes through a link that leaves the boundary
+   * @throws UserError if the path passes through a link that leaves the boundary, or that can't be resolved
    */
   async resolve(path: string): Promise<string | undefined> {
     const real = await ifReadable(realpath(path));
-    if (real === undefined) return undefined;
+    if (real === undefined) {
+      // A file can exist although its real path is too long.
+      if ((await ifReadable(stat(path))) === undefined) return undefined;
+      throw new UserError({
+        code: 'forbidden',
+        message: l10n.t("Can't follow the symbolic links in {0}.", path),
+        remedy: l10n.t('Replace the links with a copy of the file.'),
+      });
+    }
     assertValidName(real);
     if (this.contains(real)) return real;
     for (let step = resolve(path); step !== dirname(step); step = dirname(step)) {

@@ -325,6 +325,22 @@ describe('refuses symbolic links that leave the workspace', () => {
     assertRefused(await render(join(work, 'db'), [work], [join(work, 'values/key.yaml')]), 'values');
   });
 
+  test('a values file whose real path is too long to resolve', async (t) => {
+    const work = await linked(t, {});
+    const long = 'x'.repeat(250);
+    let deep = work;
+    for (let depth = 0; depth < 17; depth++) {
+      await mkdir(join(deep, long));
+      await symlink(long, join(deep, 's'));
+      deep = join(deep, 's');
+    }
+    await symlink(`${work}-private/key.yaml`, join(deep, 'key.yaml'));
+    const { error } = await render(join(work, 'db'), [work], [join(deep, 'key.yaml')]);
+    // The paths are too long for the usual clean-up.
+    for (; deep !== work; deep = dirname(deep)) await rm(join(dirname(deep), long), { recursive: true });
+    assert.match(error ?? '', /^Can't follow the symbolic links/);
+  });
+
   test('a chart outside the workspace', async (t) => {
     const work = await linked(t, { 'db/key': '~/key.yaml' });
     assertRefused(await render(join(work, 'db'), []), 'db/key');

@@ -13,20 +13,22 @@ const manifest = (name: string, inNamespace: string): string =>
 
 journey(
   namespace,
-  'the tree follows the cluster, and keeps what the user has expanded or collapsed',
+  'the tree follows the cluster, and keeps what the user does while it reloads',
   { files: { 'sets.yaml': `${manifest('blog', namespace)}---\n${manifest('db', 'default')}` } },
   async (context) => {
     const { window, cluster } = context;
     const names = ['cache', 'cart', 'queue', 'web'];
     await cluster.create(namespace, ...names.map((name) => statefulSet(name, 1)));
+    await cluster.create('default', statefulSet('other', 1));
     await window.openView('Kube Sets');
     await window.until(namespace, /^4 sets$/);
-    for (const name of names) await window.until(name, '1/1 ready');
+    for (const name of [...names, 'other']) await window.until(name, '1/1 ready');
     await window.expand('cache');
     await window.until('cache-0', 'Ready');
 
-    await expandDuringReload(context);
-    await expandDuringSlowReload(context);
+    await toggleDuringReloads(context);
+    await runCommandsDuringReloads(context);
+    await actDuringConstantChanges(context);
     await revealWhileExpanding(context);
     await changeWhileCollapsed(context);
     await showProblems(context);
@@ -44,91 +46,190 @@ async function collapseNamespace(window: JourneyWindow): Promise<void> {
   await window.row('web').waitFor({ state: 'detached' });
 }
 
-interface Gate {
-  /** When the first request was held back. */
-  since?: number;
-  open(): void;
+async function isExpanded(window: JourneyWindow, label: string): Promise<boolean> {
+  return (await window.row(label).getAttribute('aria-expanded')) === 'true';
 }
 
-/** Holds back requests for the children of rows whose key contains `key`, like a worker that is busy with a large cluster. */
-async function holdChildren(window: JourneyWindow, key: string) {
+/** Cancels the dialog, and returns its question. */
+async function question(window: JourneyWindow): Promise<string> {
+  return (await window.dialog('Cancel')).message;
+}
+
+interface Gate {
+  readonly held: (() => void)[];
+  readonly open: () => void;
+}
+
+/**
+ * Holds back requests for the children of rows whose key contains `key`, like a worker that is busy with a large cluster. Runs `act` once
+ * `cause` has led to such a request. Then waits until the rows are loaded.
+ */
+async function whileLoading(
+  window: JourneyWindow,
+  key: string,
+  cause: () => Promise<unknown>,
+  act: () => Promise<void>,
+): Promise<void> {
+  await window.idle();
   await window.bridge.run((_, part) => {
     const { prototype } = process.getBuiltinModule('node:worker_threads').Worker;
     const post = Reflect.get(prototype, 'postMessage');
-    const held: (() => void)[] = [];
-    const gate: Gate = {
-      open: () => {
-        prototype.postMessage = post;
-        for (const send of held) send();
-      },
-    };
+    const held: Gate['held'] = [];
     prototype.postMessage = function (this: Worker, message: { method?: string; params?: unknown }) {
       const send = (): void => post.call(this, message);
-      if (message.method !== 'children' || !JSON.stringify(message.params).includes(part)) return send();
-      gate.since ??= Date.now();
-      held.push(send);
+      if (message.method === 'children' && JSON.stringify(message.params).includes(part)) held.push(send);
+      else send();
     };
-    Reflect.set(globalThis, 'gate', gate);
+    const open = (): void => {
+      prototype.postMessage = post;
+      for (const send of held) send();
+    };
+    Reflect.set(globalThis, 'gate', { held, open });
   }, key);
-  return {
-    /** Waits until a request has been pending for `ms`. */
-    pending: (ms = 0) =>
-      eventually(async () => {
-        const since = await window.bridge.run(() => (Reflect.get(globalThis, 'gate') as Gate).since);
-        assert.ok(since && Date.now() - since >= ms);
-      }),
-    release: () => window.bridge.run(() => (Reflect.get(globalThis, 'gate') as Gate).open()),
-  };
+  await cause();
+  await eventually(async () =>
+    assert.ok(await window.bridge.run(() => (Reflect.get(globalThis, 'gate') as Gate).held.length)),
+  );
+  await act();
+  await window.bridge.run(() => (Reflect.get(globalThis, 'gate') as Gate).open());
+  await window.idle();
 }
 
-/** During a reload, VS Code asks the extension for the pods of the open set. Clicks at exactly this moment. */
-async function expandDuringReload(context: Journey): Promise<void> {
-  const { window, cluster } = context;
-  await window.page.evaluate(`{
-    const { send } = WebSocket.prototype;
-    WebSocket.prototype.send = function (data) {
-      send.call(this, data);
-      if (!/getChildren.*${await uidOf(context, 'cache')}/s.test(new TextDecoder().decode(data))) return;
-      WebSocket.prototype.send = send;
-      [...document.querySelectorAll('.pane .monaco-list-row')]
-        .find((row) => row.querySelector('.label-name')?.textContent === 'web')
-        .querySelector('.monaco-tl-twistie')
-        .dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 1 }));
-    };
-    undefined;
-  }`);
-  await cluster.create(namespace, statefulSet('new', 0));
-  await window.until('web-0', 'Ready');
+/** A part of each namespace's key. While its request is held back, VS Code has forgotten the sets. */
+const beforeSets = 'namespace/';
+
+/** The empty sets that were added to cause reloads. */
+const added: string[] = [];
+
+async function addSet({ cluster }: Journey): Promise<string> {
+  const name = `zero${added.length}`;
+  added.push(name);
+  await cluster.create(namespace, statefulSet(name, 0));
+  return name;
 }
 
-/** The reload takes more than a second, and more changes arrive before and after the click. */
-async function expandDuringSlowReload(context: Journey): Promise<void> {
+/** Makes VS Code reload the namespace, and runs `act` while it waits for the children of the row whose key contains `key`. */
+function duringReload(context: Journey, key: string, act: () => Promise<void>): Promise<void> {
+  return whileLoading(context.window, key, () => addSet(context), act);
+}
+
+async function toggleDuringReloads(context: Journey): Promise<void> {
   const { window, cluster } = context;
-  const gate = await holdChildren(window, await uidOf(context, 'cache'));
-  await cluster.create(namespace, statefulSet('first', 0));
-  await gate.pending();
-  await cluster.create(namespace, statefulSet('second', 0));
-  await gate.pending(1_100);
-  await window.expand('cart');
-  await cluster.create(namespace, statefulSet('third', 0));
-  await gate.release();
-  await window.row('third').waitFor();
+  const afterSets = await uidOf(context, 'cache');
+
+  // A first expansion, with more changes before and after it.
+  await duringReload(context, afterSets, async () => {
+    await addSet(context);
+    await window.expand('cart');
+    await addSet(context);
+  });
+  await window.until(namespace, /^7 sets$/);
+  await window.row('zero2').waitFor();
   await window.until('cart-0', 'Ready');
+  await window.collapse('cart');
+
+  // A collapse that follows an expansion.
+  await duringReload(context, afterSets, async () => {
+    await window.expand('web');
+    await window.collapse('web');
+  });
+  assert.equal(await isExpanded(window, 'web'), false);
+
+  // A collapse above an expansion.
+  await duringReload(context, afterSets, async () => {
+    await window.expand('web');
+    await window.collapse(namespace);
+  });
+  assert.equal(await isExpanded(window, namespace), false);
+  await window.expand(namespace);
+  await window.collapse('web');
+
+  // An expansion of a row that was expanded before.
+  await duringReload(context, afterSets, () => window.expand('web'));
+  await window.until('web-0', 'Ready');
+
+  // A collapse that VS Code doesn't report.
+  await duringReload(context, beforeSets, () => window.collapse('web'));
+  assert.equal(await isExpanded(window, 'web'), false);
+  await cluster.patch('sts', 'web', namespace, { spec: { replicas: 2 } });
+  await window.until('web', '2/2 ready');
+  await window.expand('web');
+  await window.until('web-1', 'Ready');
+  await window.collapse('web');
 }
 
-/** Reveals a set while its namespace takes a second to expand. */
+async function runCommandsDuringReloads(context: Journey): Promise<void> {
+  const { window } = context;
+  // A command for one row.
+  await duringReload(context, beforeSets, () => window.menu('web', 'Restart'));
+  assert.match(await question(window), /\bweb\b/);
+
+  // A command for several rows, of which VS Code passes only one.
+  for (const name of ['other', 'web']) await window.row(name).click({ modifiers: ['Control'] });
+  await duringReload(context, beforeSets, () => window.menu('web', 'Restart'));
+  await window.choices.or(window.page.locator('.monaco-dialog-box')).first().waitFor();
+  if (await window.input.isVisible()) await window.accept();
+  assert.match(await question(window), /\b2 /);
+
+  // A keyboard shortcut.
+  await duringReload(context, beforeSets, () => window.view('Sets').getByRole('tree').press('Shift+R'));
+  assert.match(await question(window), /\b2 /);
+  await window.view('Sets').getByRole('tree').press('Escape');
+}
+
+async function actDuringConstantChanges(context: Journey): Promise<void> {
+  const { window, cluster } = context;
+  // VS Code renders only the rows that fit into the view.
+  await cluster.must(['delete', 'statefulsets', '--namespace', namespace, ...added]);
+  await window.until(namespace, /^4 sets$/);
+  const changes = new AbortController();
+  const changing = (async () => {
+    while (!changes.signal.aborted) {
+      const name = await addSet(context);
+      await window.row(name).waitFor();
+      await cluster.delete('sts', name, namespace);
+    }
+  })();
+  try {
+    for (const expands of [true, false, true, false]) {
+      await (expands ? window.expand('web') : window.collapse('web'));
+      await window.row('web-0').waitFor({ state: expands ? 'visible' : 'detached' });
+      await window.menu('web', 'Restart');
+      assert.match(await question(window), /\bweb\b/);
+      assert.equal(await isExpanded(window, 'web'), expands);
+    }
+  } finally {
+    changes.abort();
+    await changing;
+  }
+}
+
+/** Reveals a set while its namespace is loading its rows. */
 async function revealWhileExpanding(context: Journey): Promise<void> {
   const { window, cluster } = context;
-  const set = { context: 'kube-sets', namespace, name: 'queue', uid: await uidOf(context, 'queue') };
+  const refTo = async (name: string) => ({
+    context: 'kube-sets',
+    namespace,
+    name,
+    uid: await uidOf(context, name),
+  });
+  const queue = await refTo('queue');
+  // Loads the command's code.
+  await window.command('kubesets.revealSet', await refTo('cache'));
   await collapseNamespace(window);
   await cluster.create(namespace, statefulSet('blog', 1, { image: 'busybox:1.36' }));
-  await window.until(namespace, /^9 sets$/);
-  const gate = await holdChildren(window, 'namespace/');
-  await window.expand(namespace);
-  await gate.pending();
-  const revealed = window.command('kubesets.revealSet', set);
-  await gate.pending(1_000);
-  await gate.release();
+  await window.until(namespace, /^5 sets$/);
+  let revealed: Promise<void> | undefined;
+  await whileLoading(
+    window,
+    beforeSets,
+    () => window.expand(namespace),
+    async () => {
+      revealed = window.command('kubesets.revealSet', queue);
+      // The command begins with the same request, and VS Code answers in order. So afterwards, it is waiting for the row.
+      await window.command('kubesets.sets.focus', { preserveFocus: true });
+    },
+  );
   await revealed;
   await window.until('queue-0', 'Ready');
 }
@@ -137,21 +238,21 @@ async function revealWhileExpanding(context: Journey): Promise<void> {
 async function changeWhileCollapsed({ window, cluster }: Journey): Promise<void> {
   await window.until('blog', '1/1 ready');
   await collapseNamespace(window);
-  await cluster.patch('sts', 'web', namespace, { spec: { replicas: 2 } });
+  await cluster.patch('sts', 'cache', namespace, { spec: { replicas: 2 } });
   await window.openFile('sets.yaml');
   await window.palette('Apply Manifest');
   await window.dialog(/Apply$/);
   await window.until('db-0', 'Ready');
-  await window.until(namespace, /^9 sets$/);
-  assert.equal(await window.row(namespace).getAttribute('aria-expanded'), 'false');
+  await window.until(namespace, /^5 sets$/);
+  assert.equal(await isExpanded(window, namespace), false);
 
   await window.expand(namespace);
-  await window.until('web', '2/2 ready');
+  await window.until('cache', '2/2 ready');
   // If a collapsed row has changed, VS Code also collapses the rows below it.
-  await window.expand('web');
-  await window.until('web-1', 'Ready');
-  await cluster.patch('sts', 'web', namespace, { spec: { replicas: 3 } });
-  await window.until('web-2', 'Ready');
+  await window.expand('cache');
+  await window.until('cache-1', 'Ready');
+  await cluster.patch('sts', 'cache', namespace, { spec: { replicas: 3 } });
+  await window.until('cache-2', 'Ready');
 }
 
 /** Two sets with one cause form an incident. The badge counts them even while the view is hidden. */
@@ -172,7 +273,7 @@ async function showProblems({ window, cluster }: Journey): Promise<void> {
   );
   await window.row('kafka').locator('.codicon-error').waitFor();
   await window.inline(incident, 'Uncordon');
-  assert.equal((await window.dialog('Cancel')).message, 'Uncordon node cordoned-1?');
+  assert.equal(await question(window), 'Uncordon node cordoned-1?');
 
   await window.palette('Show Only Problems');
   await window.row(namespace).waitFor({ state: 'detached' });

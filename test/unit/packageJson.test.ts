@@ -113,6 +113,13 @@ describe('package.json', () => {
     }
   });
 
+  test("marks the commands for rows that are in a view's title, where VS Code passes undefined without a click on a row", () => {
+    const inTitles = (menus['view/title'] ?? []).map(({ command }) => command);
+    for (const [name, { rows, remedy, inTitle = false }] of entriesOf(commands)) {
+      if (rows || remedy) assert.equal(inTitle, inTitles.includes(`kubesets.${name}`), name);
+    }
+  });
+
   test('has a welcome view for each problem', () => {
     const named = contributes.viewsWelcome.flatMap(({ view, when }) => {
       if (when === undefined) return [];

@@ -210,7 +210,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     // When VS Code shows the reloaded rows, it silently collapses those that the user has expanded in the meantime.
     for (const node of [...this.#justExpanded]) {
       const exists = this.#nodes.get(rowId(node.row)) === node;
-      if (exists && isOpen(node)) await view.reveal(node, { select: false, expand: true });
+      if (!exists || !isOpen(node)) continue;
+      // This fails if the filter has removed the row, which must not stop the other repairs or a waiting command.
+      await view.reveal(node, { select: false, expand: true }).then(undefined, this.#onFailure);
     }
   }
 

@@ -5,7 +5,7 @@ import { Emitter } from '../../../../src/base/emitter.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
 import { commands } from '../../../../src/commands.ts';
 import type { Row } from '../../../../src/state/rows/rows.ts';
-import '../../../support/fakeVscode.ts';
+import { window } from '../../../support/fakeVscode.ts';
 import type { RowChange, ViewName } from '../../../../src/state/protocol.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
 
@@ -162,12 +162,41 @@ test("keeps a collapse that overtakes VS Code's request for the children", async
   assert.equal(tree.isCollapsed('shop'), false);
 });
 
-async function treeWithNamespace() {
+test("runs a command and keeps updating if an expansion can't be restored", async () => {
+  const failures: unknown[] = [];
+  const { tree, node } = await treeWithNamespace((error) => failures.push(error));
+  const never = () => ({ dispose: () => undefined });
+  const error = new Error('Cannot resolve tree item');
+  const fakeView = {
+    visible: true,
+    onDidCollapseElement: never,
+    onDidExpandElement: never,
+    onDidChangeVisibility: never,
+    // Like VS Code for a row that the filter has removed.
+    reveal: async (element: typeof node) => {
+      await tree.getParent(element);
+      throw error;
+    },
+    dispose: () => undefined,
+  };
+  Object.assign(window, { createTreeView: () => fakeView });
+  tree.createView('sets');
+  // The user expands the row during each reload.
+  tree.onDidChangeTreeData(() => tree.expanded(node));
+  for (const only of [true, false]) {
+    tree.showOnlyProblems(only);
+    assert.equal(await tree.whileCurrent(() => 'done'), 'done');
+  }
+  assert.deepEqual(failures, [error, error]);
+  tree.dispose();
+});
+
+async function treeWithNamespace(onFailure = (error: unknown): unknown => assert.fail(String(error))) {
   const never = () => ({ dispose: () => undefined });
   const namespace = { kind: 'namespace', key: 'shop', name: 'shop', expandable: true, sets: 0, notReady: 0 };
   const request = (_: unknown, { key }: { key: string }) => Promise.resolve(key === '' ? [namespace] : []);
   const worker = { running: true, request, notify: () => undefined, on: never, onDidDie: never };
-  const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
+  const tree = new RowTree('sets', worker as never, commands, onFailure);
   await tree.getChildren();
   return { tree, node: tree.find('shop') ?? assert.fail() };
 }

@@ -269,6 +269,15 @@ export class Driver {
     await this.clickMenuItem(item);
   }
 
+  /** Follows a command for several rows that opens a dialog. Confirms the rows if a reload has made Kube Sets ask for them. */
+  async confirmSelection(): Promise<void> {
+    const question = this.page.locator(
+      '.quick-input-widget:visible input[placeholder="Confirm the selected rows"]',
+    );
+    await question.or(this.page.locator('.monaco-dialog-box')).first().waitFor();
+    if (await question.isVisible()) await question.press('Enter');
+  }
+
   /** Clicks an inline button of a row by its title. */
   async inline(label: string, title: string, view = 'Sets'): Promise<void> {
     const row = this.row(label, view);

@@ -87,6 +87,7 @@ journey(
     // A command applies to the selection only if its row is part of it.
     await select(window.row('db-0'), window.row('db-1'));
     await window.menu('db-1', 'Delete Pod');
+    await window.confirmSelection();
     assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods\?/);
     await window.menu('web-0', 'Delete Pod');
     assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0\?/);

@@ -167,8 +167,7 @@ async function runCommandsDuringReloads(context: Journey): Promise<void> {
   // A command for several rows, of which VS Code passes only one.
   for (const name of ['other', 'web']) await window.row(name).click({ modifiers: ['Control'] });
   await duringReload(context, beforeSets, () => window.menu('web', 'Restart'));
-  await window.choices.or(window.page.locator('.monaco-dialog-box')).first().waitFor();
-  if (await window.input.isVisible()) await window.accept();
+  await window.confirmSelection();
   assert.match(await question(window), /\b2 /);
 
   // A keyboard shortcut.

@@ -33,10 +33,12 @@ after(async () => {
 const onNode = { spec: noClaims, pod: { nodeSelector: { 'kubernetes.io/hostname': NODE } } };
 const node = { row: { kind: 'node', context, name: NODE } };
 
-test("Preview Drain warns about a set's only pod, and about its budget", async () => {
+test("Preview Drain warns about a set's only pod, and about its budget", async (t) => {
   await here.create('single', onNode);
   const spec = { minAvailable: 1, selector: { matchLabels: { app: 'single' } } };
   await cluster.create(namespace, here.object('policy/v1', 'PodDisruptionBudget', 'single', { spec }));
+  // The budget would block kubectl's dry run in the next test.
+  t.after(() => cluster.delete('pdb', 'single', namespace));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
   assert.match(text, /^Drain preview for node risky-1\n/);
   assert.match(text, /StatefulSet single will have no ready pod/);

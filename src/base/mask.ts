@@ -4,18 +4,19 @@
 import type { TextRange } from './text.ts';
 
 export const MASK = '***';
+const TERMINAL_COLOR = /\u001b\[[\d;]*m/g;
 
 /**
  * Replaces recognizable credentials with `***`. Also removes terminal colors, which can separate a name from its value.
  * Call it before cutting or splitting a text: a part may no longer be recognizable.
  */
 export function maskCredentials(text: string): string {
-  const plain = text.replace(/\u001b\[[\d;]*m/g, '');
+  const plain = text.replace(TERMINAL_COLOR, '');
   // All rules read the original text, so that none of them hides the clue that another one needs.
   const credentials = [
-    ...SHAPES.flatMap((shape) => matchesOf(plain, shape).map(rangeOf)),
-    ...PREFIXES.flatMap((prefix) => valuesAfter(plain, prefix, () => 'value')),
-    ...valuesAfter(plain, SETTING, afterSetting),
+    ...CREDENTIAL_SHAPES.flatMap((shape) => matchesOf(plain, shape).map(rangeOf)),
+    ...CREDENTIAL_PREFIXES.flatMap((prefix) => credentialsAfter(plain, prefix, () => 'always')),
+    ...credentialsAfter(plain, NAME_AND_SEPARATOR, whenToMaskAfter),
   ];
   let masked = '';
   let copied = 0;
@@ -36,7 +37,7 @@ function rangeOf(match: RegExpExecArray): TextRange {
 }
 
 /** Credentials that are recognizable by their shape. */
-const SHAPES = [
+const CREDENTIAL_SHAPES = [
   // The body of a private key, even without its end.
   /(?<=BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----)(?:(?!-----)[^"'])+/g,
   // The password in a URL can contain `@` and `/`. A port or an image digest isn't a password.
@@ -61,7 +62,7 @@ const SHAPES = [
 ];
 
 /** Text that is always followed by a credential. Arguments can be quoted, or be the items of a list. */
-const PREFIXES = [
+const CREDENTIAL_PREFIXES = [
   /\b(?:mysql|mariadb)[a-z-]{0,10}["', ].{0,300}?(?<=["' ])-p(?=[^\s,])/g,
   /(?<![\w-])-u ?(?!\d)[\w.-]{1,64} -p ?(?=\S)/g,
   /\b(?:redis|valkey|keydb)-(?:cli|benchmark)\b.{0,300}?["' ]-a(?:\\?["'],)? ?(?=[^\s,])/g,
@@ -80,7 +81,7 @@ const PREFIXES = [
 ];
 
 /** A name, and what separates it from a possible value: `=`, `:`, `=>`, the comma in a list of arguments, or a space. */
-const SETTING =
+const NAME_AND_SEPARATOR =
   /(?<![\w.-])([\w.-]+)((?:\\{0,7}["'])?\]?[ \t]{0,40}(?:=>|:=|=|:(?!:)(?: [|>][+-]?\n)?)[ \t]{0,40}|\\?["'], ?|(?: is| was)?[ \t]{1,40})/g;
 
 const PASSWORD_NAME =
@@ -88,30 +89,39 @@ const PASSWORD_NAME =
 const SECRET_NAME =
   /(?:secret(?:_id|_key_base|_value)?|token(?:_value)?|credentials?|authorization|cookie|_auth|key-data|(?:api|access|account|secret|private|master|shared|encryption|signing|license)[-_.]?key)$/i;
 /** Names such as `PASSWORD_FILE`, whose values describe a password. */
-const ABOUT_PASSWORD = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;
+const PASSWORD_PROPERTY_NAME = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;
 
-/**
- * What follows a name:
- * - `value`: a credential.
- * - `line`: like `likely`, but the credential can contain spaces.
- * - `likely`: a credential, unless it starts like an error message.
- * - `unlikely`: a credential, unless it starts like any sentence.
- * - `word`: a credential only if it is quoted, or has digits or symbols.
- */
-type Following = 'value' | 'line' | 'likely' | 'unlikely' | 'word';
+/** Names that are followed by their value after only a space: flags, and the directives of Redis and OpenLDAP. */
+const FLAG_OR_DIRECTIVE = /^-|^(?:requirepass|masterauth|rootpw|bindpw)$/;
 
-function afterSetting(setting: RegExpExecArray): Following | undefined {
-  const [, name = '', separator = ''] = setting;
-  const isPassword = PASSWORD_NAME.test(name) && !ABOUT_PASSWORD.test(name);
+/** When to mask the unquoted text after a name. Quoted text is masked in all of these cases. */
+type WhenToMask =
+  'always' | 'unlessErrorMessage' | 'wholeLineUnlessErrorMessage' | 'unlessSentence' | 'ifDigitsOrSymbols';
+
+/** Returns undefined if no credential follows this match of {@link NAME_AND_SEPARATOR}. */
+function whenToMaskAfter(match: RegExpExecArray): WhenToMask | undefined {
+  const [, name = '', separator = ''] = match;
+  const isPassword = PASSWORD_NAME.test(name) && !PASSWORD_PROPERTY_NAME.test(name);
   if (!isPassword && !isSecretName(name)) return undefined;
-  const before = setting.input.slice(Math.max(0, setting.index - 40), setting.index);
+  const before = match.input.slice(Math.max(0, match.index - 40), match.index);
   const startsLine = /(?:^|\n)[ \t]{0,39}$/.test(before);
-  if (separator.includes('=')) return startsLine && separator.includes(' = ') ? 'line' : 'value';
-  // A file or an image: `open /run/password: …`, `example.com/token:1`. Or the token of a parser.
-  if (before.endsWith('/') || /unexpected token$/i.test(before + name)) return undefined;
-  if (!separator.includes(':')) return afterWord(name, separator, isPassword);
-  if (!isPassword || /["']/.test(separator)) return 'unlikely';
-  return startsLine && separator !== ':' ? 'line' : 'likely';
+  if (separator.includes('=')) {
+    const isIniLine = startsLine && separator.includes(' = ');
+    return isIniLine ? 'wholeLineUnlessErrorMessage' : 'always';
+  }
+  // For example, `open /run/password: …` or `example.com/token:1`.
+  const isFileOrImage = before.endsWith('/');
+  const isParserToken = /unexpected token$/i.test(before + name);
+  if (isFileOrImage || isParserToken) return undefined;
+  if (separator.includes(':')) {
+    if (!isPassword || /["']/.test(separator)) return 'unlessSentence';
+    const isYamlLine = startsLine && separator !== ':';
+    return isYamlLine ? 'wholeLineUnlessErrorMessage' : 'unlessErrorMessage';
+  }
+  if (FLAG_OR_DIRECTIVE.test(name)) return 'unlessErrorMessage';
+  // `secret` doesn't count, because Kubernetes' messages name a Secret this way: `secret "db" not found`.
+  const namesCredentialInProse = isPassword || /token$|^AUTH$|api_?key$/i.test(name);
+  return namesCredentialInProse && !separator.includes(',') ? 'ifDigitsOrSymbols' : undefined;
 }
 
 function isSecretName(name: string): boolean {
@@ -119,61 +129,64 @@ function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name) || /_KEY$|^AUTH$/.test(name);
 }
 
-function afterWord(name: string, separator: string, isPassword: boolean): Following | undefined {
-  if (/^-|^(?:requirepass|masterauth|rootpw|bindpw)$/.test(name)) return 'likely';
-  // Kubernetes' messages name a Secret this way: `secret "db" not found`.
-  return !separator.includes(',') && (isPassword || /token$|^AUTH$|api_?key$/i.test(name))
-    ? 'word'
-    : undefined;
-}
-
 /** Quotes can be escaped several times. Without a closing quote, the value extends to the end of the line. */
-const QUOTED = /(?<open>\[?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
+const QUOTED_VALUE = /(?<open>\[?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
 /** Punctuation ends a value only where another setting or the surrounding text continues. */
-const UNQUOTED =
+const UNQUOTED_VALUE =
   /(?<value>\S+?)(?=\s|$|[&;,][\w. -]{1,40}=|,\w{1,40}:|,\\?"|\\{0,7}["'][,:}\]]|[\\"'`)\]},;]{1,8}(?:\s|$))/y;
 const REST_OF_LINE = /(?<value>.+)/y;
 
 /** Values that say something about a credential: flags, placeholders, variables, paths, nested objects, and masks. */
-const HARMLESS =
+const HARMLESS_VALUE =
   /^(?:\*{3}|\{\\*"|(?:yes|no|true|false|null|nil|none|undefined|<[a-z -]+>|\$\{\w+\}|\$\(\w+\)|\/[a-z]+(?:\/[\w.-]*)*|--[a-z-]+|[{[])?[\\"'`)\]}.,;:]{0,4}(?:\s|$)|(?:true|false|null),\\*")/i;
 const ERROR_START =
   /^(?:an?|the|is|are|was|has|and|or|not?|to|for|must|should|can|cannot|can't|could|does|failed|unable|invalid|illegal|unexpected|unknown|incorrect|wrong|missing|empty|expired|required|requires|too|error|forbidden|unauthorized|permission|access|authentication|connection|context|open|read|stat|dial|get|post|rpc|option|flag|value|environment|inappropriate|unbound|parameter|EOF)(?:[.:,]? |\.?$)/i;
 const SENTENCE_START = /^\[?[A-Za-z][A-Za-z']{0,19}[:,]? |^v?\d{1,5}(?:\.\d+)*(?![\w-])/;
+const WORD_WITH_DIGITS_OR_SYMBOLS = /^(?=\S{6})[A-Za-z_-]*[\d!@#$%^&*+]/;
 
 /** Returns whether the unquoted text after a name is the rest of a message. */
-function isProse(text: string, following: Following): boolean {
-  if (following === 'value') return false;
-  if (following === 'word') return !/^(?=\S{6})[A-Za-z_-]*[\d!@#$%^&*+]/.test(text);
-  return ERROR_START.test(text) || (following === 'unlikely' && SENTENCE_START.test(text));
-}
-
-/** Returns the credentials that follow the matches of `names`, without their quotes. */
-function valuesAfter(
-  text: string,
-  names: RegExp,
-  followingOf: (name: RegExpExecArray) => Following | undefined,
-): readonly TextRange[] {
-  const values: TextRange[] = [];
-  for (const name of matchesOf(text, names)) {
-    const { end } = rangeOf(name);
-    // Skipping the names inside a value keeps the time linear.
-    const following = end < (values.at(-1)?.end ?? 0) ? undefined : followingOf(name);
-    const value = following && credentialAt(text, end, following);
-    if (value) values.push(value);
+function isProse(text: string, when: WhenToMask): boolean {
+  switch (when) {
+    case 'always':
+      return false;
+    case 'unlessErrorMessage':
+    case 'wholeLineUnlessErrorMessage':
+      return ERROR_START.test(text);
+    case 'unlessSentence':
+      return ERROR_START.test(text) || SENTENCE_START.test(text);
+    case 'ifDigitsOrSymbols':
+      return !WORD_WITH_DIGITS_OR_SYMBOLS.test(text);
   }
-  return values;
 }
 
-function credentialAt(text: string, at: number, following: Following): TextRange | undefined {
+/** Returns the credentials that follow the matches of `prefix`, without their quotes. */
+function credentialsAfter(
+  text: string,
+  prefix: RegExp,
+  whenToMask: (match: RegExpExecArray) => WhenToMask | undefined,
+): readonly TextRange[] {
+  const credentials: TextRange[] = [];
+  for (const match of matchesOf(text, prefix)) {
+    const { end } = rangeOf(match);
+    // Skipping the matches inside a credential keeps the time linear.
+    if (end < (credentials.at(-1)?.end ?? 0)) continue;
+    const when = whenToMask(match);
+    const credential = when && credentialAt(text, end, when);
+    if (credential) credentials.push(credential);
+  }
+  return credentials;
+}
+
+function credentialAt(text: string, at: number, when: WhenToMask): TextRange | undefined {
   const read = (expression: RegExp) => {
     expression.lastIndex = at;
     return expression.exec(text)?.groups;
   };
-  const quoted = read(QUOTED);
+  const quoted = read(QUOTED_VALUE);
   const [ahead = ''] = text.slice(at, at + 200).split(/[\r\n]/, 1);
-  if (!quoted && (HARMLESS.test(ahead) || isProse(ahead, following))) return undefined;
-  const { open = '', value = '' } = quoted ?? read(following === 'line' ? REST_OF_LINE : UNQUOTED) ?? {};
+  if (!quoted && (HARMLESS_VALUE.test(ahead) || isProse(ahead, when))) return undefined;
+  const unquoted = when === 'wholeLineUnlessErrorMessage' ? REST_OF_LINE : UNQUOTED_VALUE;
+  const { open = '', value = '' } = quoted ?? read(unquoted) ?? {};
   const start = at + open.length;
   // An empty password is often the cause of an error.
   return value === '' ? undefined : { start, end: start + value.length };

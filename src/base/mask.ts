@@ -48,14 +48,22 @@ const CREDENTIAL_SHAPES = [
   /(?<=(?<![\w./:-])[\w.-]{1,64}:)(?!\/\/|\[\]|\w{1,20}:\/\/|\w{1,100},Value:)[^\s"]{1,200}(?=@(?!sha\d+:)(?:\w{0,8}\(|[\w.-]{0,100}(?:\/|:\d)))/g,
   // A JSON Web Token.
   /(?<![\w-])eyJ[\w-]{8,}\.[\w.-]{8,}/g,
-  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean and SendGrid.
-  /(?<![\w-])(?:(?:AKIA|ASIA)[A-Z\d]{16}|(?:AIza|ya29\.|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|[rs]k_(?:live|test)_|hv[bs]\.|npm_(?![a-z]+_)|hf_|do[opr]_v1_|SG\.)[\w.-]{16,})/g,
+  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean, SendGrid, EKS and OpenShift.
+  /(?<![\w-])(?:(?:AKIA|ASIA)[A-Z\d]{16}|(?:AIza|ya29\.|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|[rs]k_(?:live|test)_|hv[bs]\.|npm_(?![a-z]+_)|hf_|do[opr]_v1_|SG\.|k8s-aws-v1\.|sha256~)[\w.-]{16,})/g,
   // The keys of OpenAI and Anthropic. Unlike the name of an object, they have capitals.
   /(?<![\w-])sk-(?=[\w-]{0,40}[A-Z])[\w-]{20,}/g,
+  // A key with lowercase letters, capitals and digits. The name of a key in a Secret rarely has all three.
+  /(?<=[Kk]ey(?: \d)?["']?[:=] ?["']?)(?=[\w+/-]{0,40}[a-z])(?=[\w+/-]{0,40}[A-Z])(?=[\w+/-]{0,40}\d)[\w+/-]{16,}={0,2}/g,
+  // A failed login at Dragonfly.
+  /(?<=\bAUTH ).{1,200}?(?= failed with reason)/g,
   // A variable in the kubelet's errors. Its value isn't quoted, but can contain spaces.
   /(?<=[, ]Value:)(?!,)(?:(?!Value:).)+?(?=[, ]ValueFrom:)/g,
-  // A webhook of Slack, HTTP credentials, and an XML element.
+  // The URLs of Slack, Discord and Telegram.
   /(?<=hooks\.slack\.com\/services\/)[\w/]+/g,
+  /(?<=\/api\/webhooks\/\d{1,20}\/|\/bot\d{1,20}:)[\w-]{20,}/g,
+  // The password of Oracle's clients: `app/x@db`.
+  /(?<=\b(?:sqlplus|expdp|impdp) (?:-\w{1,10} ){0,3}\w{1,64}\/)\S{1,200}(?=@)/g,
+  // HTTP credentials, and an XML element.
   /(?<=\b(?:[Bb]earer|Basic) )(?![A-Za-z][a-z-]{0,14}(?![\w+/])|realm=|error=)[\w.~+/=-]{8,}/g,
   /(?<=\bCookie: )[^\n"']+/g,
   /(?<=<[\w.-]{0,40}(?:password|secret|token|apikey)>)[^<\n]+(?=<\/)/gi,
@@ -70,6 +78,7 @@ const CREDENTIAL_PREFIXES = [
   /\b(?:sqlcmd|mosquitto_[ps]ub)\b.{0,300}?["' ]-P(?:\\?["'],)? ?(?=[^\s,])/g,
   /\bldap[a-z]{3,6} .{0,300}?(?<= )-w ?/g,
   /\brabbitmqctl (?:add_user|change_password|authenticate_user) \S{1,64} /g,
+  /\bmc (?:alias set|config host add) (?:\S{1,200} ){3}/g,
   // The user of curl and etcdctl: `-u app:x`.
   /(?<![\w-])(?:-[a-zA-Z]{0,4}[uU]|--(?:proxy-)?user)[\\"',= ]{0,6}(?!\d+:)[\w.@-]{1,64}:/g,
   /\bidentified (?:with \S{1,40} )?(?:by|as) (?:password )?(?=\\?["'])|\bIDENTIFIED BY /gi,
@@ -94,7 +103,7 @@ const PASSWORD_PROPERTY_NAME = /[_.](?:file|path|name|policy|encryption|length|c
 /** Names that are followed by their value after only a space: flags, and the directives of Redis and OpenLDAP. */
 const FLAG_OR_DIRECTIVE = /^-|^(?:requirepass|masterauth|rootpw|bindpw)$/;
 
-/** When to mask the unquoted text after a name. Quoted text is masked in all of these cases. */
+/** When to mask the unquoted text after a name. Quoted text is masked in all of these cases, unless it is Kyverno's verdict. */
 type WhenToMask =
   'always' | 'unlessErrorMessage' | 'wholeLineUnlessErrorMessage' | 'unlessSentence' | 'ifDigitsOrSymbols';
 
@@ -112,13 +121,17 @@ function whenToMaskAfter(match: RegExpExecArray): WhenToMask | undefined {
   // For example, `open /run/password: …` or `example.com/token:1`.
   const isFileOrImage = before.endsWith('/');
   const isParserToken = /unexpected token$/i.test(before + name);
-  if (isFileOrImage || isParserToken) return undefined;
+  const isTaint = before.endsWith('taint {');
+  if (isFileOrImage || isParserToken || isTaint) return undefined;
   if (separator.includes(':')) {
     if (!isPassword || /["']/.test(separator)) return 'unlessSentence';
     const isYamlLine = startsLine && separator !== ':';
     return isYamlLine ? 'wholeLineUnlessErrorMessage' : 'unlessErrorMessage';
   }
   if (FLAG_OR_DIRECTIVE.test(name)) return 'unlessErrorMessage';
+  // The kubelet lists volumes and containers this way: `[db-password data-0]`.
+  const isInListOfNames = name.includes('-') && /^[a-z\d -]+\]/.test(lineAt(match.input, rangeOf(match).end));
+  if (isInListOfNames) return undefined;
   // `secret` doesn't count, because Kubernetes' messages name a Secret this way: `secret "db" not found`.
   const namesCredentialInProse = isPassword || /token$|^AUTH$|api_?key$/i.test(name);
   return namesCredentialInProse && !separator.includes(',') ? 'ifDigitsOrSymbols' : undefined;
@@ -130,7 +143,7 @@ function isSecretName(name: string): boolean {
 }
 
 /** Quotes can be escaped several times. Without a closing quote, the value extends to the end of the line. */
-const QUOTED_VALUE = /(?<open>\[?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
+const QUOTED_VALUE = /(?<open>[[b]?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
 /** Punctuation ends a value only where another setting or the surrounding text continues. */
 const UNQUOTED_VALUE =
   /(?<value>\S+?)(?=\s|$|[&;,][\w. -]{1,40}=|,\w{1,40}:|,\\?"|\\{0,7}["'][,:}\]]|[\\"'`)\]},;]{1,8}(?:\s|$))/y;
@@ -140,20 +153,25 @@ const REST_OF_LINE = /(?<value>.+)/y;
 const HARMLESS_VALUE =
   /^(?:\*{3}|\{\\*"|(?:yes|no|true|false|null|nil|none|undefined|<[a-z -]+>|\$\{\w+\}|\$\(\w+\)|\/[a-z]+(?:\/[\w.-]*)*|--[a-z-]+|[{[])?[\\"'`)\]}.,;:]{0,4}(?:\s|$)|(?:true|false|null),\\*")/i;
 const ERROR_START =
-  /^(?:an?|the|is|are|was|has|and|or|not?|to|for|must|should|can|cannot|can't|could|does|failed|unable|invalid|illegal|unexpected|unknown|incorrect|wrong|missing|empty|expired|required|requires|too|error|forbidden|unauthorized|permission|access|authentication|connection|context|open|read|stat|dial|get|post|rpc|option|flag|value|environment|inappropriate|unbound|parameter|EOF)(?:[.:,]? |\.?$)/i;
+  /^(?:an?|the|is|are|was|has|and|or|not?|to|for|must|should|can|cannot|can't|could|does|failed|unable|invalid|illegal|unexpected|unknown|incorrect|wrong|missing|empty|expired|required|requires|too|error|forbidden|unauthorized|permission|access|authentication|connection|context|open|read|stat|dial|get|post|rpc|option|flag|value|environment|inappropriate|unbound|parameter|timeout|timed|instead|when|password validation|EOF)(?:[.:,]? |\.?$)/i;
+/** The next link in a chain of errors: an error code such as `NoCredentialProviders`, or a package of Go. */
+const WRAPPED_ERROR = /^(?:(?:[A-Z][a-z]+){2,8}|\w+(?:Error|Exception)|x509|oauth2|tls|cipher): /;
+/** Kyverno's message follows the name of a rule, which can end with `token` or `secret`. */
+const KYVERNO_VERDICT = /^'validation (?:error|failure): /;
 const SENTENCE_START = /^\[?[A-Za-z][A-Za-z']{0,19}[:,]? |^v?\d{1,5}(?:\.\d+)*(?![\w-])/;
 const WORD_WITH_DIGITS_OR_SYMBOLS = /^(?=\S{6})[A-Za-z_-]*[\d!@#$%^&*+]/;
 
 /** Returns whether the unquoted text after a name is the rest of a message. */
 function isProse(text: string, when: WhenToMask): boolean {
+  const isError = ERROR_START.test(text) || WRAPPED_ERROR.test(text);
   switch (when) {
     case 'always':
       return false;
     case 'unlessErrorMessage':
     case 'wholeLineUnlessErrorMessage':
-      return ERROR_START.test(text);
+      return isError;
     case 'unlessSentence':
-      return ERROR_START.test(text) || SENTENCE_START.test(text);
+      return isError || SENTENCE_START.test(text);
     case 'ifDigitsOrSymbols':
       return !WORD_WITH_DIGITS_OR_SYMBOLS.test(text);
   }
@@ -177,13 +195,19 @@ function credentialsAfter(
   return credentials;
 }
 
+/** Returns the rest of the line, but at most 200 characters, which keeps the time linear. */
+function lineAt(text: string, at: number): string {
+  return text.slice(at, at + 200).split(/[\r\n]/, 1)[0] ?? '';
+}
+
 function credentialAt(text: string, at: number, when: WhenToMask): TextRange | undefined {
   const read = (expression: RegExp) => {
     expression.lastIndex = at;
     return expression.exec(text)?.groups;
   };
   const quoted = read(QUOTED_VALUE);
-  const [ahead = ''] = text.slice(at, at + 200).split(/[\r\n]/, 1);
+  const ahead = lineAt(text, at);
+  if (KYVERNO_VERDICT.test(ahead)) return undefined;
   if (!quoted && (HARMLESS_VALUE.test(ahead) || isProse(ahead, when))) return undefined;
   const unquoted = when === 'wholeLineUnlessErrorMessage' ? REST_OF_LINE : UNQUOTED_VALUE;
   const { open = '', value = '' } = quoted ?? read(unquoted) ?? {};

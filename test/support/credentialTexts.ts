@@ -44,6 +44,7 @@ api-key: §
 {"dsn":"host=db password=§","level":"error"}
 {"auths":{"registry":{"auth":"§"}}}
 {'user': 'app', 'password': '§'}
+{'user': 'app', 'password': b'§'}
 {:password=>"§"}
 [password] => §
 config {User:app Password:§ Host:db}
@@ -86,6 +87,8 @@ docker login -u me -p § registry.example.com
 sqlcmd -S db -U sa -P §
 ldapsearch -D cn=admin -w §
 rabbitmqctl add_user app §
+sqlplus -s system/§@//db:1521/XE
+mc alias set local http://minio:9000 admin §
 curl -u elastic:§ https://es:9200
 curl -fsu "elastic:§" https://es:9200
 etcdctl --user=root:§ endpoint health
@@ -105,6 +108,7 @@ requirepass §
 >>> 'masterauth "§"'
 redis-server --requirepass §
 AUTH §
+main_service.cc:1604] AUTH § failed with reason: -WRONGPASS
 machine db login app password §
 login with password "§" failed
 the password is §
@@ -166,6 +170,19 @@ auth: OOMKilled, exit code 137
 dial tcp auth:8080: connection refused
 mkdir -p /data/db && docker run -u 1000:1000 -p 80:80 app
 sk-production-database-0 is not ready
+failed to load credentials: NoCredentialProviders: no valid providers in chain
+error creating token: ExpiredTokenException: The security token included in the request is expired
+failed to refresh token: oauth2: cannot fetch token: 400 Bad Request
+failed to verify token: x509: certificate signed by unknown authority
+failed to decrypt password: cipher: message authentication failed
+failed to get password: timeout waiting for vault
+Unable to validate password: Password validation failed because it is too short.
+0/2 nodes are available: 2 node(s) had untolerated taint {secret: gpu}. preemption: not helpful
+unmounted volumes=[db-password data-0 kube-api-access-x2k4f]: timed out waiting for the condition
+containers with unready status: [vault-token sidecar-2]
+denied the request: validate-automountServiceAccountToken: 'validation error: Auto-mounting is not allowed.'
+use --token instead of --api-key when possible
+references non-existent secret key: S3_SECRET_ACCESS_KEY_2
 `
   .trim()
   .split('\n');

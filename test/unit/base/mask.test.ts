@@ -48,6 +48,11 @@ test('masks tokens by their shape', () => {
   ];
   for (const token of tokens) assertMasked(['rejected § (401)', '"§"'], token);
   assertMasked(['https://§@example.com/a.git', 'sent Bearer § to db', 'sent Basic §'], body);
+  assertMasked(['rejected §'], `k8s-aws-v1.${body}`);
+  assertMasked(['rejected §'], `sha256~${body}`);
+  assertMasked(['Unseal Key 1: §', 'key=§', '{"key": "§"}'], body);
+  assertMasked(['Post "https://api.telegram.org/bot123456789:§/sendMessage": EOF'], body);
+  assertMasked(['Post "https://discord.com/api/webhooks/123456789/§": EOF'], body);
   assertMasked(['sent Bearer §'], 'abcdefghijklmnop');
   assertMasked(['Cookie: §'], 'theme=dark; id=hunter2');
 });

@@ -13,7 +13,9 @@ import { parseGoYaml } from './goYaml.ts';
 import type { ClusterEntry, Env, ExecEntry } from './types.ts';
 
 const MAX_OUTPUT = 1 << 20;
-const STDERR_TAIL = 1000;
+/** Much more error output is kept than shown, because a token is recognizable only with its start. */
+const MAX_STDERR = 1 << 16;
+const SHOWN_STDERR = 1000;
 /** How long (ms) to wait for the rest of a failed plugin's error output, if one of its child processes keeps the pipe open. */
 const STDERR_WAIT = 1000;
 const PROGRAMS = ['.exe', '.com'];
@@ -205,7 +207,7 @@ function run(
       else stdout.push(chunk);
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      stderr = (stderr + text).slice(-STDERR_TAIL);
+      stderr = (stderr + text).slice(-MAX_STDERR);
       if (!settled) onOutput?.(promptWithoutSecrets(text));
     });
     child.once('error', (error: NodeJS.ErrnoException) => {
@@ -290,7 +292,9 @@ function readCredential(entry: ExecEntry, output: string): ExecCredential {
 
 /** `stderr` is undefined if the plugin didn't run. In that case, signing in doesn't help. */
 function failed(entry: ExecEntry, why: string, stderr?: string, remedy = entry.installHint): UserError {
-  const output = withoutSecrets(stderr ?? '').trim();
+  const output = maskCredentials(withoutControls(stderr ?? ''))
+    .slice(-SHOWN_STDERR)
+    .trim();
   const message = l10n.t('Credential plugin {0} failed: {1}.', entry.command, why);
   return new UserError({
     code: 'credentials',
@@ -300,11 +304,11 @@ function failed(entry: ExecEntry, why: string, stderr?: string, remedy = entry.i
   });
 }
 
-/** Like {@link withoutSecrets}, but keeps the parameters of URLs, because the user must open them to sign in. */
+/** Masks credentials, but keeps the parameters of URLs, because the user must open them to sign in. */
 function promptWithoutSecrets(text: string): string {
   return withoutControls(text)
     .split(/(https?:\/\/\S+)/)
-    .map((part, i) => (i % 2 === 1 ? urlWithoutSecrets(part) : withoutSecrets(part)))
+    .map((part, i) => (i % 2 === 1 ? urlWithoutSecrets(part) : maskCredentials(part)))
     .join('');
 }
 
@@ -313,11 +317,3 @@ const urlWithoutSecrets = (url: string): string =>
 
 const withoutControls = (text: string): string =>
   text.replace(/\x1b\[[0-9;?]*[A-Za-z]|[\x00-\x08\x0b-\x1f\x7f-\x9f]/g, '');
-
-/** Removes control characters, and masks what looks like a token. */
-function withoutSecrets(text: string): string {
-  return maskCredentials(withoutControls(text))
-    .replace(/(?<![\w-])[\w-]{16,}\.[\w-]{8,}\.[\w-]*/g, '***')
-    .replace(/(bearer\s+)[^\s"',}]+/gi, '$1***')
-    .replace(/((?:token|password|secret|key)["']?\s*[:=]\s*["']?)[^\s"',}]+/gi, '$1***');
-}

@@ -155,6 +155,13 @@ test('reports why a plugin failed, hides secrets, and adds the install hint', po
   );
 });
 
+test("masks a plugin's error output before shortening it, and keeps the cause readable", posix, async () => {
+  const token = `eyJhbGciOiJSUzI1NiJ9.${'hunter2'.repeat(300)}.c2lnbmF0dXJl`;
+  const cause = 'failed to get token: lookup my-long-organization.okta-emea.com: no such host';
+  const { message } = await failure(await plugin(`echo "rejected ${token} ${cause}" >&2; exit 1`));
+  assert.equal(message.split('\n')[1], `rejected *** ${cause}`);
+});
+
 test("rejects plugin output that isn't a credential, without showing it", posix, async () => {
   const garbage = [
     'echo secret-garbage',

@@ -96,8 +96,10 @@ async function renew(
   deps: CredentialsDeps,
 ): Promise<string> {
   const { 'idp-issuer-url': issuer = '', 'client-id': id = '', 'client-secret': secret = '' } = config;
+  // Omits a user name and password, even in an invalid URL.
+  const shownIssuer = issuer.replace(/^(\w+:\/\/)?.*@/s, '$1');
   const failed = (why: string): UserError =>
-    failure(l10n.t("Can't renew the OIDC token at {0}: {1}.", issuer, why));
+    failure(l10n.t("Can't renew the OIDC token at {0}: {1}.", shownIssuer, why));
   const send = (address: unknown, form?: Form): Promise<Answer> => {
     const url = typeof address === 'string' ? URL.parse(address) : null;
     if (url?.protocol !== 'https:') throw failed(l10n.t('the provider has no https:// endpoint'));
@@ -123,7 +125,7 @@ async function renew(
     login.refreshToken = next;
     deps.log(
       'warn',
-      `${issuer} issued a new refresh token. If it revoked the old one, sign in again for kubectl.`,
+      `${shownIssuer} issued a new refresh token. If it revoked the old one, sign in again for kubectl.`,
     );
   }
   if (typeof idToken !== 'string') throw failed(l10n.t('the response has no ID token'));

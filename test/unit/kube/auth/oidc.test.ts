@@ -62,6 +62,14 @@ test('sends a refresh token only over TLS', async () => {
   assert.deepEqual(plain.requests, []);
 });
 
+test("doesn't show a password in the issuer's URL", async () => {
+  await using issuer = await fakeIssuer({ tls, idToken: undefined, refreshToken: 'valid', secret: 's' });
+  for (const url of [issuer.url, 'http://example.com', 'example.com']) {
+    const config = { 'idp-issuer-url': url.replace(/^(\w+:\/\/)?/, '$1me:hunter@2@'), 'refresh-token': 'r' };
+    await assert.rejects(tokenOf(config), ({ message }: Error) => message.includes(` at ${url}: `));
+  }
+});
+
 test('names the plugins that replace the gcp and azure providers', async () => {
   await assert.rejects(tokenOf({}, undefined, 'gcp'), { remedy: /gke-gcloud-auth-plugin/ });
   await assert.rejects(tokenOf({}, undefined, 'azure'), { remedy: /kubelogin/ });

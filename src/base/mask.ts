@@ -118,16 +118,21 @@ function whenToMaskAfter(match: RegExpExecArray): WhenToMask | undefined {
     const isIniLine = startsLine && separator.includes(' = ');
     return isIniLine ? 'wholeLineUnlessErrorMessage' : 'always';
   }
-  // For example, `open /run/password: …` or `example.com/token:1`.
-  const isFileOrImage = before.endsWith('/');
-  const isParserToken = /unexpected token$/i.test(before + name);
-  const isTaint = before.endsWith('taint {');
-  if (isFileOrImage || isParserToken || isTaint) return undefined;
-  if (separator.includes(':')) {
-    if (!isPassword || /["']/.test(separator)) return 'unlessSentence';
-    const isYamlLine = startsLine && separator !== ':';
-    return isYamlLine ? 'wholeLineUnlessErrorMessage' : 'unlessErrorMessage';
-  }
+  if (isOtherUseOfName(before, name)) return undefined;
+  if (!separator.includes(':')) return whenToMaskAfterWord(match, isPassword);
+  if (!isPassword || /["']/.test(separator)) return 'unlessSentence';
+  const isYamlLine = startsLine && separator !== ':';
+  return isYamlLine ? 'wholeLineUnlessErrorMessage' : 'unlessErrorMessage';
+}
+
+/** Recognizes a file or an image (`open /run/password: …`, `example.com/token:1`), a taint, and the token of a parser. */
+function isOtherUseOfName(before: string, name: string): boolean {
+  return before.endsWith('/') || before.endsWith('taint {') || /unexpected token$/i.test(before + name);
+}
+
+/** Decides about a name that only a space or a comma separates from the next word. */
+function whenToMaskAfterWord(match: RegExpExecArray, isPassword: boolean): WhenToMask | undefined {
+  const [, name = '', separator = ''] = match;
   if (FLAG_OR_DIRECTIVE.test(name)) return 'unlessErrorMessage';
   // The kubelet lists volumes and containers this way: `[db-password data-0]`.
   const isInListOfNames = name.includes('-') && /^[a-z\d -]+\]/.test(lineAt(match.input, rangeOf(match).end));

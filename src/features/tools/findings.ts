@@ -9,18 +9,29 @@ const severities = ['error', 'warning', 'info', 'hint'];
 const VALUES =
   /^$|\.(?:env|command|args)(?:\[\d+\])?$|\]\.value$|\.annotations\b|^(?:data|stringData|binaryData)\b/;
 
+/** The paths at which a mistake can put such a value in the wrong place. */
+const NEAR_VALUES = /\.(?:env|envFrom|lifecycle|\w+Probe)\b/;
+/** For example, `name: PIN=1234` or `value:1234`. */
+const NAME_WITH_VALUE = /^\S[^\s=:]*[=:]\S/;
+
 /** Returns the findings of the file with this text, errors first. */
 export function findingsAnswer(findings: readonly Finding[], text: string): Answer {
   const lines = new LineMap(text);
   const items = findings
     .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
-    .map(({ range, severity, code, path, message }) => ({
-      line: lines.positionAt(range.start).line + 1,
-      severity,
-      code,
-      message: VALUES.test(path) ? withoutValue(message, text.slice(range.start, range.end)) : message,
+    .map((finding) => ({
+      line: lines.positionAt(finding.range.start).line + 1,
+      severity: finding.severity,
+      code: finding.code,
+      message: messageForModel(finding, text),
     }));
   return { overview: { findings: items.length }, items };
+}
+
+function messageForModel({ range, code, path, message }: Finding, text: string): string {
+  const marked = text.slice(range.start, range.end);
+  const isMisplaced = NEAR_VALUES.test(path) && (code === 'wrong-type' || NAME_WITH_VALUE.test(marked));
+  return VALUES.test(path) || isMisplaced ? withoutValue(message, marked) : message;
 }
 
 /** A message can repeat the marked text, or quote a part of it. YAML reads a password that starts with `!` as a tag. */

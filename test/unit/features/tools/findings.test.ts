@@ -32,6 +32,13 @@ test("the linter's messages give a model no values of variables, arguments or Se
     pod('args: --pin hunter2'),
     pod('command: [app --pin hunter2]'),
     pod(`command: ['app --pin "hunter2" -v']`),
+    pod('env: [{name: A=hunter2}]'),
+    pod('env: [{name: A, value:hunter2}]'),
+    pod('env: [{name: A, valueFrom: hunter2}]'),
+    pod('envFrom: [A=hunter2]'),
+    pod('livenessProbe: {exec: app --pin hunter2}'),
+    pod('livenessProbe: {httpGet: {port: 1, httpHeaders: ["X-Pin: hunter2"]}}'),
+    pod('lifecycle: {preStop: app --pin hunter2}'),
     secret('stringData: hunter2'),
     secret('stringData:\n  pin: *hunter2'),
   ];

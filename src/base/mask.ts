@@ -4,18 +4,19 @@
 import type { TextRange } from './text.ts';
 
 export const MASK = '***';
+const TERMINAL_COLOR = /\u001b\[[\d;]*m/g;
 
 /**
  * Replaces recognizable credentials with `***`. Also removes terminal colors, which can separate a name from its value.
  * Call it before cutting or splitting a text: a part may no longer be recognizable.
  */
 export function maskCredentials(text: string): string {
-  const plain = text.replace(/\u001b\[[\d;]*m/g, '');
+  const plain = text.replace(TERMINAL_COLOR, '');
   // All rules read the original text, so that none of them hides the clue that another one needs.
   const credentials = [
-    ...SHAPES.flatMap((shape) => matchesOf(plain, shape).map(rangeOf)),
-    ...PREFIXES.flatMap((prefix) => valuesAfter(plain, prefix, () => 'value')),
-    ...valuesAfter(plain, SETTING, afterSetting),
+    ...CREDENTIAL_SHAPES.flatMap((shape) => matchesOf(plain, shape).map(rangeOf)),
+    ...CREDENTIAL_PREFIXES.flatMap((prefix) => credentialsAfter(plain, prefix, () => 'always')),
+    ...credentialsAfter(plain, NAME_AND_SEPARATOR, whenToMaskAfter),
   ];
   let masked = '';
   let copied = 0;
@@ -36,7 +37,7 @@ function rangeOf(match: RegExpExecArray): TextRange {
 }
 
 /** Credentials that are recognizable by their shape. */
-const SHAPES = [
+const CREDENTIAL_SHAPES = [
   // The body of a private key, even without its end.
   /(?<=BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----)(?:(?!-----)[^"'])+/g,
   // The password in a URL can contain `@` and `/`. A port or an image digest isn't a password.
@@ -47,21 +48,29 @@ const SHAPES = [
   /(?<=(?<![\w./:-])[\w.-]{1,64}:)(?!\/\/|\[\]|\w{1,20}:\/\/|\w{1,100},Value:)[^\s"]{1,200}(?=@(?!sha\d+:)(?:\w{0,8}\(|[\w.-]{0,100}(?:\/|:\d)))/g,
   // A JSON Web Token.
   /(?<![\w-])eyJ[\w-]{8,}\.[\w.-]{8,}/g,
-  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean and SendGrid.
-  /(?<![\w-])(?:(?:AKIA|ASIA)[A-Z\d]{16}|(?:AIza|ya29\.|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|[rs]k_(?:live|test)_|hv[bs]\.|npm_(?![a-z]+_)|hf_|do[opr]_v1_|SG\.)[\w.-]{16,})/g,
+  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean, SendGrid, EKS and OpenShift.
+  /(?<![\w-])(?:(?:AKIA|ASIA)[A-Z\d]{16}|(?:AIza|ya29\.|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|[rs]k_(?:live|test)_|hv[bs]\.|npm_(?![a-z]+_)|hf_|do[opr]_v1_|SG\.|k8s-aws-v1\.|sha256~)[\w.-]{16,})/g,
   // The keys of OpenAI and Anthropic. Unlike the name of an object, they have capitals.
   /(?<![\w-])sk-(?=[\w-]{0,40}[A-Z])[\w-]{20,}/g,
+  // A key with lowercase letters, capitals and digits. The name of a key in a Secret rarely has all three.
+  /(?<=[Kk]ey(?: \d)?["']?[:=] ?["']?)(?=[\w+/-]{0,40}[a-z])(?=[\w+/-]{0,40}[A-Z])(?=[\w+/-]{0,40}\d)[\w+/-]{16,}={0,2}/g,
+  // A failed login at Dragonfly.
+  /(?<=\bAUTH ).{1,200}?(?= failed with reason)/g,
   // A variable in the kubelet's errors. Its value isn't quoted, but can contain spaces.
   /(?<=[, ]Value:)(?!,)(?:(?!Value:).)+?(?=[, ]ValueFrom:)/g,
-  // A webhook of Slack, HTTP credentials, and an XML element.
+  // The URLs of Slack, Discord and Telegram.
   /(?<=hooks\.slack\.com\/services\/)[\w/]+/g,
+  /(?<=\/api\/webhooks\/\d{1,20}\/|\/bot\d{1,20}:)[\w-]{20,}/g,
+  // The password of Oracle's clients: `app/x@db`.
+  /(?<=\b(?:sqlplus|expdp|impdp) (?:-\w{1,10} ){0,3}\w{1,64}\/)\S{1,200}(?=@)/g,
+  // HTTP credentials, and an XML element.
   /(?<=\b(?:[Bb]earer|Basic) )(?![A-Za-z][a-z-]{0,14}(?![\w+/])|realm=|error=)[\w.~+/=-]{8,}/g,
   /(?<=\bCookie: )[^\n"']+/g,
   /(?<=<[\w.-]{0,40}(?:password|secret|token|apikey)>)[^<\n]+(?=<\/)/gi,
 ];
 
 /** Text that is always followed by a credential. Arguments can be quoted, or be the items of a list. */
-const PREFIXES = [
+const CREDENTIAL_PREFIXES = [
   /\b(?:mysql|mariadb)[a-z-]{0,10}["', ].{0,300}?(?<=["' ])-p(?=[^\s,])/g,
   /(?<![\w-])-u ?(?!\d)[\w.-]{1,64} -p ?(?=\S)/g,
   /\b(?:redis|valkey|keydb)-(?:cli|benchmark)\b.{0,300}?["' ]-a(?:\\?["'],)? ?(?=[^\s,])/g,
@@ -69,6 +78,7 @@ const PREFIXES = [
   /\b(?:sqlcmd|mosquitto_[ps]ub)\b.{0,300}?["' ]-P(?:\\?["'],)? ?(?=[^\s,])/g,
   /\bldap[a-z]{3,6} .{0,300}?(?<= )-w ?/g,
   /\brabbitmqctl (?:add_user|change_password|authenticate_user) \S{1,64} /g,
+  /\bmc (?:alias set|config host add) (?:\S{1,200} ){3}/g,
   // The user of curl and etcdctl: `-u app:x`.
   /(?<![\w-])(?:-[a-zA-Z]{0,4}[uU]|--(?:proxy-)?user)[\\"',= ]{0,6}(?!\d+:)[\w.@-]{1,64}:/g,
   /\bidentified (?:with \S{1,40} )?(?:by|as) (?:password )?(?=\\?["'])|\bIDENTIFIED BY /gi,
@@ -80,7 +90,7 @@ const PREFIXES = [
 ];
 
 /** A name, and what separates it from a possible value: `=`, `:`, `=>`, the comma in a list of arguments, or a space. */
-const SETTING =
+const NAME_AND_SEPARATOR =
   /(?<![\w.-])([\w.-]+)((?:\\{0,7}["'])?\]?[ \t]{0,40}(?:=>|:=|=|:(?!:)(?: [|>][+-]?\n)?)[ \t]{0,40}|\\?["'], ?|(?: is| was)?[ \t]{1,40})/g;
 
 const PASSWORD_NAME =
@@ -88,30 +98,48 @@ const PASSWORD_NAME =
 const SECRET_NAME =
   /(?:secret(?:_id|_key_base|_value)?|token(?:_value)?|credentials?|authorization|cookie|_auth|key-data|(?:api|access|account|secret|private|master|shared|encryption|signing|license)[-_.]?key)$/i;
 /** Names such as `PASSWORD_FILE`, whose values describe a password. */
-const ABOUT_PASSWORD = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;
+const PASSWORD_PROPERTY_NAME = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;
 
-/**
- * What follows a name:
- * - `value`: a credential.
- * - `line`: like `likely`, but the credential can contain spaces.
- * - `likely`: a credential, unless it starts like an error message.
- * - `unlikely`: a credential, unless it starts like any sentence.
- * - `word`: a credential only if it is quoted, or has digits or symbols.
- */
-type Following = 'value' | 'line' | 'likely' | 'unlikely' | 'word';
+/** Names that are followed by their value after only a space: flags, and the directives of Redis and OpenLDAP. */
+const FLAG_OR_DIRECTIVE = /^-|^(?:requirepass|masterauth|rootpw|bindpw)$/;
 
-function afterSetting(setting: RegExpExecArray): Following | undefined {
-  const [, name = '', separator = ''] = setting;
-  const isPassword = PASSWORD_NAME.test(name) && !ABOUT_PASSWORD.test(name);
+/** When to mask the unquoted text after a name. Quoted text is masked in all of these cases, unless it is Kyverno's verdict. */
+type WhenToMask =
+  'always' | 'unlessErrorMessage' | 'wholeLineUnlessErrorMessage' | 'unlessSentence' | 'ifDigitsOrSymbols';
+
+/** Returns undefined if no credential follows this match of {@link NAME_AND_SEPARATOR}. */
+function whenToMaskAfter(match: RegExpExecArray): WhenToMask | undefined {
+  const [, name = '', separator = ''] = match;
+  const isPassword = PASSWORD_NAME.test(name) && !PASSWORD_PROPERTY_NAME.test(name);
   if (!isPassword && !isSecretName(name)) return undefined;
-  const before = setting.input.slice(Math.max(0, setting.index - 40), setting.index);
+  const before = match.input.slice(Math.max(0, match.index - 40), match.index);
   const startsLine = /(?:^|\n)[ \t]{0,39}$/.test(before);
-  if (separator.includes('=')) return startsLine && separator.includes(' = ') ? 'line' : 'value';
-  // A file or an image: `open /run/password: …`, `example.com/token:1`. Or the token of a parser.
-  if (before.endsWith('/') || /unexpected token$/i.test(before + name)) return undefined;
-  if (!separator.includes(':')) return afterWord(name, separator, isPassword);
-  if (!isPassword || /["']/.test(separator)) return 'unlikely';
-  return startsLine && separator !== ':' ? 'line' : 'likely';
+  if (separator.includes('=')) {
+    const isIniLine = startsLine && separator.includes(' = ');
+    return isIniLine ? 'wholeLineUnlessErrorMessage' : 'always';
+  }
+  if (isOtherUseOfName(before, name)) return undefined;
+  if (!separator.includes(':')) return whenToMaskAfterWord(match, isPassword);
+  if (!isPassword || /["']/.test(separator)) return 'unlessSentence';
+  const isYamlLine = startsLine && separator !== ':';
+  return isYamlLine ? 'wholeLineUnlessErrorMessage' : 'unlessErrorMessage';
+}
+
+/** Recognizes a file or an image (`open /run/password: …`, `example.com/token:1`), a taint, and the token of a parser. */
+function isOtherUseOfName(before: string, name: string): boolean {
+  return before.endsWith('/') || before.endsWith('taint {') || /unexpected token$/i.test(before + name);
+}
+
+/** Decides about a name that only a space or a comma separates from the next word. */
+function whenToMaskAfterWord(match: RegExpExecArray, isPassword: boolean): WhenToMask | undefined {
+  const [, name = '', separator = ''] = match;
+  if (FLAG_OR_DIRECTIVE.test(name)) return 'unlessErrorMessage';
+  // The kubelet lists volumes and containers this way: `[db-password data-0]`.
+  const isInListOfNames = name.includes('-') && /^[a-z\d -]+\]/.test(lineAt(match.input, rangeOf(match).end));
+  if (isInListOfNames) return undefined;
+  // `secret` doesn't count, because Kubernetes' messages name a Secret this way: `secret "db" not found`.
+  const namesCredentialInProse = isPassword || /token$|^AUTH$|api_?key$/i.test(name);
+  return namesCredentialInProse && !separator.includes(',') ? 'ifDigitsOrSymbols' : undefined;
 }
 
 function isSecretName(name: string): boolean {
@@ -119,61 +147,75 @@ function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name) || /_KEY$|^AUTH$/.test(name);
 }
 
-function afterWord(name: string, separator: string, isPassword: boolean): Following | undefined {
-  if (/^-|^(?:requirepass|masterauth|rootpw|bindpw)$/.test(name)) return 'likely';
-  // Kubernetes' messages name a Secret this way: `secret "db" not found`.
-  return !separator.includes(',') && (isPassword || /token$|^AUTH$|api_?key$/i.test(name))
-    ? 'word'
-    : undefined;
-}
-
 /** Quotes can be escaped several times. Without a closing quote, the value extends to the end of the line. */
-const QUOTED = /(?<open>\[?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
+const QUOTED_VALUE = /(?<open>[[b]?(\\{0,7}["'`]))(?<value>.*?)(?:(?<!\\)\2(?!\w|\2)|$)/my;
 /** Punctuation ends a value only where another setting or the surrounding text continues. */
-const UNQUOTED =
+const UNQUOTED_VALUE =
   /(?<value>\S+?)(?=\s|$|[&;,][\w. -]{1,40}=|,\w{1,40}:|,\\?"|\\{0,7}["'][,:}\]]|[\\"'`)\]},;]{1,8}(?:\s|$))/y;
 const REST_OF_LINE = /(?<value>.+)/y;
 
 /** Values that say something about a credential: flags, placeholders, variables, paths, nested objects, and masks. */
-const HARMLESS =
+const HARMLESS_VALUE =
   /^(?:\*{3}|\{\\*"|(?:yes|no|true|false|null|nil|none|undefined|<[a-z -]+>|\$\{\w+\}|\$\(\w+\)|\/[a-z]+(?:\/[\w.-]*)*|--[a-z-]+|[{[])?[\\"'`)\]}.,;:]{0,4}(?:\s|$)|(?:true|false|null),\\*")/i;
 const ERROR_START =
-  /^(?:an?|the|is|are|was|has|and|or|not?|to|for|must|should|can|cannot|can't|could|does|failed|unable|invalid|illegal|unexpected|unknown|incorrect|wrong|missing|empty|expired|required|requires|too|error|forbidden|unauthorized|permission|access|authentication|connection|context|open|read|stat|dial|get|post|rpc|option|flag|value|environment|inappropriate|unbound|parameter|EOF)(?:[.:,]? |\.?$)/i;
+  /^(?:an?|the|is|are|was|has|and|or|not?|to|for|must|should|can|cannot|can't|could|does|failed|unable|invalid|illegal|unexpected|unknown|incorrect|wrong|missing|empty|expired|required|requires|too|error|forbidden|unauthorized|permission|access|authentication|connection|context|open|read|stat|dial|get|post|rpc|option|flag|value|environment|inappropriate|unbound|parameter|timeout|timed|instead|when|password validation|EOF)(?:[.:,]? |\.?$)/i;
+/** The next link in a chain of errors: an error code such as `NoCredentialProviders`, or a package of Go. */
+const WRAPPED_ERROR = /^(?:(?:[A-Z][a-z]+){2,8}|\w+(?:Error|Exception)|x509|oauth2|tls|cipher): /;
+/** Kyverno's message follows the name of a rule, which can end with `token` or `secret`. */
+const KYVERNO_VERDICT = /^'validation (?:error|failure): /;
 const SENTENCE_START = /^\[?[A-Za-z][A-Za-z']{0,19}[:,]? |^v?\d{1,5}(?:\.\d+)*(?![\w-])/;
+const WORD_WITH_DIGITS_OR_SYMBOLS = /^(?=\S{6})[A-Za-z_-]*[\d!@#$%^&*+]/;
 
 /** Returns whether the unquoted text after a name is the rest of a message. */
-function isProse(text: string, following: Following): boolean {
-  if (following === 'value') return false;
-  if (following === 'word') return !/^(?=\S{6})[A-Za-z_-]*[\d!@#$%^&*+]/.test(text);
-  return ERROR_START.test(text) || (following === 'unlikely' && SENTENCE_START.test(text));
-}
-
-/** Returns the credentials that follow the matches of `names`, without their quotes. */
-function valuesAfter(
-  text: string,
-  names: RegExp,
-  followingOf: (name: RegExpExecArray) => Following | undefined,
-): readonly TextRange[] {
-  const values: TextRange[] = [];
-  for (const name of matchesOf(text, names)) {
-    const { end } = rangeOf(name);
-    // Skipping the names inside a value keeps the time linear.
-    const following = end < (values.at(-1)?.end ?? 0) ? undefined : followingOf(name);
-    const value = following && credentialAt(text, end, following);
-    if (value) values.push(value);
+function isProse(text: string, when: WhenToMask): boolean {
+  const isError = ERROR_START.test(text) || WRAPPED_ERROR.test(text);
+  switch (when) {
+    case 'always':
+      return false;
+    case 'unlessErrorMessage':
+    case 'wholeLineUnlessErrorMessage':
+      return isError;
+    case 'unlessSentence':
+      return isError || SENTENCE_START.test(text);
+    case 'ifDigitsOrSymbols':
+      return !WORD_WITH_DIGITS_OR_SYMBOLS.test(text);
   }
-  return values;
 }
 
-function credentialAt(text: string, at: number, following: Following): TextRange | undefined {
+/** Returns the credentials that follow the matches of `prefix`, without their quotes. */
+function credentialsAfter(
+  text: string,
+  prefix: RegExp,
+  whenToMask: (match: RegExpExecArray) => WhenToMask | undefined,
+): readonly TextRange[] {
+  const credentials: TextRange[] = [];
+  for (const match of matchesOf(text, prefix)) {
+    const { end } = rangeOf(match);
+    // Skipping the matches inside a credential keeps the time linear.
+    if (end < (credentials.at(-1)?.end ?? 0)) continue;
+    const when = whenToMask(match);
+    const credential = when && credentialAt(text, end, when);
+    if (credential) credentials.push(credential);
+  }
+  return credentials;
+}
+
+/** Returns the rest of the line, but at most 200 characters, which keeps the time linear. */
+function lineAt(text: string, at: number): string {
+  return text.slice(at, at + 200).split(/[\r\n]/, 1)[0] ?? '';
+}
+
+function credentialAt(text: string, at: number, when: WhenToMask): TextRange | undefined {
   const read = (expression: RegExp) => {
     expression.lastIndex = at;
     return expression.exec(text)?.groups;
   };
-  const quoted = read(QUOTED);
-  const [ahead = ''] = text.slice(at, at + 200).split(/[\r\n]/, 1);
-  if (!quoted && (HARMLESS.test(ahead) || isProse(ahead, following))) return undefined;
-  const { open = '', value = '' } = quoted ?? read(following === 'line' ? REST_OF_LINE : UNQUOTED) ?? {};
+  const quoted = read(QUOTED_VALUE);
+  const ahead = lineAt(text, at);
+  if (KYVERNO_VERDICT.test(ahead)) return undefined;
+  if (!quoted && (HARMLESS_VALUE.test(ahead) || isProse(ahead, when))) return undefined;
+  const unquoted = when === 'wholeLineUnlessErrorMessage' ? REST_OF_LINE : UNQUOTED_VALUE;
+  const { open = '', value = '' } = quoted ?? read(unquoted) ?? {};
   const start = at + open.length;
   // An empty password is often the cause of an error.
   return value === '' ? undefined : { start, end: start + value.length };

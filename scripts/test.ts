@@ -103,8 +103,8 @@ if (coverage) {
 if (long) {
   env['KUBESETS_LONG'] = '1';
   env['KUBESETS_SEED'] ||= String(randomInt(1e9));
-  // The systems don't depend on the version, and the newest one takes long to build.
-  if (wanted.some((name) => name !== 'systems'))
+  // The newest version takes long to build, and only these layers depend on it.
+  if (suites.cluster.some((name) => wanted.includes(name)))
     env['KUBERNETES_VERSION'] ||= releases.at(-1)?.split('.', 2).join('.');
 }
 const variables = ['KUBESETS_LONG', 'KUBESETS_SEED', 'KUBERNETES_VERSION'].filter((name) => env[name]);

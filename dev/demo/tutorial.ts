@@ -4,10 +4,10 @@ import { cache } from '../../scripts/lib/paths.ts';
 
 /** The steps of the demo. Names in quotes refer to commands, views and choices. */
 export const thingsToTry = [
-  'Run "Kube Sets: Scaffold StatefulSet" from the Command Palette (F1). Choose "MongoDB", then "3 independent databases".',
+  'Run "Kube Sets: Scaffold StatefulSet" from the Command Palette (F1). Choose "MongoDB" and, when asked, "3 independent databases". Accept the other defaults.',
   'Run "Kube Sets: Apply Manifest" in the editor that opens.',
   'Open Kube Sets in the sidebar. The three pods of mongodb start in order.',
-  'Right-click mongodb-0 and select "Port Forward". Connect a client to the address shown in "Port Forwards".',
+  'Right-click mongodb-0 and select "Port Forward". Right-click the new row in "Port Forwards", and select "Copy Connection String" for your client.',
   'Right-click mongodb-0 and select "Delete Pod". The pod is re-created with the same volume, and the port forward still works.',
   'Run "Kube Sets: Scaffold DaemonSet", choose "Fluentd", and apply the manifest. The sidebar shows its state on every node.',
   'To clean up, run "Kube Sets: Delete Manifest Objects in Order" in both files.',

@@ -70,8 +70,10 @@ test('reports invalid responses, timeouts and cancellations, and cancels all req
   const closed = client.json({ path: '/' });
   const socket = client.connect('/', {}, []);
   client.dispose();
-  await assert.rejects(closed, isError('cancelled'));
-  await assert.rejects(socket, isError('cancelled'));
+  await Promise.all([
+    assert.rejects(closed, isError('cancelled')),
+    assert.rejects(socket, isError('cancelled')),
+  ]);
   await assert.rejects(client.json({ path: '/' }), isError('cancelled'));
   await until('nothing is open', () => client.counts().sockets === 0 && server.open === 0);
 });

@@ -45,11 +45,15 @@ test('if a plugin was waiting for a login, reruns it only when the user asks', p
   const go = join(folder, 'go');
   const entry = await plugin(`while [ ! -e '${go}' ]; do sleep 0.01; done; exit 1`);
   const { clock, credential } = credentialFor(entry);
-  const first = credential.current(undefined);
+  // The plugin can fail before `writeFile` returns, and the rejection must be handled by then.
+  const failed = assert.rejects(credential.current(undefined), {
+    code: 'credentials',
+    reason: 'SignInRequired',
+  });
   await until('it runs', () => existsSync(`${entry.command}.runs`));
   clock.advance(20_000); // the login page is open, but the user is away
   await writeFile(go, '');
-  await assert.rejects(first, { code: 'credentials', reason: 'SignInRequired' });
+  await failed;
   await retry({ clock, credential }, 600);
   assert.equal(await entry.runs(), 1);
   credential.allow();

@@ -265,8 +265,27 @@ export class Driver {
   /** Selects an item of a row's context menu. An open menu doesn't change, so first wait for the state of the row that the item needs. */
   async menu(label: string, item: string, view = 'Sets'): Promise<void> {
     this.#remember(label);
-    await this.row(label, view).click({ button: 'right' });
+    await this.openMenu(label, view);
     await this.clickMenuItem(item);
+  }
+
+  /** Opens the context menu of a row. */
+  async openMenu(label: string, view = 'Sets'): Promise<void> {
+    const rows = `.pane:has(.pane-header[aria-label^="${view} "]) .monaco-list-row[role=treeitem]`;
+    // Finds and clicks the row in one step, because a reload reuses its element for another row.
+    await this.page.waitForFunction(
+      `(() => {
+      const row = [...document.querySelectorAll(${JSON.stringify(rows)})]
+        .find((row) => row.querySelector('.label-name')?.textContent === ${JSON.stringify(label)});
+      if (!row?.checkVisibility()) return false;
+      const { x, y, width, height } = row.getBoundingClientRect();
+      const click = { bubbles: true, cancelable: true, view: window, button: 2, clientX: x + width / 2, clientY: y + height / 2 };
+      for (const type of ['mousedown', 'mouseup', 'contextmenu']) row.dispatchEvent(new MouseEvent(type, click));
+      return true;
+    })()`,
+      undefined,
+      { polling: 100 },
+    );
   }
 
   /** Follows a command for several rows that opens a dialog. Confirms the rows if a reload has made Kube Sets ask for them. */

@@ -61,7 +61,7 @@ journey(
       'data-db-0': 'Show YAML, Measure Volume Usage, Grow Volumes, Replace Volume',
       agent: 'Show Pod Logs, Open Shell, Open Debug Container',
     })) {
-      await window.row(label).click({ button: 'right' });
+      await window.openMenu(label);
       const shown = page.locator('.monaco-menu [role=menuitem] .action-label');
       await eventually(async () => assert.equal((await shown.allInnerTexts()).join(', '), entries));
       await window.milestone(label);

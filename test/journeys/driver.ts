@@ -269,23 +269,29 @@ export class Driver {
     await this.clickMenuItem(item);
   }
 
-  /** Opens the context menu of a row. */
+  /**
+   * Opens the context menu of a row.
+   *
+   * After each update, VS Code focuses a view that had the focus, and it notices a lost focus only in a timer. An update in between would
+   * close the menu, so the view loses the focus first.
+   */
   async openMenu(label: string, view = 'Sets'): Promise<void> {
-    const rows = `.pane:has(.pane-header[aria-label^="${view} "]) .monaco-list-row[role=treeitem]`;
+    const pane = `.pane:has(.pane-header[aria-label^="${view} "])`;
     // Finds and clicks the row in one step, because a reload reuses its element for another row.
-    await this.page.waitForFunction(
-      `(() => {
-      const row = [...document.querySelectorAll(${JSON.stringify(rows)})]
+    const open = `(async () => {
+      const pane = document.querySelector(${JSON.stringify(pane)});
+      pane?.querySelector(':focus')?.blur();
+      await new Promise((resolve) => setTimeout(resolve, 0));
+      if (!pane || pane.matches(':focus-within')) return false;
+      const row = [...pane.querySelectorAll('.monaco-list-row[role=treeitem]')]
         .find((row) => row.querySelector('.label-name')?.textContent === ${JSON.stringify(label)});
       if (!row?.checkVisibility()) return false;
       const { x, y, width, height } = row.getBoundingClientRect();
       const click = { bubbles: true, cancelable: true, view: window, button: 2, clientX: x + width / 2, clientY: y + height / 2 };
-      for (const type of ['mousedown', 'mouseup', 'contextmenu']) row.dispatchEvent(new MouseEvent(type, click));
+      row.dispatchEvent(new MouseEvent('contextmenu', click));
       return true;
-    })()`,
-      undefined,
-      { polling: 100 },
-    );
+    })()`;
+    await eventually(async () => assert.ok(await this.page.evaluate(open), `No row "${label}" in ${view}`));
   }
 
   /** Follows a command for several rows that opens a dialog. Confirms the rows if a reload has made Kube Sets ask for them. */

@@ -77,6 +77,8 @@ journey(
     await page.keyboard.press('Home');
     for (let presses = 0; presses < 20 && (await focused.innerText()) !== 'data-db-0'; presses++)
       await page.keyboard.press('ArrowDown');
+    // An update of the view would close the menu as it opens (see `openMenu`).
+    await window.idle();
     await page.keyboard.press('Shift+F10');
     await window.menuItem('Show YAML').waitFor();
     await page.keyboard.press('Home');

@@ -128,6 +128,8 @@ journey(
         'web-1 another error',
       ]),
     );
+    // New lines of different pods appear in the order in which they arrive.
+    const filtered = (await window.editorText()).replace('[Filter: !/line|ready/]\n', '');
     await window.milestone('filtered');
     // Each button appears only while it applies.
     await action('Pause Log');
@@ -137,10 +139,7 @@ journey(
     await eventually(async () => assert.match(await window.input.inputValue(), /web\.pods\.log$/));
     await window.accept();
     await eventually(async () =>
-      assert.equal(
-        await readFile(join(window.folder, 'web.pods.log'), 'utf8'),
-        'web-0 first request\nweb-1 an error\nweb-0 green\nweb-1 another error\n',
-      ),
+      assert.equal(await readFile(join(window.folder, 'web.pods.log'), 'utf8'), filtered),
     );
 
     await add(

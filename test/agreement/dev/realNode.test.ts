@@ -9,6 +9,7 @@ import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { freePorts, until } from '../../../dev/cluster/processes.ts';
+import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
@@ -238,7 +239,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
     );
   });
 
-  test('Fluentd runs on all eligible nodes, and reads real logs', async () => {
+  test("Fluentd's DaemonSet runs on all eligible nodes, and its fake reads real logs", async () => {
     const input = manifest('fluentd', { name: 'fluentd', namespace: 'logging' });
     await cluster.must(['apply', '-f', '-'], { input });
     // The DaemonSet runs on the worker, the cordoned node and the real node. It doesn't tolerate the taints of the control plane and the
@@ -256,12 +257,13 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
       '-o',
       'name',
     ]);
-    // MongoDB starts at the same time.
+    const writer = ['run', 'writer', `--image=${busybox.name}`, '--restart=Never', '--command'];
+    await cluster.must(['-n', 'logging', ...writer, '--', 'sh', '-c', 'echo $((6 * 7)) is the answer']);
     await until(
-      "the database's log in the agent's",
-      180_000,
-      async () => (await cluster.must(['-n', 'logging', 'logs', pod.trim()])).includes('mongodb'),
-      2_000,
+      "a new container's log in the agent's",
+      120_000,
+      async () => (await cluster.must(['-n', 'logging', 'logs', pod.trim()])).includes('42 is the answer'),
+      1_000,
     );
   });
 });

@@ -41,7 +41,7 @@ function explainPull(reason: ContainerReason, warnings: readonly Warning[]): rea
   const missing = warnings.find((one) => one.reason === 'FailedToRetrieveImagePullSecret');
   if (!missing || causeOf(explained).code !== 'image-denied') return [explained];
   return [
-    found('pull-secret-missing', [/\(([^)]*)\)/.exec(missing.message)?.[1] ?? ''], missing.message),
+    found('pull-secret-missing', [/\(([^()]*)\)/.exec(missing.message)?.[1] ?? ''], missing.message),
     explained,
   ];
 }

@@ -126,7 +126,7 @@ function parseLine(line: string): LogLine {
   const text =
     /\b(?:err(?:or)?)="((?:[^"\\]|\\.)+)"/.exec(rest)?.[1] ??
     /\bmsg="((?:[^"\\]|\\.)+)"/.exec(rest)?.[1] ??
-    rest.replace(/^(?:[\s\]:|=>]|-+\s|\[[^\]]*\]|#\d+ |<[\d.]+>|\d{4}-\S+ \S+|\S+\.java:\d+)+/, '');
+    rest.replace(/^(?:[\s\]:|=>]|-+\s|\[[^\]]*\]|#\d+ |<[\d.]+>|\d{4}-\S+ \S+|[A-Za-z]\w*\.java:\d+)+/, '');
   return {
     level: word ? levelOf(word) : Number(SOUNDS_BAD.test(line)),
     text: text.replaceAll('\\"', '"').trim() || line.trim(),

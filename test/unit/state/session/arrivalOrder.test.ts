@@ -50,7 +50,8 @@ class FakeWindow {
       failure: () => undefined,
       listed: () => true,
       unlisted: () => undefined,
-      client: { json: unanswered, stream: unanswered },
+      // Findings depend on how long a window has been open. Without answers and with a clock that stands still, there are none.
+      client: { json: unanswered, stream: unanswered, clock: new FakeClock() },
     } as unknown as Session;
     this.#service = new RowService(this.#session, this.clock, () => undefined);
     this.#service.onDidChange(({ view, changes }) => {

@@ -234,6 +234,19 @@ async function checkPackage(): Promise<Counts> {
   return sum([built, await runFiles(files, { lanes: Array.from({ length: lanes }, () => noCluster) })]);
 }
 
+/** Checks each module on its own, which uses all cores and shows progress. */
+async function expressions(): Promise<Counts> {
+  const modules = globSync('src/*', { cwd: root, withFileTypes: true }).map(({ name }) => `src/${name}`);
+  let finished = 0;
+  const checkModule = async (path: string): Promise<Counts> => {
+    const options = ['--config=scripts/redos.config.mjs', '--no-inline-config'];
+    const counts = await tools(eslint(`redos-${path}`, ...options, path));
+    report(`${path}: ${countsText(counts)} (${++finished} of ${modules.length})`);
+    return counts;
+  };
+  return sum(await Promise.all(modules.map(checkModule)));
+}
+
 async function unit(): Promise<Counts> {
   await requirePackage();
   return runFiles(unitFiles(), {
@@ -316,7 +329,7 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
   package: checkPackage,
   lint: () =>
     tools(eslint('eslint', '.'), prettier, ['oxlint/bin/oxlint', '--threads=1'], ['knip/bin/knip.js']),
-  expressions: () => tools(eslint('redos', '--config=scripts/redos.config.mjs', '--no-inline-config', 'src')),
+  expressions,
   unit,
   integration,
   agreement,

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Commands, ManifestSet } from './host/command.ts';
-import { isMember, isSetRow, type Row } from './state/rows/rows.ts';
+import { isMember, isSetRow, type Row } from './views/rows/rows.ts';
 
 const isStatefulSet = (row?: Row) => row?.kind === 'statefulset';
 const hasPod = (row: Row) => isMember(row) && row.pod !== undefined;

@@ -17,9 +17,10 @@ import { DeniedPermissions } from './operations/plan/deniedPermissions.worker.ts
 import { serveRollout } from './operations/rollout/serve.worker.ts';
 import type { RequestRouter } from './rpc/requestRouter.ts';
 import { serveState } from './state/session/serve.ts';
-import type { Services } from './state/session/services.ts';
 import { Sessions } from './state/session/sessions.ts';
-import { WindowRows } from './state/session/windowRows.ts';
+import { serveViews } from './views/serve.worker.ts';
+import type { ViewServices } from './views/services.ts';
+import { WindowRows } from './views/windowRows.worker.ts';
 
 /** Connects the parts of the worker. Each folder declares its messages in its `protocol.ts`. */
 export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable {
@@ -27,10 +28,11 @@ export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable
   const disposables = new DisposableStore();
   const sessions = disposables.add(new Sessions({ env, clock, log }));
   const rows = disposables.add(new WindowRows(router, sessions));
-  const services: Services = { router, sessions, rows, clock, log, disposables, counters: [] };
+  const services: ViewServices = { router, sessions, rows, clock, log, disposables, counters: [] };
 
   const sendState = serveState(services, (session) => denied.of(session));
   const denied: DeniedPermissions = disposables.add(new DeniedPermissions(sendState));
+  serveViews(services, sendState);
   const { forwards, forwardRows } = serveForwards(services);
   serveTree(services, denied, forwardRows);
   servePages(services, denied);

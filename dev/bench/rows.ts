@@ -5,12 +5,12 @@ import { systemClock } from '../../src/base/timers.ts';
 import { Client } from '../../src/kube/client.ts';
 import { loadKubeconfig } from '../../src/kube/auth/kubeconfig.ts';
 import { readFile } from 'node:fs/promises';
+import { rowsChanged } from '../../src/views/protocol.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import { eventually, TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
-import { rowsChanged } from '../../src/state/protocol.ts';
 
 const SETS = 20;
 const CHANGES = 400;

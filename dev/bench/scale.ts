@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from '../../scripts/lib/paths.ts';
-import type { Row } from '../../src/state/rows/rows.ts';
+import type { Row } from '../../src/views/rows/rows.ts';
 import { startThread } from '../../src/rpc/thread.ts';
 import { SleepyWorker } from '../../test/chaos/sleepyWorker.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';

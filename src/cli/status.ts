@@ -5,7 +5,8 @@ import { apiPath } from '../kube/api/paths.ts';
 import type { Client } from '../kube/client.ts';
 import { setResources } from '../state/objects/refs.ts';
 import { Session } from '../state/session/session.ts';
-import { listedSets, workloadStatuses, type WorkloadStatus } from '../state/session/status.ts';
+import { VolumeUsage } from '../views/polls/volumeUsage.worker.ts';
+import { listedSets, workloadStatuses, type WorkloadStatus } from '../views/status.worker.ts';
 import { connect } from './connect.ts';
 import { UsageError, type Options } from './options.ts';
 
@@ -23,10 +24,11 @@ export async function printStatus(options: Options): Promise<boolean> {
     throw new UsageError('Usage: status [-n <namespace>] [--format <text|json>]');
   const { target, client } = await connect(options);
   const session = new Session({ target, client, clock: client.clock, log });
+  const volumes = new VolumeUsage(session.store, client, client.clock, log);
   try {
     session.setNamespaces(namespace === undefined ? undefined : [namespace], []);
     session.start();
-    const statuses = await workloadStatuses(session, await listedSets(session), log);
+    const statuses = await workloadStatuses(session, volumes, await listedSets(session), log);
     if (statuses.length === 0 && namespace !== undefined) await checkNamespace(client, namespace);
     for (const denial of setResources.flatMap((name) => session.denied(name, undefined) ?? []))
       process.stderr.write(`${visible(denial.message)}\n`);
@@ -40,6 +42,7 @@ export async function printStatus(options: Options): Promise<boolean> {
       );
     return statuses.some(({ severity }) => severity === 'warning' || severity === 'error');
   } finally {
+    volumes.dispose();
     session.dispose();
   }
 }

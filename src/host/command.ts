@@ -1,6 +1,6 @@
 import type { Cause } from '../state/causes/cause.ts';
 import type { ConnectionState } from '../state/protocol.ts';
-import { isSetRow, type Row, type SetRow } from '../state/rows/rows.ts';
+import { isSetRow, type Row, type SetRow } from '../views/rows/rows.ts';
 import type { CommandName, ManifestSelection } from './contributions.ts';
 
 /**

@@ -1,17 +1,18 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
+import type { PodFacts } from '../state/members/podState.ts';
 import { clusterRef, type SetRef, type SetKind } from '../state/objects/refs.ts';
 import { stateRequests } from '../state/protocol.ts';
-import { present } from '../state/rows/present.ts';
+import { viewRequests } from '../views/protocol.ts';
+import { present } from '../views/text/present.ts';
 import {
   isMember,
   isSetRow,
   type NodePodRow,
   type NodeMemberRow,
-  type PodFacts,
   type Row,
   type OrdinalRow,
-} from '../state/rows/rows.ts';
+} from '../views/rows/rows.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
 import { pick } from './quickInput.ts';
@@ -81,7 +82,7 @@ export async function selectedSet(
 ): Promise<SetRef> {
   const row = rowOf(arg);
   if (isSetRow(row)) return row.set;
-  if (isManifestSelection(arg)) return (await worker.request(stateRequests.members, arg.manifest)).set;
+  if (isManifestSelection(arg)) return (await worker.request(viewRequests.members, arg.manifest)).set;
   return pickSet(worker, title, kind);
 }
 
@@ -156,7 +157,7 @@ async function pickMember(
   const { kind, namespace, name } = set;
   const target = 'context' in set ? clusterRef(set) : {};
   const load = async () => {
-    const found = await worker.request(stateRequests.members, { kind, namespace, name, ...target });
+    const found = await worker.request(viewRequests.members, { kind, namespace, name, ...target });
     const accepted = found.members.filter((row) => filter.accepts(row));
     if (accepted.length > 0) return accepted;
     throw new UserError({ code: 'no-such-member', message: filter.none(found.set.name) });

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
-import { commandRow, type Row } from '../state/rows/rows.ts';
+import { commandRow, type Row } from '../views/rows/rows.ts';
 
 /** Returns the row on which a tree menu command was invoked. */
 export function rowOf(arg: unknown): Row | undefined {

@@ -7,7 +7,8 @@ import type { Log } from '../base/log.ts';
 import { pendingWork } from '../base/pendingWork.ts';
 import { exit, idle, logged, type Notification, type Request } from '../rpc/messages.ts';
 import type { WorkerThread } from '../rpc/thread.ts';
-import { stateRequests, type ViewName, type WorkerSettings } from '../state/protocol.ts';
+import { stateRequests, type WorkerSettings } from '../state/protocol.ts';
+import { type ViewName, viewRequests } from '../views/protocol.ts';
 
 interface Deps {
   spawn(): WorkerThread | Promise<WorkerThread>;
@@ -95,7 +96,7 @@ export class WorkerClient implements Disposable {
   async show(view: ViewName | 'pages', visible: boolean): Promise<void> {
     if (visible) this.#visible.add(view);
     else this.#visible.delete(view);
-    if (visible || this.running) await this.request(stateRequests.show, { view, visible });
+    if (visible || this.running) await this.request(viewRequests.show, { view, visible });
   }
 
   async configure(): Promise<void> {
@@ -193,7 +194,7 @@ export class WorkerClient implements Disposable {
   /** Restores the worker's state after a restart. Never rejects. If this thread also ends, its replacement tries again. */
   async #restore(thread: WorkerThread): Promise<void> {
     const views = [...this.#visible].map((view) =>
-      this.request(stateRequests.show, { view, visible: true }).catch((error: unknown) =>
+      this.request(viewRequests.show, { view, visible: true }).catch((error: unknown) =>
         this.#deps.log('error', `${view}: ${String(error)}`),
       ),
     );

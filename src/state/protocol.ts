@@ -10,11 +10,7 @@ import type {
   PlacementPreview,
   Listing,
 } from './objects/lookups.ts';
-import type { PortFacts } from './objects/objects.ts';
 import type { SetRef, ClusterRef } from './objects/refs.ts';
-import type { NodeRow, NodeMemberRow, Row, OrdinalRow } from './rows/rows.ts';
-
-export type ViewName = 'sets' | 'nodes' | 'forwards';
 
 /** The settings that the worker needs. Sent at start and after every change. */
 export interface WorkerSettings {
@@ -78,14 +74,6 @@ export interface Where extends ClusterRef {
   readonly namespace: string;
 }
 
-export interface RowChange {
-  readonly key: string;
-  /** The new row. Absent if the row itself hasn't changed. */
-  readonly row?: Row;
-  /** Whether the row's children were added, removed or reordered. The key '' stands for the root of the view. */
-  readonly children: boolean;
-}
-
 /** A set in a manifest. If `namespace` is missing, the set is in the namespace to which the manifest would be applied. */
 export interface NamedSet {
   readonly kind: SetRef['kind'];
@@ -117,34 +105,14 @@ export const stateRequests = {
   where: request<void, Where>('where'),
   contexts: request<void, readonly ContextInfo[]>('contexts'),
   namespaces: request<void, readonly string[]>('namespaces'),
-  /** Tells the worker whether a view is visible. `maps` counts as visible while any map is shown. Watches run only for visible views. */
-  show: request<{ view: ViewName | 'pages'; visible: boolean }, void>('show'),
-  /** Returns the children of `key` ('' is the root). Their changes are pushed from now on. */
-  children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),
   /** Reads the kubeconfig and lists everything again. */
   refresh: request<void, void>('refresh'),
   sets: request<void, readonly SetRef[]>('sets'),
-  /** Returns the pods and nodes of a set. If a target is given, the set must be on that server. */
-  members: request<
-    NamedSet & Partial<ClusterRef>,
-    {
-      set: SetRef;
-      ports: readonly PortFacts[];
-      containers: readonly string[];
-      members: readonly (OrdinalRow | NodeMemberRow)[];
-    }
-  >('members'),
-  nodes: request<void, readonly NodeRow[]>('nodes'),
   /** Returns counts of open resources, used to test for leaks. */
   counts: request<void, Readonly<Record<string, number>>>('counts'),
 };
 
 export const connectionChanged = notification<ConnectionState>('connection');
-
-export const rowsChanged = notification<{ view: ViewName; changes: readonly RowChange[] }>('rows/changed');
-
-/** Main to worker: changes below the row aren't pushed any more. */
-export const rowCollapsed = notification<{ view: ViewName; key: string }>('rows/collapsed');
 
 export const streamEnded = notification<{ id: string; error: ErrorData | undefined }>('stream/end');
 

@@ -1,4 +1,4 @@
-import type { Row } from '../../src/state/rows/rows.ts';
+import type { Row } from '../../src/views/rows/rows.ts';
 import type { Api } from '../../dev/cluster/api.ts';
 import { TestWorker } from '../support/worker.ts';
 import { Screen } from './screen.ts';

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { viewRequests } from '../../src/views/protocol.ts';
 import { checks } from './checks.ts';
 import { Draw } from './draw.ts';
 import { drawFault, runFault } from './faults.ts';
@@ -124,7 +125,7 @@ class Use {
       sets: () => client.request(stateRequests.sets),
       namespaces: () => client.request(stateRequests.namespaces),
       services: () => client.request(lookups.names, { apiVersion: 'v1', kind: 'Service', namespace }),
-      members: () => client.request(stateRequests.members, { kind: 'StatefulSet', namespace, name: 'db' }),
+      members: () => client.request(viewRequests.members, { kind: 'StatefulSet', namespace, name: 'db' }),
     };
     for (const [name, ask] of Object.entries(all)) {
       if (this.#asked.has(name)) continue;

@@ -1,7 +1,7 @@
-import { rowId } from '../../src/state/rows/keys.ts';
-import type { Row } from '../../src/state/rows/rows.ts';
+import { type ViewName, rowsChanged } from '../../src/views/protocol.ts';
+import { rowId } from '../../src/views/rows/keys.ts';
+import type { Row } from '../../src/views/rows/rows.ts';
 import type { TestWorker } from '../support/worker.ts';
-import { type ViewName, rowsChanged } from '../../src/state/protocol.ts';
 
 /** A tree view with all rows expanded, updated by the worker's notifications like the real one. */
 export class Screen {

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { OrdinalRow } from '../../src/state/rows/rows.ts';
+import type { OrdinalRow } from '../../src/views/rows/rows.ts';
 import { Api } from '../../dev/cluster/api.ts';
 import { startCluster, type Cluster } from '../../dev/cluster/cluster.ts';
 import { pkiFolder } from '../../dev/cluster/components.ts';

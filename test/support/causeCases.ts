@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
-import type { WorkloadStatus } from '../../src/state/session/status.ts';
+import type { WorkloadStatus } from '../../src/views/status.worker.ts';
 import { builtFile } from './built.ts';
 import { eventually } from './worker.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { present } from '../../src/state/rows/present.ts';
+import { present } from '../../src/views/text/present.ts';
 import { eventually, type TestWorker } from './worker.ts';
 
 // networkPluginRealNode.long.test.ts compares these messages with those of a real kubelet and containerd.

@@ -1,16 +1,13 @@
 import { pathToFileURL } from 'node:url';
 import { WorkerClient } from '../../src/host/workerClient.ts';
-import type { Row } from '../../src/state/rows/rows.ts';
+import { type RowChange, type ViewName, rowsChanged, viewRequests } from '../../src/views/protocol.ts';
+import type { Row } from '../../src/views/rows/rows.ts';
 import { type WorkerThread, startThread } from '../../src/rpc/thread.ts';
 import {
   type ConnectionState,
-  type RowChange,
-  type ViewName,
   type WorkerSettings,
-  stateRequests,
   clusterIdAssigned,
   connectionChanged,
-  rowsChanged,
 } from '../../src/state/protocol.ts';
 import { ForwardClient } from '../../src/features/forward/forwardClient.ts';
 import { builtFile } from './built.ts';
@@ -61,7 +58,7 @@ export class TestWorker {
   }
 
   children(view: ViewName, key = ''): Promise<readonly Row[]> {
-    return this.client.request(stateRequests.children, { view, key });
+    return this.client.request(viewRequests.children, { view, key });
   }
 
   /** Returns all rows of a view, with all parents expanded. Omits incidents, which repeat the rows of sets. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, describe, test, type TestContext } from 'node:test';
 import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { pkiFolder } from '../../dev/cluster/components.ts';
-import { stateRequests } from '../../src/state/protocol.ts';
+import { viewRequests } from '../../src/views/protocol.ts';
 import { ask } from '../journeys/ask.ts';
 import { statefulSet } from '../journeys/sets.ts';
 import { echoServer } from '../support/echo.ts';
@@ -123,7 +123,7 @@ describe('the worker', () => {
   test('forwards a port', async (t) => {
     const { client, forwards } = startWorker(t, { KUBECONFIG });
     const web = { kind: 'StatefulSet', namespace, name: 'web' } as const;
-    const { context, clusterId = '' } = (await client.request(stateRequests.members, web)).set;
+    const { context, clusterId = '' } = (await client.request(viewRequests.members, web)).set;
     const member = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
     const identity = { context, clusterId, namespace, member, remotePort: PORT };
     const { localPort } = await forwards.start({ identity, localPort: 0 });

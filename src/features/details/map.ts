@@ -1,4 +1,5 @@
-import type { MemberState, Reason } from '../../state/rows/rows.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import type { MemberState } from '../../state/members/memberState.ts';
 
 // The map of a cluster's or a DaemonSet's nodes. The worker computes it, and the webview draws it.
 

@@ -1,15 +1,16 @@
 import { networkReason } from '../../state/causes/networkReasons.ts';
 import { explainPod, isProblem } from '../../state/causes/podReasons.ts';
+import type { Reason } from '../../state/causes/reason.ts';
 import { memberAt, podsAt } from '../../state/members/member.ts';
+import { WORST_FIRST } from '../../state/members/memberState.ts';
 import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
 import { type Phase, podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import { isNodeReady, strandedSince, type StateFacts } from '../../state/members/podState.ts';
 import { ZONE } from '../../state/objects/names.ts';
 import type { DaemonSet, Node, Pod, StatefulSet } from '../../state/objects/objects.ts';
-import { podStateOnNode, compareOnNode } from '../../state/rows/nodeRows.ts';
-import { WORST_FIRST, type Reason } from '../../state/rows/rows.ts';
-import { nodeMembersOf, expectStateChange, podSources, ordinalMembersOf } from '../../state/rows/setRows.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
+import { podStateOnNode, compareOnNode } from '../../views/rows/nodeRows.ts';
+import { nodeMembersOf, expectStateChange, podSources, ordinalMembersOf } from '../../views/rows/setRows.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Tile } from './map.ts';
 import type { Timeline } from './page.ts';
 

@@ -4,8 +4,8 @@ import { visible } from '../../base/visible.ts';
 import { causeText } from '../../state/causes/cause.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import type { Phase } from '../../state/members/podHistory.ts';
-import { memberText } from '../../state/rows/podText.ts';
-import { join, podsText } from '../../state/rows/rowText.ts';
+import { memberText } from '../../views/text/podText.ts';
+import { join, podsText } from '../../views/text/rowText.ts';
 import type { Tile, TileState } from './map.ts';
 
 export function tileStateText(state: TileState): string {

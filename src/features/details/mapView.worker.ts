@@ -1,5 +1,5 @@
 import type { DaemonSet } from '../../state/objects/objects.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { StoreChange } from '../../state/store/storeChange.ts';
 import type { MapChange, MapContent, Tile } from './map.ts';
 import { COMMON_LABELS, daemonSetTiles, groupLabels, nodeTile } from './mapItems.ts';

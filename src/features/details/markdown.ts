@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { code } from '../../manifests/language/markdown.ts';
-import { join, restartsText } from '../../state/rows/rowText.ts';
+import { join, restartsText } from '../../views/text/rowText.ts';
 import type { EventLine, MemberLine, Page, Problem } from './page.ts';
 
 /** Chat messages are short. */

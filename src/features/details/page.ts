@@ -1,7 +1,7 @@
 import type { Phase } from '../../state/members/podHistory.ts';
 import type { NodeRef, SetRef } from '../../state/objects/refs.ts';
-import type { Row } from '../../state/rows/rows.ts';
-import type { Presentation } from '../../state/rows/rowText.ts';
+import type { Row } from '../../views/rows/rows.ts';
+import type { Presentation } from '../../views/text/rowText.ts';
 import type { MapChange, MapContent } from './map.ts';
 
 // The content of the page of a set or node. The worker computes it, and the webview shows it. All texts are localized, plain text.

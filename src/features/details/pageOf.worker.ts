@@ -5,23 +5,24 @@ import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import { memberLabel, memberOf } from '../../state/members/member.ts';
+import { WORST_FIRST } from '../../state/members/memberState.ts';
 import { nodeChangedAt, readySince, strandedSince, type StateFacts } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import { ZONE } from '../../state/objects/names.ts';
 import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { fullPercent, isFull, type Amount, type Fullness, type Usage } from '../../state/objects/usage.ts';
-import { memberRow } from '../../state/rows/memberRows.ts';
-import { nodePodRows, nodeRow } from '../../state/rows/nodeRows.ts';
-import { roleText, stateOf } from '../../state/rows/podText.ts';
-import { present, progressText, readyText } from '../../state/rows/present.ts';
-import { pendingUpdate, rowCause } from '../../state/rows/rowCause.ts';
-import { WORST_FIRST, type NodeRow, type Row } from '../../state/rows/rows.ts';
-import { join, podsText, restartsText } from '../../state/rows/rowText.ts';
-import { childRows } from '../../state/rows/rowTree.ts';
-import { nodeMembersOf, ordinalMembersOf, setRow } from '../../state/rows/setRows.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
-import { quantity, shareLines, usageLines } from '../../state/rows/usageText.ts';
-import { claimUsageText } from '../../state/rows/volumeText.ts';
+import { memberRow } from '../../views/rows/memberRows.ts';
+import { nodePodRows, nodeRow } from '../../views/rows/nodeRows.ts';
+import { roleText, stateOf } from '../../views/text/podText.ts';
+import { present, progressText, readyText } from '../../views/text/present.ts';
+import { pendingUpdate, rowCause } from '../../views/rows/rowCause.ts';
+import type { NodeRow, Row } from '../../views/rows/rows.ts';
+import { join, podsText, restartsText } from '../../views/text/rowText.ts';
+import { childRows } from '../../views/rows/rowTree.ts';
+import { nodeMembersOf, ordinalMembersOf, setRow } from '../../views/rows/setRows.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
+import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
+import { claimUsageText } from '../../views/text/volumeText.ts';
 import { failedAt, timelines } from './mapItems.ts';
 import { PAGE_SIZE, type Choices, type MemberDetails, type MemberLine, type Meter } from './page.ts';
 import type { Fact, Icon, Page, PageRows, Problem } from './page.ts';
@@ -84,8 +85,8 @@ function noMembersText({ kind, meta }: SetObject | Node, filter: string, sources
   return kind === 'DaemonSet' ? l10n.t('No node can run this DaemonSet.') : l10n.t('No pods.');
 }
 
-function measured<R extends Row>(row: R, { session, service }: PageSources): R {
-  return service.usage.addTo(session.volumes.addTo(row)) as R;
+function measured<R extends Row>(row: R, { service }: PageSources): R {
+  return service.usage.addTo(service.volumes.addTo(row)) as R;
 }
 
 function iconOf(row: Row): Icon {
@@ -254,7 +255,7 @@ function lineOf(
       version: versions[view.pod(pod.ref.uid)?.revision ?? ''],
       restarts: pod.restarts,
       age: formatDuration(Math.max(0, now - pod.created)),
-      volume: volumeMeter(from.session.volumes.fullest(pod.ref.namespace, pod.claims ?? [])),
+      volume: volumeMeter(from.service.volumes.fullest(pod.ref.namespace, pod.claims ?? [])),
     }),
     ...(row.usage && usageMeters(row.usage)),
   };

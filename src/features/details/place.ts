@@ -1,6 +1,6 @@
 import { memberLabel } from '../../state/members/member.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
-import { isSetRow, type Row } from '../../state/rows/rows.ts';
+import { isSetRow, type Row } from '../../views/rows/rows.ts';
 import type { PageQuery } from './page.ts';
 
 /** A page and its selected member. Without a subject, it is the map of all nodes. */

@@ -7,11 +7,11 @@ import { containerStatus } from '../../state/members/podState.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import type { ContainerFacts } from '../../state/objects/objects.ts';
 import type { Usage } from '../../state/objects/usage.ts';
-import { present } from '../../state/rows/present.ts';
-import type { Row } from '../../state/rows/rows.ts';
-import { join, restartsText } from '../../state/rows/rowText.ts';
-import { usageLines } from '../../state/rows/usageText.ts';
-import { fullnessLines } from '../../state/rows/volumeText.ts';
+import { present } from '../../views/text/present.ts';
+import type { Row } from '../../views/rows/rows.ts';
+import { join, restartsText } from '../../views/text/rowText.ts';
+import { usageLines } from '../../views/text/usageText.ts';
+import { fullnessLines } from '../../views/text/volumeText.ts';
 import type { Fact } from './page.ts';
 
 /** Returns a fact with the lines that aren't empty, or none if all of them are. */

@@ -5,9 +5,9 @@ import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
 import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
 import { setKinds, setResources, type ClusterRef } from '../../state/objects/refs.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
-import type { Services } from '../../state/session/services.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Session } from '../../state/session/session.ts';
+import type { ViewServices } from '../../views/services.ts';
 import { MapView } from './mapView.worker.ts';
 import type { PageQuery, PageRows, PageUpdate, Subject } from './page.ts';
 import { pageOf } from './pageOf.worker.ts';
@@ -27,14 +27,14 @@ interface Shown {
   rows: PageRows;
 }
 
-export function servePages(services: Services, denied: DeniedPermissions): void {
+export function servePages(services: ViewServices, denied: DeniedPermissions): void {
   const pages = services.disposables.add(new VisiblePages(services, denied));
   services.router.onNotification(pagesShown, ({ queries }) => pages.show(queries));
 }
 
 /** Sends throttled updates to the visible pages. They show the window's session. */
 class VisiblePages implements Disposable {
-  readonly #services: Services;
+  readonly #services: ViewServices;
   readonly #denied: DeniedPermissions;
   readonly #store = new DisposableStore();
   readonly #update: Coalescer;
@@ -44,7 +44,7 @@ class VisiblePages implements Disposable {
   #watched: { readonly session: Session; readonly reads: Reads; readonly store: DisposableStore } | undefined;
   #listed = '';
 
-  constructor(services: Services, denied: DeniedPermissions) {
+  constructor(services: ViewServices, denied: DeniedPermissions) {
     this.#services = services;
     this.#denied = denied;
     const { clock, sessions } = services;

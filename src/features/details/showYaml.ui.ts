@@ -4,8 +4,8 @@ import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { positionOf } from '../../state/members/member.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
-import { formatKey, memberRowKey } from '../../state/rows/keys.ts';
-import type { Row } from '../../state/rows/rows.ts';
+import { formatKey, memberRowKey } from '../../views/rows/keys.ts';
+import type { Row } from '../../views/rows/rows.ts';
 import type { LiveDocuments } from './liveDocuments.ui.ts';
 import { yamlRequests, type RowRef } from './protocol.ts';
 

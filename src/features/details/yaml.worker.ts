@@ -9,22 +9,22 @@ import type { RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { clusterRef, setResources } from '../../state/objects/refs.ts';
-import { parseKey } from '../../state/rows/keys.ts';
-import { rowOf } from '../../state/rows/rowTree.ts';
-import { isMember, isSetRow, type Row } from '../../state/rows/rows.ts';
-import type { RowSources } from '../../state/rows/storeView.ts';
-import type { Services } from '../../state/session/services.ts';
+import { parseKey } from '../../views/rows/keys.ts';
+import { rowOf } from '../../views/rows/rowTree.ts';
+import { isMember, isSetRow, type Row } from '../../views/rows/rows.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
+import type { ViewServices } from '../../views/services.ts';
 import { yamlRequests, type RowRef } from './protocol.ts';
 
-type Deps = Pick<Services, 'sessions' | 'rows' | 'clock'>;
+type Deps = Pick<ViewServices, 'sessions' | 'rows' | 'clock'>;
 
 /** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
 const SESSION_LEASE_MS = 20_000;
 
 /** Answers requests for the YAML of a pod, set or node. Reads no Secrets. */
-export function serveYaml({ router, ...deps }: Services): void {
+export function serveYaml({ router, ...deps }: ViewServices): void {
   router.on(yamlRequests.yaml, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
     const path = claimPath(wanted) ?? pathOf(findRow(wanted.key, deps.rows.of(session).sources));

@@ -6,7 +6,7 @@ import { UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
 import { memberLabel } from '../../state/members/member.ts';
-import type { ForwardServer, ForwardState, PortConflict } from '../../state/rows/rows.ts';
+import type { ForwardServer, ForwardState, PortConflict } from '../../views/rows/rows.ts';
 import { Connections, type ForwardLimits } from './connections.worker.ts';
 import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
 import { countingClock, type CountingClock } from './counting.worker.ts';

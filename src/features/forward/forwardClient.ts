@@ -5,8 +5,8 @@ import type { Log } from '../../base/log.ts';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { rowsChanged } from '../../state/protocol.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import { rowsChanged } from '../../views/protocol.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 import { nameRequests, type ConnectByName, type StartedByName } from './byName/protocol.ts';
 import { forwardRequests, type StartForward } from './protocol.ts';
 

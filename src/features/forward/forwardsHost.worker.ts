@@ -9,7 +9,7 @@ import { memberLabel, podsAt } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
-import type { NamesRow } from '../../state/rows/rows.ts';
+import type { NamesRow } from '../../views/rows/rows.ts';
 import { clusterChanged, type Sessions } from '../../state/session/sessions.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Store } from '../../state/store/store.ts';

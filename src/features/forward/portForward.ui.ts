@@ -10,10 +10,10 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { memberAt } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
-import { stateRequests } from '../../state/protocol.ts';
-import { conflictText, isGone } from '../../state/rows/forwardText.ts';
-import { present } from '../../state/rows/present.ts';
-import type { ForwardRow, ForwardSetRow } from '../../state/rows/rows.ts';
+import { viewRequests } from '../../views/protocol.ts';
+import { conflictText, isGone } from '../../views/text/forwardText.ts';
+import { present } from '../../views/text/present.ts';
+import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
 import type { Views } from '../tree/views.ui.ts';
 import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
 import type { ForwardClient } from './forwardClient.ts';
@@ -75,7 +75,7 @@ export async function portForwardAll(deps: Deps, ...args: readonly unknown[]): P
   const selected = rowsOf(args[0], args[1]).flatMap(setOf);
   const sets = selected.length > 0 ? selected : [await selectedSet(deps.worker, args[0], title)];
   return startAll(deps, sets, setLabel, async (ref) => {
-    const { set, ports: declared } = await deps.worker.request(stateRequests.members, ref);
+    const { set, ports: declared } = await deps.worker.request(viewRequests.members, ref);
     const advertised = await advertisedBy(deps, set);
     const { remotePort, localPort } = await askPorts(declared, title, advertised?.remotePort);
     const member = { kind: 'set', setKind: set.kind, set: set.name } as const;

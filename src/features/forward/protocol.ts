@@ -1,7 +1,7 @@
 import { request } from '../../rpc/messages.ts';
 import type { Member } from '../../state/members/member.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 import type { AllMembers, ForwardIdentity } from './types.ts';
 
 export interface StartForward {

@@ -5,7 +5,7 @@ import { cancelled, hasCode, UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
 import { positionOf, type Member } from '../../state/members/member.ts';
-import type { ForwardRow, NamesRow } from '../../state/rows/rows.ts';
+import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import type { ForwardLimits } from './connections.worker.ts';
 import { LOOPBACK, type WantedPort } from './listener.worker.ts';
 import { Forward, type ForwardOptions } from './forward.worker.ts';

@@ -1,4 +1,5 @@
-import type { Services } from '../../state/session/services.ts';
+import type { RowChange } from '../../views/protocol.ts';
+import type { ViewServices } from '../../views/services.ts';
 import { serveNames, type NameProxies } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
 import { makeForwards, startForward } from './forwardsHost.worker.ts';
@@ -9,10 +10,9 @@ import { SetForwards } from './setForwards.worker.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
-import type { RowChange } from '../../state/protocol.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 
-export function serveForwards(services: Services): { forwards: Forwards; forwardRows: ForwardRows } {
+export function serveForwards(services: ViewServices): { forwards: Forwards; forwardRows: ForwardRows } {
   const { router, sessions, rows, clock, log, disposables, counters } = services;
   const names = disposables.add(serveNames(router, services));
   const forwards = disposables.add(makeForwards(sessions, clock, () => names.list()));

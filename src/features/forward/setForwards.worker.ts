@@ -7,7 +7,7 @@ import { memberAt, podsByNode, podsByOrdinal, positionOf, type Member } from '..
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { compareNames } from '../../state/objects/names.ts';
 import { setKinds } from '../../state/objects/refs.ts';
-import type { ForwardSetRow } from '../../state/rows/rows.ts';
+import type { ForwardSetRow } from '../../views/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { StartForward } from './protocol.ts';

@@ -4,8 +4,8 @@ import { notify } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { present } from '../../state/rows/present.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../state/rows/rows.ts';
+import { present } from '../../views/text/present.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 import type { ForwardClient } from './forwardClient.ts';
 import { forwardRequests } from './protocol.ts';
 

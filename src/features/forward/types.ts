@@ -3,7 +3,7 @@ import type { PodSocket } from '../../kube/http/webSocket.ts';
 import type { Member } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import type { ClusterRef, SetKind } from '../../state/objects/refs.ts';
-import type { ForwardServer } from '../../state/rows/rows.ts';
+import type { ForwardServer } from '../../views/rows/rows.ts';
 
 export interface AllMembers {
   readonly kind: 'set';

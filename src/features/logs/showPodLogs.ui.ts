@@ -6,11 +6,12 @@ import { selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import type { PodFacts } from '../../state/members/podState.ts';
 import { clusterRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
-import { stateRequests } from '../../state/protocol.ts';
-import { present } from '../../state/rows/present.ts';
-import { rowCause } from '../../state/rows/rowCause.ts';
-import { isMember, isSetRow, type ContainerRow, type PodFacts } from '../../state/rows/rows.ts';
+import { viewRequests } from '../../views/protocol.ts';
+import { present } from '../../views/text/present.ts';
+import { rowCause } from '../../views/rows/rowCause.ts';
+import { isMember, isSetRow, type ContainerRow } from '../../views/rows/rows.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
 type Choice =
@@ -75,7 +76,7 @@ function openPrevious(podLogs: PodLogs, pod: PodRef, container: string, restarts
 
 async function contentOf(worker: WorkerClient, set: SetRef) {
   const { kind, namespace, name } = set;
-  const { members, containers } = await worker.request(stateRequests.members, {
+  const { members, containers } = await worker.request(viewRequests.members, {
     kind,
     namespace,
     name,

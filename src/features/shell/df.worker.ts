@@ -9,7 +9,7 @@ import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { Space } from '../../state/objects/usage.ts';
 import { podGone } from '../../state/session/stream.ts';
-import type { Measurement } from '../../state/session/volumeUsage.ts';
+import type { Measurement } from '../../views/polls/volumeUsage.worker.ts';
 import { ERROR, frameOf, parseStatus, PROTOCOLS, STDERR, STDOUT } from './openShell.worker.ts';
 
 /** `df` hangs if a network file system doesn't respond. */

@@ -6,7 +6,7 @@ import { forEachSelected, rowOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { isFull, type Fullness } from '../../state/objects/usage.ts';
-import { claimUsageText } from '../../state/rows/volumeText.ts';
+import { claimUsageText } from '../../views/text/volumeText.ts';
 import { shellRequests } from './protocol.ts';
 
 /** Runs `df` for a claim, or for all claims of a pod. The rows show the result, too. */

@@ -8,7 +8,7 @@ import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { streamEnded } from '../../state/protocol.ts';
-import { isMember } from '../../state/rows/rows.ts';
+import { isMember } from '../../views/rows/rows.ts';
 import { NO_SHELL } from './noShell.ts';
 import { shellRequests, shellData } from './protocol.ts';
 

@@ -1,5 +1,5 @@
-import type { Services } from '../../state/session/services.ts';
 import { Stream } from '../../state/session/stream.ts';
+import type { ViewServices } from '../../views/services.ts';
 import { untilDebuggerRuns } from './debugContainer.worker.ts';
 import { measureWithDf } from './df.worker.ts';
 import { openShell, type Shell, type ShellListener } from './openShell.worker.ts';
@@ -10,7 +10,7 @@ import { Coalescer, type Clock } from '../../base/timers.ts';
 /** The interval (ms) between messages when there is little output. The delay must not be noticeable. */
 const INTERVAL = 10;
 
-export function serveShells(services: Services): void {
+export function serveShells(services: ViewServices): void {
   const { router, clock, disposables, counters } = services;
   const shells = new Map<string, { readonly stream: Stream; shell?: Shell }>();
   disposables.add({ dispose: () => shells.forEach(({ stream }) => stream.dispose()) });
@@ -46,8 +46,9 @@ export function serveShells(services: Services): void {
     await sessions.pinned(session, () => untilDebuggerRuns(session.client, pod, container, signal));
   });
   router.on(shellRequests.measureVolume, async ({ pod, claim }, signal) => {
-    const { client, volumes } = await services.sessions.of(pod);
-    return volumes.record(await measureWithDf(client, pod, claim, signal));
+    const session = await services.sessions.of(pod);
+    const { volumes } = services.rows.of(session);
+    return volumes.record(await measureWithDf(session.client, pod, claim, signal));
   });
 }
 

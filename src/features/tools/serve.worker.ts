@@ -5,14 +5,15 @@ import { namedOperation } from '../../operations/plan/namedOperation.ts';
 import { makePlan } from '../../operations/plan/plan.worker.ts';
 import { losesData, refusalOf, summaryOf } from '../../operations/plan/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
-import type { Services } from '../../state/session/services.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
-import { listedSets, workloadStatuses } from '../../state/session/status.ts';
+import { VolumeUsage } from '../../views/polls/volumeUsage.worker.ts';
+import type { ViewServices } from '../../views/services.ts';
+import { listedSets, workloadStatuses } from '../../views/status.worker.ts';
 import { toolRequests } from './protocol.ts';
 
 /** Serves the tools for language models. A model isn't the user, so nothing here may allow a sign-in. */
-export function serveTools(services: Services): void {
+export function serveTools(services: ViewServices): void {
   const { router, sessions } = services;
 
   router.on(toolRequests.problems, async ({ namespace }, signal) => {
@@ -57,7 +58,7 @@ export function serveTools(services: Services): void {
 
 /** Uses the window's session if it is running and shows the namespace. Otherwise, uses a session that ends with this call. */
 async function statuses(
-  { sessions, clock, log }: Services,
+  { sessions, rows, clock, log }: ViewServices,
   shown: Session,
   { namespace, name }: { readonly namespace: string | undefined; readonly name?: string },
   cancellation: AbortSignal,
@@ -85,7 +86,11 @@ async function statuses(
     const sets = (await listedSets(session, signal)).filter(
       ({ meta }) => meta.namespace === (namespace ?? meta.namespace) && meta.name === (name ?? meta.name),
     );
-    const items = await workloadStatuses(session, sets, log, signal);
+    const volumes =
+      session === shown
+        ? rows.of(shown).volumes
+        : store.add(new VolumeUsage(session.store, client, clock, log));
+    const items = await workloadStatuses(session, volumes, sets, log, signal);
     signal.throwIfAborted();
     const denied = [...setResources, 'pods' as const].map((one) => session.denied(one, namespace));
     const namespaces = namespace ?? session.namespaces?.join() ?? '*';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { pick, pickMany, type Choice } from '../../host/quickInput.ts';
-import { present } from '../../state/rows/present.ts';
+import { present } from '../../views/text/present.ts';
 import type { RowNode } from './rowTree.ui.ts';
 
 export interface Candidate {

@@ -1,6 +1,7 @@
 import { isProblem } from '../../state/causes/podReasons.ts';
-import { rowSeverity } from '../../state/rows/rowCause.ts';
-import { isSetRow, WORST_FIRST, type MemberState, type Row } from '../../state/rows/rows.ts';
+import { WORST_FIRST, type MemberState } from '../../state/members/memberState.ts';
+import { rowSeverity } from '../../views/rows/rowCause.ts';
+import { isSetRow, type Row } from '../../views/rows/rows.ts';
 
 const HEALTHY: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
 

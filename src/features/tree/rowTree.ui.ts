@@ -10,14 +10,14 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import {
   type RowChange,
   type ViewName,
-  stateRequests,
   rowsChanged,
   rowCollapsed,
-} from '../../state/protocol.ts';
-import { rowId } from '../../state/rows/keys.ts';
-import { present } from '../../state/rows/present.ts';
-import { rowCause } from '../../state/rows/rowCause.ts';
-import { commandRow, isSetRow, type Row } from '../../state/rows/rows.ts';
+  viewRequests,
+} from '../../views/protocol.ts';
+import { rowId } from '../../views/rows/keys.ts';
+import { present } from '../../views/text/present.ts';
+import { rowCause } from '../../views/rows/rowCause.ts';
+import { commandRow, isSetRow, type Row } from '../../views/rows/rows.ts';
 import type { Action } from './actions.ts';
 import { comesFirst, onlyProblems, problemRank } from './problems.ts';
 
@@ -135,7 +135,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     if (this.#loading.includes(key)) this.#update(node);
     this.#loading.push(key);
     try {
-      const rows = await this.#worker.request(stateRequests.children, {
+      const rows = await this.#worker.request(viewRequests.children, {
         view: this.#view,
         key,
       });
@@ -382,7 +382,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Loads the initial rows. Skips the update if the view stays empty, because it would delay the next update. */
   async loadFirst(): Promise<void> {
     try {
-      const rows = await this.#worker.request(stateRequests.children, { view: this.#view, key: '' });
+      const rows = await this.#worker.request(viewRequests.children, { view: this.#view, key: '' });
       if (rows.length > 0 || this.#rows > 0) this.#update(undefined);
     } catch (error) {
       this.#onFailure(error);

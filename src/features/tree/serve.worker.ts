@@ -1,16 +1,16 @@
 import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
-import { rowCollapsed, stateRequests } from '../../state/protocol.ts';
-import { parseKey } from '../../state/rows/keys.ts';
-import type { Row } from '../../state/rows/rows.ts';
-import { loadPodWarnings } from '../../state/session/investigations.ts';
-import type { Services } from '../../state/session/services.ts';
+import { rowCollapsed, viewRequests } from '../../views/protocol.ts';
+import { parseKey } from '../../views/rows/keys.ts';
+import type { Row } from '../../views/rows/rows.ts';
+import { loadPodWarnings } from '../../views/polls/investigations.worker.ts';
+import type { ViewServices } from '../../views/services.ts';
 
 export function serveTree(
-  { router, sessions, rows, log }: Services,
+  { router, sessions, rows, log }: ViewServices,
   denied: DeniedPermissions,
   forwardRows: { children(key: string): readonly Row[] },
 ): void {
-  router.on(stateRequests.children, ({ view, key }) => {
+  router.on(viewRequests.children, ({ view, key }) => {
     if (view === 'forwards') return forwardRows.children(key);
     const service = rows.service;
     if (!service) return [];

@@ -4,9 +4,9 @@ import { pick } from '../../host/quickInput.ts';
 import { rowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { clusterRef, type NodeRef } from '../../state/objects/refs.ts';
-import { stateRequests } from '../../state/protocol.ts';
-import { rowCause } from '../../state/rows/rowCause.ts';
-import type { Row } from '../../state/rows/rows.ts';
+import { viewRequests } from '../../views/protocol.ts';
+import { rowCause } from '../../views/rows/rowCause.ts';
+import type { Row } from '../../views/rows/rows.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
 import type { Named } from '../plan/protocol.ts';
 
@@ -43,7 +43,7 @@ async function selectedNodes(
 ): Promise<Nodes> {
   const [first, ...more] = rowsOf(clicked, selected).filter((row) => row.kind === 'node');
   if (first) return [first, ...more];
-  const choices = worker.request(stateRequests.nodes).then((all) => {
+  const choices = worker.request(viewRequests.nodes).then((all) => {
     const nodes = all.filter(({ unschedulable }) => cordoned === undefined || unschedulable === cordoned);
     if (nodes.length > 0) return nodes.map((node) => ({ label: node.name, node }));
     throw new UserError({

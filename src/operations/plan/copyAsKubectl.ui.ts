@@ -7,7 +7,7 @@ import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import type { SetRef, ClusterRef } from '../../state/objects/refs.ts';
-import type { Row } from '../../state/rows/rows.ts';
+import type { Row } from '../../views/rows/rows.ts';
 import { kubectlText } from './kubectl.ui.ts';
 
 /** The details of a pod or set that are needed to build kubectl commands. */

@@ -4,9 +4,9 @@ import { poll } from '../../base/waiting.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import { clusterRef, type SetKind } from '../../state/objects/refs.ts';
-import { everyMemberRow } from '../../state/rows/memberRows.ts';
-import { present } from '../../state/rows/present.ts';
-import type { Services } from '../../state/session/services.ts';
+import { everyMemberRow } from '../../views/rows/memberRows.ts';
+import type { ViewServices } from '../../views/services.ts';
+import { present } from '../../views/text/present.ts';
 import { findSet, type Session } from '../../state/session/session.ts';
 import { replacePod, type Forwards } from '../pods/replacePod.worker.ts';
 import { isClaim } from '../prediction/item.ts';
@@ -18,7 +18,7 @@ import { readSet } from './requests.worker.ts';
 import { runPlan, tryPlan, type Runner } from './run.worker.ts';
 
 /** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
-export function servePlans(services: Services, forwards: Forwards): void {
+export function servePlans(services: ViewServices, forwards: Forwards): void {
   const { router, sessions } = services;
   const open = async ({ target, operation }: PlanRequest): Promise<Session> => {
     const session = await sessions.of(target);
@@ -54,7 +54,7 @@ export function servePlans(services: Services, forwards: Forwards): void {
 }
 
 async function run(
-  { router, sessions, rows, clock }: Services,
+  { router, sessions, rows, clock }: ViewServices,
   forwards: Forwards,
   session: Session,
   { operation, confirmed, id, dryRun }: RunRequest,

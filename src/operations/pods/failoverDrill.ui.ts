@@ -4,7 +4,7 @@ import { visible } from '../../base/visible.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { stateRequests } from '../../state/protocol.ts';
+import { viewRequests } from '../../views/protocol.ts';
 import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import type { Recovery } from '../plan/protocol.ts';
 
@@ -12,7 +12,7 @@ import type { Recovery } from '../plan/protocol.ts';
 export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const title = vscode.l10n.t('Run Failover Drill');
   const set = await selectedSet(deps.worker, arg, title);
-  const { members } = await deps.worker.request(stateRequests.members, set);
+  const { members } = await deps.worker.request(viewRequests.members, set);
   const choices = members
     .flatMap(({ pod }) => (pod ? { label: pod.ref.name, description: pod.role ?? '', pod: pod.ref } : []))
     .reverse();

@@ -11,7 +11,7 @@ import { memberLabel, memberOf, successor } from '../../state/members/member.ts'
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import type { ForwardRow } from '../../state/rows/rows.ts';
+import type { ForwardRow } from '../../views/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Recovery } from '../plan/protocol.ts';
 import { deletePod } from './deletePod.worker.ts';

@@ -1,6 +1,7 @@
 import { request } from '../../rpc/messages.ts';
+import type { RolloutBlocker } from '../../state/members/rollout.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import type { RolloutBlocker, OrdinalRow } from '../../state/rows/rows.ts';
+import type { OrdinalRow } from '../../views/rows/rows.ts';
 import type { FieldChange } from '../plan/explainChange.ts';
 
 /** A stored version of a set's pod template. */

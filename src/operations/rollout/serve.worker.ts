@@ -3,10 +3,10 @@ import type { Client } from '../../kube/client.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { blockedRollout } from '../../state/members/rollout.ts';
 import { setResources, type SetRef } from '../../state/objects/refs.ts';
-import { everyMemberRow } from '../../state/rows/memberRows.ts';
-import { ordinalMembersOf } from '../../state/rows/setRows.ts';
+import { everyMemberRow } from '../../views/rows/memberRows.ts';
+import { ordinalMembersOf } from '../../views/rows/setRows.ts';
 import { sameCluster } from '../../state/session/sessions.ts';
-import type { Services } from '../../state/session/services.ts';
+import type { ViewServices } from '../../views/services.ts';
 import { revisionOf, types } from '../prediction/item.ts';
 import { isUnchecked } from '../prediction/model.ts';
 import { revisionsOf, templateChanges } from '../prediction/revisions.ts';
@@ -35,7 +35,7 @@ export async function listRevisions(
   );
 }
 
-export function serveRollout({ router, sessions, rows }: Services): void {
+export function serveRollout({ router, sessions, rows }: ViewServices): void {
   router.on(rolloutRequests.revisions, async ({ set }, signal) =>
     listRevisions((await sessions.of(set)).client, set, signal),
   );

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
-import { present } from '../../state/rows/present.ts';
+import { present } from '../../views/text/present.ts';
 import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';

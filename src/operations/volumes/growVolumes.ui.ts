@@ -9,7 +9,7 @@ import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { isMember } from '../../state/rows/rows.ts';
+import { isMember } from '../../views/rows/rows.ts';
 import type { ConfirmDeps } from '../plan/confirm.ui.ts';
 import { planRequests } from '../plan/protocol.ts';
 import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { CauseObject, Reason } from '../rows/rows.ts';
 import { errorFirst, errorLine, innermost, pathIn } from './messages.ts';
+import type { CauseObject, Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
 import { schedulerMatch } from './schedulerMessage.ts';
 import {

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { previousExit } from '../members/podState.ts';
 import type { Findings } from '../objects/findings.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
 import { causeOf, found } from './cause.ts';
 import { LIMITS } from './limits.ts';
+import type { Reason } from './reason.ts';
 import { latestReason, newestWarnings, sinceText } from './sources.ts';
 
 type ContainerReason = Extract<Reason, { code: 'container' }>;

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberStatus } from '../members/memberStatus.ts';
 import type { Pod } from '../objects/objects.ts';
-import type { Failure, Reason } from '../rows/rows.ts';
 import { matchOf } from './cause.ts';
 import { isProblem } from './podReasons.ts';
+import type { Reason } from './reason.ts';
 import { causeTypes, type CauseCode, type Match } from './table.ts';
 
 export interface SetFailure {
@@ -115,4 +115,10 @@ export function failureText({ cause, values }: Failure, nodes: readonly string[]
   const [subject] = many ? nodes : SCOPES[cause] === 'registry' ? values : [];
   const summary = causeTypes[cause].summary(...(many ? nodes : values));
   return subject === undefined || summary.includes(subject) ? summary : `${subject}: ${summary}`;
+}
+
+/** A cause outside of a workload, which other workloads can share. Two failures are the same if these fields are. */
+export interface Failure extends Match {
+  /** Set if the object that the cause is about belongs to a namespace. */
+  readonly namespace?: string;
 }

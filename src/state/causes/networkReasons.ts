@@ -1,7 +1,7 @@
 import type { StateFacts } from '../members/podState.ts';
 import { networkFault } from '../objects/network.ts';
 import type { Node, Pod } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
+import type { Reason } from './reason.ts';
 
 export interface FailingPlugin extends StateFacts {
   readonly pod: Pod;

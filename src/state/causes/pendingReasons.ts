@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Findings } from '../objects/findings.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
 import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
+import type { Reason } from './reason.ts';
 import { latestReason, sinceText, type PodSources } from './sources.ts';
 import { schedulingReason } from './scheduling.ts';
 

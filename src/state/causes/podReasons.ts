@@ -7,7 +7,6 @@ import {
   type StateFacts,
   readySince,
 } from '../members/podState.ts';
-import type { Reason } from '../rows/rows.ts';
 import { found } from './cause.ts';
 import {
   evictionLoop,
@@ -20,6 +19,7 @@ import {
 import { LIMITS } from './limits.ts';
 import { withNetworkReason } from './networkReasons.ts';
 import { pendingReasons } from './pendingReasons.ts';
+import type { Reason } from './reason.ts';
 import { latestReason, minutesText, sinceText, type PodSources } from './sources.ts';
 import { startReasons } from './startReasons.ts';
 import { causeTypes } from './table.ts';

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/errors.ts';
-import type { MemberState, Reason } from '../rows/rows.ts';
+import type { MemberState } from '../members/memberState.ts';
 import { errorLine } from './messages.ts';
+import type { Reason } from './reason.ts';
 import { causeTypes } from './table.ts';
 
 export function stateText(state: MemberState): string {

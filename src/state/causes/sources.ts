@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
 import type { Findings } from '../objects/findings.ts';
 import type { Claim, Node, Pod, Warning } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
 import type { NetworkSources } from './networkReasons.ts';
+import type { Reason } from './reason.ts';
 
 /** The objects that can explain the state of a pod. */
 export interface PodSources extends NetworkSources {

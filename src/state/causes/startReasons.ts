@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Findings } from '../objects/findings.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
 import { causeOf, found } from './cause.ts';
 import { LIMITS } from './limits.ts';
+import type { Reason } from './reason.ts';
 import { latestReason, minutesText, sinceText } from './sources.ts';
 
 /** The steps before the first container runs, in order, with the events that report their failure and their success. */

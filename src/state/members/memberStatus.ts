@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { found } from '../causes/cause.ts';
+import type { Reason } from '../causes/reason.ts';
 import type { PodSources } from '../causes/sources.ts';
 import type { Vacancy } from '../objects/findings.ts';
 import type { Pod } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
 import type { StateFacts } from './podState.ts';
 
 export interface MemberStatus extends StateFacts {

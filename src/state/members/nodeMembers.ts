@@ -1,12 +1,13 @@
+import type { Reason } from '../causes/reason.ts';
 import { compareNames } from '../objects/names.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { podsByNode } from './member.ts';
+import type { MemberState } from './memberState.ts';
 import { vacancyReasons, type MemberSources, type MemberStatus } from './memberStatus.ts';
 import { isOutage, placementOn } from './placement.ts';
 import { networkReason } from '../causes/networkReasons.ts';
 import { explainPod, creationFailure } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';
-import type { MemberState, Reason } from '../rows/rows.ts';
 
 export interface NodeMember extends MemberStatus {
   readonly node: string;

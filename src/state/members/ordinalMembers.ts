@@ -1,10 +1,10 @@
+import type { Reason } from '../causes/reason.ts';
 import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
 import type { Claim, StatefulSet } from '../objects/objects.ts';
 import { explainPod, creationFailure } from '../causes/podReasons.ts';
 import { podsByOrdinal } from './member.ts';
 import { vacancyReasons, type MemberSources, type MemberStatus } from './memberStatus.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
-import type { Reason } from '../rows/rows.ts';
 
 /** Beyond this many ordinals, only those with a pod are listed. The API server accepts two billion replicas. */
 const MAX_ORDINALS = 10_000;

@@ -1,3 +1,4 @@
+import type { Reason } from '../causes/reason.ts';
 import { NETWORK_TAINTS } from '../objects/network.ts';
 import type {
   Node,
@@ -7,7 +8,6 @@ import type {
   Toleration,
   SelectorRequirement,
 } from '../objects/objects.ts';
-import type { Reason } from '../rows/rows.ts';
 
 // Follows k8s.io/component-helpers/scheduling/corev1/nodeaffinity and labels.Requirement in k8s.io/apimachinery.
 

@@ -1,5 +1,5 @@
 import type { Node, Pod } from '../objects/objects.ts';
-import type { MemberState } from '../rows/rows.ts';
+import type { MemberState } from './memberState.ts';
 import { nodeChangedAt, readySince, strandedSince } from './podState.ts';
 
 interface PodVersion {

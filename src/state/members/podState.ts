@@ -1,8 +1,9 @@
-import { roleOf } from '../objects/managers.ts';
-import type { ContainerFacts, Node, Pod } from '../objects/objects.ts';
+import type { Reason } from '../causes/reason.ts';
+import { roleOf, type Role } from '../objects/managers.ts';
+import type { ContainerFacts, Node, Pod, PortFacts } from '../objects/objects.ts';
 import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
-import { podRef, type ClusterRef } from '../objects/refs.ts';
-import type { MemberState, PodFacts, Reason } from '../rows/rows.ts';
+import { podRef, type ClusterRef, type PodRef } from '../objects/refs.ts';
+import type { MemberState } from './memberState.ts';
 
 /** A state and the reasons for it. The root cause comes first. */
 export interface StateFacts {
@@ -230,4 +231,23 @@ export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFac
     ...(role && { role }),
     ...(pod.claims.length > 0 && { claims: pod.claims }),
   };
+}
+
+/** The columns of `kubectl get pods`, and the data that commands need. */
+export interface PodFacts {
+  readonly ref: PodRef;
+  readonly status: string;
+  readonly ready: number;
+  readonly total: number;
+  readonly restarts: number;
+  readonly node?: string;
+  /** When the pod was created (ms since 1970). */
+  readonly created: number;
+  readonly deleting?: number;
+  readonly containers: readonly string[];
+  readonly ports: readonly PortFacts[];
+  readonly updated: boolean;
+  readonly role?: Role;
+  /** Absent if there are none. */
+  readonly claims?: readonly string[];
 }

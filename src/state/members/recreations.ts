@@ -1,4 +1,4 @@
-import type { MemberState } from '../rows/rows.ts';
+import type { MemberState } from './memberState.ts';
 
 interface Deletion {
   readonly podUid: string;

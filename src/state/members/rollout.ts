@@ -1,7 +1,6 @@
 import { isProblem } from '../causes/podReasons.ts';
 import type { Pod, SetObject, StatefulSet } from '../objects/objects.ts';
 import { isAvailable } from './podState.ts';
-import type { RolloutBlocker } from '../rows/rows.ts';
 import type { OrdinalMember } from './ordinalMembers.ts';
 
 /**
@@ -96,3 +95,10 @@ export function isUpdated(set: SetObject, pod: Pod): boolean {
   if (set.templateGeneration === '') return set.status.updated >= set.status.current;
   return pod.meta.labels['pod-template-generation'] === set.templateGeneration;
 }
+
+/**
+ * Why a rolling update can't continue.
+ * - `outdated`: the unready pods have an outdated revision, so deleting them helps.
+ * - `template`: the first unready pod already has the new revision, so the pod template itself is broken.
+ */
+export type RolloutBlocker = 'outdated' | 'template';

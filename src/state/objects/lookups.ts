@@ -1,4 +1,4 @@
-import type { Reason } from '../rows/rows.ts';
+import type { Reason } from '../causes/reason.ts';
 
 // Cluster information that helps users write manifests. It never includes Secret values.
 

@@ -1,21 +1,17 @@
-import { UserError } from '../../base/errors.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer } from '../../base/timers.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import { compareNames } from '../objects/names.ts';
-import { clusterRef, setRef, setResources } from '../objects/refs.ts';
+import { clusterRef, setResources } from '../objects/refs.ts';
 import { clusterIdAssigned, connectionChanged, stateRequests, type ConnectionState } from '../protocol.ts';
-import { everyMemberRow } from '../rows/memberRows.ts';
-import { nodeRows } from '../rows/nodeRows.ts';
-import { allSets, findSet, type Session } from './session.ts';
-import { sameCluster } from './sessions.ts';
+import { allSets, type Session } from './session.ts';
 import type { Services } from './services.ts';
 
 /** Serves the settings, the state of the connection and the watched objects. Returns a function that sends the state again. */
 export function serveState(
-  { router, sessions, rows, clock, disposables, counters }: Services,
+  { router, sessions, clock, disposables, counters }: Services,
   deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,
 ): () => void {
   const push = disposables.add(
@@ -38,15 +34,6 @@ export function serveState(
   );
   disposables.add(sessions.onDidChange(() => push.request()));
   disposables.add(sessions.onDidAssignId(([own, id]) => router.notify(clusterIdAssigned, { own, id })));
-  const visible = new Set<string>();
-  router.on(stateRequests.show, async ({ view, visible: shown }) => {
-    if (shown) visible.add(view);
-    else visible.delete(view);
-    if (view === 'sets' || view === 'nodes') rows.show(view, shown);
-    await sessions.setVisible(visible.has('sets') || visible.has('nodes') || visible.has('pages'));
-    if (shown) sessions.current?.allowSignIn();
-    push.request();
-  });
   router.on(stateRequests.configure, (settings) => sessions.configure(settings));
   router.on(stateRequests.refresh, () => sessions.refresh());
   router.on(stateRequests.contexts, () => sessions.contexts());
@@ -59,21 +46,6 @@ export function serveState(
     return { ...clusterRef(session.store), server, namespace: sessions.defaultNamespace(session) };
   });
   router.on(stateRequests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
-  router.on(stateRequests.nodes, async (_, signal) => {
-    const session = await sessions.live(['nodes'], signal);
-    const failure = session.failure('nodes');
-    if (failure) throw new UserError(failure);
-    return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
-  });
-  router.on(stateRequests.members, async (wanted, signal) => {
-    const session = await sessions.live([...setResources, 'pods'], signal);
-    const { context } = wanted;
-    if (context !== undefined) sameCluster(session, { ...wanted, context });
-    const set = findSet(session, wanted, sessions.defaultNamespace(session));
-    const sources = rows.of(session).sources;
-    const { ports, containers } = set;
-    return { set: setRef(set, session.store), ports, containers, members: everyMemberRow(set, sources) };
-  });
   router.on(stateRequests.counts, () => ({
     ...total(counters.map((count) => count())),
     ...total(

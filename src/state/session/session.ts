@@ -23,7 +23,6 @@ import { Store } from '../store/store.ts';
 import { compareNames } from '../objects/names.ts';
 import type { SetObject } from '../objects/objects.ts';
 import { setRef, type SetRef, setKinds, setResources } from '../objects/refs.ts';
-import { VolumeUsage } from './volumeUsage.ts';
 
 interface Deps {
   readonly target: ClusterIdentity;
@@ -52,7 +51,6 @@ export class Session implements Disposable {
   readonly clusterId: string;
   readonly store: Store;
   readonly client: Client;
-  readonly volumes: VolumeUsage;
   /** The session's target. Its namespace and credentials can change, but its server and user can't. */
   target: ClusterIdentity;
   readonly #deps: Deps;
@@ -78,7 +76,6 @@ export class Session implements Disposable {
     this.client.onDidChangePlugin(() => this.#changed.fire());
     this.clusterId = deps.clusterId ?? clusterId(deps.target);
     this.store = new Store(deps.target.context.name, this.clusterId);
-    this.volumes = new VolumeUsage(this.store, this.client, deps.clock, deps.log);
   }
 
   /** The visible namespaces, or undefined if all are visible. */
@@ -347,7 +344,6 @@ export class Session implements Disposable {
   dispose(): void {
     this.stop();
     this.#changed.dispose();
-    this.volumes.dispose();
     this.store.dispose();
     this.client.dispose();
   }

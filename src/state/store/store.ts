@@ -8,9 +8,9 @@ import type { Findings, Vacancy } from '../objects/findings.ts';
 import { networkFault } from '../objects/network.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
 import { isSetKind, type SetKind } from '../objects/refs.ts';
-import type { StoreView } from '../rows/storeView.ts';
 import type { ResourceName, WatchedObject } from './resources.ts';
 import { isPlacementChanged, sameFacts, MutableStoreChange, type StoreChange } from './storeChange.ts';
+import type { StoreView } from './storeView.ts';
 
 /** `page` contains the first objects of a long list. */
 type StoreDelta =

@@ -4,14 +4,14 @@ import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import pg from 'pg';
-import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { freePorts, until } from '../../../dev/cluster/processes.ts';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
@@ -89,7 +89,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
   ): Promise<T> {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
     try {
-      await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+      await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const { set } = await eventually('the set', async () =>
         (await worker.all('sets')).find(
           (row): row is StatefulSetRow => row.kind === 'statefulset' && row.set.name === name,

@@ -6,7 +6,7 @@ import { pkiFolder } from '../../../dev/cluster/components.ts';
 import { logData, logRequests } from '../../../src/features/logs/protocol.ts';
 import { shellData, shellRequests } from '../../../src/features/shell/protocol.ts';
 import { connectionChanged, streamEnded } from '../../../src/state/protocol.ts';
-import type { OrdinalRow } from '../../../src/state/rows/rows.ts';
+import type { OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { echoServer } from '../../support/echo.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { SocksClient } from 'socks';
-import type { NamesRow } from '../../../src/state/rows/rows.ts';
+import type { NamesRow } from '../../../src/views/rows/rows.ts';
 import { nameRequests, type ProxyCredentials } from '../../../src/features/forward/byName/protocol.ts';
 import {
   sharedCluster,

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { after, before, describe, test } from 'node:test';
-import type { ForwardSetRow } from '../../../src/state/rows/rows.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { ForwardSetRow } from '../../../src/views/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
 import {
   sharedCluster,
   testNamespace,
@@ -56,7 +57,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     remotePort = 8080,
   ): Promise<ForwardSetRow> {
     const named = { kind, namespace: space.name, name };
-    const { set } = await worker.client.request(stateRequests.members, named);
+    const { set } = await worker.client.request(viewRequests.members, named);
     const { context, clusterId = '', namespace } = set;
     const member = { kind: 'set', setKind: kind, set: name } as const;
     const forward: StartForward = {
@@ -209,7 +210,7 @@ describe('Port Forward All', { concurrency: false }, () => {
   test('forwards ports to the pod on each node of a DaemonSet', async () => {
     const { id, forwards } = await start('DaemonSet', 'agent');
     const named = { kind: 'DaemonSet', namespace: space.name, name: 'agent' } as const;
-    const { members } = await worker.client.request(stateRequests.members, named);
+    const { members } = await worker.client.request(viewRequests.members, named);
     const nodes = members.map((member) => `agent on ${member.kind === 'nodeMember' && member.node}`);
     assert.ok(nodes.length > 1);
     assert.deepEqual(forwards.map(({ member }) => member).sort(), nodes.sort());

@@ -5,7 +5,7 @@ import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import type { Answers } from '../../../src/manifests/scaffold/system.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { planOf } from '../operations/commandSupport.ts';

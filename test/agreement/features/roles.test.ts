@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { eventually } from '../../support/worker.ts';
 import { DEVELOPER, echoes, PATIENCE, posix, READ, Window, workspace } from './accessSupport.ts';
 import { kubectlForward } from './forwardSupport.ts';

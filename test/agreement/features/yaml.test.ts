@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { isSetRow } from '../../../src/state/rows/rows.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import { isSetRow } from '../../../src/views/rows/rows.ts';
 import { clusterRef } from '../../../src/state/objects/refs.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { definition, gadget, statefulSet } from '../operations/deleteSupport.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { yamlRequests } from '../../../src/features/details/protocol.ts';
 
 const cluster = await sharedCluster();
@@ -17,7 +17,7 @@ describe('Show YAML', { concurrency: 2 }, () => {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
     try {
       await cluster.apply(statefulSet('db', { namespace: namespace.name }));
-      await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+      await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const member = await eventually('a ready pod', async () =>
         (await worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
       );
@@ -76,7 +76,7 @@ describe('Show YAML', { concurrency: 2 }, () => {
       await createSet('secret', await ownedBy('v1', 'Secret', 'secrets'));
       await createSet('orphan', { labels: { application: 'spilo', 'cluster-name': 'gone' } });
       await createSet('plain');
-      await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+      await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
 
       const text = await yaml('owned');
       assert.match(text, /^kind: Gadget$/m);

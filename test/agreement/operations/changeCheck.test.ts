@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { commands } from '../../../src/commands.ts';
 import { permissionsOf } from '../../../src/host/command.ts';
-import type { DaemonSetRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { DaemonSetRow, StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { deleting, RecordedWorker, simple, statefulSet, written } from './deleteSupport.ts';
@@ -81,7 +82,7 @@ describe('checks before a change', { concurrency: 3 }, () => {
     const permissions = permissionsOf(commands);
     const worker = new TestWorker({ kubeconfig: [kubeconfig], protectedContexts: ['*'], permissions });
     try {
-      await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+      await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const rows = await eventually('the set has a row', async () => {
         const all = await worker.all('sets');
         return all.some(({ kind }) => kind === 'statefulset') && all;
@@ -118,7 +119,7 @@ describe('checks before a change', { concurrency: 3 }, () => {
       await untilRolesApply(cluster);
       const fresh = new TestWorker({ kubeconfig: [kubeconfig], permissions });
       t.after(() => fresh.dispose());
-      await fresh.client.request(stateRequests.show, { view: 'sets', visible: true });
+      await fresh.client.request(viewRequests.show, { view: 'sets', visible: true });
       await eventually('rows', async () => (await fresh.all('sets')).length > 1);
       assert.ok(!riskCodes(await planOf(fresh, scale)).includes('forbidden'));
       // No built-in role but cluster-admin allows debug containers.

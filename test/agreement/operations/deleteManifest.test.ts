@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import type { Row } from '../../../src/state/rows/rows.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import type { Row } from '../../../src/views/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import {

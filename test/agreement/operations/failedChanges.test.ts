@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
@@ -238,7 +239,7 @@ test('reports which permission is missing before anything changes', async () => 
   const kubeconfig = await cluster.user(user, [], namespace.name);
   const worker = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace.name] });
   try {
-    await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+    await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
     for (const [title, command] of Object.entries(commands)) {
       const error = await run(worker, command, unexpected);
       note(title, 'Missing permission', await shown(error));
@@ -261,7 +262,7 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
       ...settings,
     };
     await client.configure();
-    await client.request(stateRequests.show, { view: 'sets', visible: true });
+    await client.request(viewRequests.show, { view: 'sets', visible: true });
   };
 
   await configure({ readOnlyContexts: ['*'] });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { after, describe, test } from 'node:test';
-import type { OrdinalRow } from '../../../src/state/rows/rows.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { statefulSet } from './deleteSupport.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { planProgress, type Recovery } from '../../../src/operations/plan/protocol.ts';
 import { perform } from './commandSupport.ts';
@@ -69,7 +69,7 @@ describe('Failover Drill', { concurrency: 2 }, () => {
       const { client } = worker;
       const row = await eventually('db-0 is ready', async () => {
         const { set, members } = await client
-          .request(stateRequests.members, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
+          .request(viewRequests.members, { kind: 'StatefulSet', namespace: namespace.name, name: 'db' })
           .catch(() => ({ set: undefined, members: [] }));
         const [found] = members as readonly OrdinalRow[];
         return found?.state === 'ready' && found.pod?.updated && set && { ...found, set };
@@ -127,7 +127,7 @@ describe('Failover Drill', { concurrency: 2 }, () => {
       await hold('example.com/hold');
       await inNamespace('wait', '--for=jsonpath={.status.readyReplicas}=1', 'statefulset/db');
       await inNamespace('delete', 'statefulset/db', '--cascade=background', '--wait=false');
-      await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+      await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const { set, pod } = await eventually('the set is being deleted', async () => {
         const rows = await worker.all('sets');
         const isDeleting = rows.some((row) => row.kind === 'statefulset' && row.deleting);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
@@ -184,7 +185,7 @@ describe('Grow Volumes', { concurrency: 4 }, () => {
   test('an open map keeps the timelines of the pods while their StatefulSet is replaced', async () => {
     await using world = await World.create();
     const { client } = world.worker;
-    await client.request(stateRequests.show, { view: 'pages', visible: true });
+    await client.request(viewRequests.show, { view: 'pages', visible: true });
     const set = await eventually(
       'the set is listed',
       async () => (await client.request(stateRequests.sets))[0],

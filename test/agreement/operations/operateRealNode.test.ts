@@ -4,14 +4,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { after, before, describe, test } from 'node:test';
 import pg from 'pg';
 import type { CommandFunction } from '../../../src/host/command.ts';
-import type { PodFacts } from '../../../src/state/rows/rows.ts';
 import { postgresql } from '../../../src/manifests/scaffold/postgresql.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
+import type { PodFacts } from '../../../src/state/members/podState.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { claimsIn, fakeResizer } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { proxied, type ProxiedCluster } from '../../support/proxiedCluster.ts';
@@ -121,7 +121,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   const pod = (): Promise<Pod | undefined> => cluster.get<Pod>('pod', 'pg-0', namespace);
 
   const members = () =>
-    worker.client.request(stateRequests.members, { kind: 'StatefulSet', namespace, name: 'pg' });
+    worker.client.request(viewRequests.members, { kind: 'StatefulSet', namespace, name: 'pg' });
 
   /** Waits for a ready pod whose UID differs from `before`. */
   async function successor(before: string): Promise<PodFacts> {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import type { StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
@@ -84,7 +85,7 @@ interface World extends AsyncDisposable {
 async function world(name: string, cluster = shared): Promise<World> {
   const namespace = await testNamespace(cluster, name);
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
-  await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+  await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
   const row = async (): Promise<StatefulSetRow | undefined> =>
     (await worker.all('sets')).find((one) => one.kind === 'statefulset');
   return {
@@ -242,7 +243,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
     await it.apply({ onDelete: true, version: '3' });
     const { client, settings } = it.worker;
     const left = new Promise<void>((resolve) => client.on(planProgress, () => resolve())).then(async () => {
-      await client.request(stateRequests.show, { view: 'sets', visible: false });
+      await client.request(viewRequests.show, { view: 'sets', visible: false });
       await client.request(stateRequests.configure, { ...settings, context: 'other' });
     });
     const plan = await perform(it.worker, { type: 'restart', sets: [set] });

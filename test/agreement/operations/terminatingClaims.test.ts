@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { Row } from '../../../src/state/rows/rows.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { Row } from '../../../src/views/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps, keptNames, lostNames, planOf, riskCodes } from './commandSupport.ts';
 import { claim, deleting, statefulSet, written, type Manifest, type SetOptions } from './deleteSupport.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { planRequests, type Operation } from '../../../src/operations/plan/protocol.ts';
 import { untilReady } from '../controllers.ts';
 
@@ -46,7 +46,7 @@ async function row(label: string, matches: (row: Row) => boolean = () => true): 
 
 const isReady = (one: Row): boolean => /\b([1-9]\d*)\/\1 ready/.test(present(one).description);
 
-await worker.client.request(stateRequests.show, { view: 'sets', visible: true });
+await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
 const held = { updateStrategy: { rollingUpdate: { partition: 3 } } };
 const ordered = { podManagementPolicy: 'OrderedReady' };
 await cluster.apply(

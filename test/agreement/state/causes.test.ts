@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import type { NodeMemberRow, Row, OrdinalRow } from '../../../src/state/rows/rows.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import type { NodeMemberRow, Row, OrdinalRow } from '../../../src/views/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { brokenSets, claimTemplate, type Broken } from '../../support/brokenSets.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';

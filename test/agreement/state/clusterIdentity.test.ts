@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { connect, createServer, type AddressInfo, type Server } from 'node:net';
+import { connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, test } from 'node:test';
-import type { ForwardRow, OrdinalRow } from '../../../src/state/rows/rows.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { ForwardRow, OrdinalRow } from '../../../src/views/rows/rows.ts';
 import {
   sharedCluster,
   testNamespace,
@@ -185,7 +186,7 @@ describe('a context that now points to another server or user', { concurrency: f
             columns: 80,
             rows: 25,
           }),
-        members: () => client.request(stateRequests.members, row.set),
+        members: () => client.request(viewRequests.members, row.set),
         'plan for a row': () => client.request(planRequests.plan, { target: ref, operation }),
         'plan for a manifest': () => client.request(planRequests.plan, { target: where, operation }),
         run: () => client.request(planRequests.run, { target, operation, confirmed: plan, id: 'r' }),

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
-import { present } from '../../../src/state/rows/present.ts';
-import type { Row } from '../../../src/state/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
+import type { Row } from '../../../src/views/rows/rows.ts';
 import { statuses } from '../../support/causeCases.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps } from '../operations/commandSupport.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { startCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
-import { present } from '../../../src/state/rows/present.ts';
-import { rowCause } from '../../../src/state/rows/rowCause.ts';
+import { present } from '../../../src/views/text/present.ts';
+import { rowCause } from '../../../src/views/rows/rowCause.ts';
 import { cliStatus, statuses, testCauses } from '../../support/causeCases.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 

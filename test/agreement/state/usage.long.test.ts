@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { Row } from '../../../src/state/rows/rows.ts';
-import { present } from '../../../src/state/rows/present.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
+import type { Row } from '../../../src/views/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { startMetricsServer } from '../../../dev/cluster/metricsServer.ts';
 import { measuredSet } from '../../../dev/cluster/simulatedUsage.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 
 // Tests the resource usage that a real metrics-server reports for pods on simulated nodes. Uses a separate cluster, because
@@ -26,7 +26,7 @@ before(async () => {
   );
   worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
   for (const view of ['sets', 'nodes'] as const)
-    await worker.client.request(stateRequests.show, { view, visible: true });
+    await worker.client.request(viewRequests.show, { view, visible: true });
 });
 
 after(async () => {

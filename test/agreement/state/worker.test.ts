@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-import type { Row, OrdinalRow, StatefulSetRow } from '../../../src/state/rows/rows.ts';
+import type { Row, OrdinalRow, StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { echoServer } from '../../support/echo.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';

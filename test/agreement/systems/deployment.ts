@@ -8,7 +8,7 @@ import { nameOf, scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import type { Answers } from '../../../src/manifests/scaffold/system.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../../src/state/rows/rows.ts';
+import type { ForwardRow, ForwardSetRow, NamesRow } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { output } from './clients.ts';

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { after, describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import type { ForwardRow } from '../../../src/state/rows/rows.ts';
+import type { ForwardRow } from '../../../src/views/rows/rows.ts';
 import { target } from './target.ts';
 
 /** Sends data to a local port, and returns as many bytes of the response, or fewer if the connection ends. */

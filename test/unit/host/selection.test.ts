@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import type { Row } from '../../../src/state/rows/rows.ts';
+import type { Row } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { fakePlanner } from '../operations/support.ts';

@@ -13,6 +13,7 @@ import { type StartForward, forwardRequests } from '../../../src/features/forwar
 import { ForwardClient, type Restored } from '../../../src/features/forward/forwardClient.ts';
 import type { WorkerThread } from '../../../src/rpc/thread.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
+import { viewRequests } from '../../../src/views/protocol.ts';
 
 /** A fake thread that responds over a real message port. */
 class FakeThread implements WorkerThread {
@@ -26,7 +27,7 @@ class FakeThread implements WorkerThread {
     this.connection = createMessageConnection(new PortMessageReader(port1), new PortMessageWriter(port1));
     const far = createMessageConnection(new PortMessageReader(port2), new PortMessageWriter(port2));
     far.onRequest(stateRequests.configure.method, () => null);
-    far.onRequest(stateRequests.show.method, (params) => {
+    far.onRequest(viewRequests.show.method, (params) => {
       this.shown.push(params);
       return null;
     });

@@ -14,7 +14,7 @@ import {
   trimStatefulSet,
   trimWarning,
 } from '../../../src/state/objects/trim.ts';
-import type { RowSources } from '../../../src/state/rows/storeView.ts';
+import type { RowSources } from '../../../src/views/rows/rowSources.ts';
 import type { ResourceName, WatchedObject } from '../../../src/state/store/resources.ts';
 import { Store } from '../../../src/state/store/store.ts';
 

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useReducer, useRef, useState } from 'preact/hooks';
 import { timeText } from '../../../base/duration.ts';
 import { visible } from '../../../base/visible.ts';
-import { WORST_FIRST } from '../../../state/rows/rows.ts';
+import { WORST_FIRST } from '../../../state/members/memberState.ts';
 import type { Tile, TileState } from '../map.ts';
 import { tileStateText, tileText } from '../mapText.ts';
 import { NodeLink, Pager } from './parts.tsx';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { useState } from 'preact/hooks';
 import { timeText } from '../../../base/duration.ts';
 import { stateText } from '../../../state/causes/reasonText.ts';
-import { join } from '../../../state/rows/rowText.ts';
+import { join } from '../../../views/text/rowText.ts';
 import { phaseText } from '../mapText.ts';
 import type { History } from '../page.ts';
 import { Name } from './parts.tsx';

@@ -2,15 +2,15 @@ import { pendingWork } from '../../../base/pendingWork.ts';
 import { DeadlineTimer, Coalescer } from '../../../base/timers.ts';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { NamedSet } from '../../../state/protocol.ts';
-import { setRow } from '../../../state/rows/setRows.ts';
+import { setRow } from '../../../views/rows/setRows.ts';
 import type { Session } from '../../../state/session/session.ts';
-import type { Services } from '../../../state/session/services.ts';
+import type { ViewServices } from '../../../views/services.ts';
 import { followedSetsChanged, followSets, type FollowedSet } from './protocol.ts';
 
 /** The interval (ms) between messages. */
 const INTERVAL = 100;
 
-export function serveFollowedSets(services: Services): void {
+export function serveFollowedSets(services: ViewServices): void {
   const followed = services.disposables.add(new FollowedSets(services));
   services.router.onNotification(followSets, (sets) => followed.follow(sets));
 }
@@ -20,7 +20,7 @@ export function serveFollowedSets(services: Services): void {
  * Works only while the window's session is connected, and doesn't keep that session running.
  */
 class FollowedSets implements Disposable {
-  readonly #deps: Services;
+  readonly #deps: ViewServices;
   readonly #store = new DisposableStore();
   readonly #update: Coalescer;
   readonly #deadline: DeadlineTimer;
@@ -28,7 +28,7 @@ class FollowedSets implements Disposable {
   #sent = '[]';
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
 
-  constructor(deps: Services) {
+  constructor(deps: ViewServices) {
     this.#deps = deps;
     this.#update = this.#store.add(
       new Coalescer(pendingWork.trackTimers(deps.clock), INTERVAL, () => this.#send()),

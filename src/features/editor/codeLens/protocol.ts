@@ -1,6 +1,6 @@
 import { notification } from '../../../rpc/messages.ts';
 import type { NamedSet } from '../../../state/protocol.ts';
-import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
+import type { DaemonSetRow, StatefulSetRow } from '../../../views/rows/rows.ts';
 
 /** A set in a visible manifest. `row` is missing if the set isn't in the cluster or nothing is connected. */
 export interface FollowedSet {

@@ -4,9 +4,9 @@ import { entriesOf, isAllowed, type Commands } from '../../../host/command.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
-import type { DaemonSetRow, StatefulSetRow } from '../../../state/rows/rows.ts';
-import { rowCause } from '../../../state/rows/rowCause.ts';
-import { present, readyText } from '../../../state/rows/present.ts';
+import type { DaemonSetRow, StatefulSetRow } from '../../../views/rows/rows.ts';
+import { rowCause } from '../../../views/rows/rowCause.ts';
+import { present, readyText } from '../../../views/text/present.ts';
 import { placementLens, type SetLens } from './placementLens.ts';
 import { offered, setIn, type SetCommand, type SetInText, type SetState } from './setCommands.ui.ts';
 

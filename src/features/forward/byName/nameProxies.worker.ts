@@ -9,7 +9,7 @@ import type { Clock } from '../../../base/timers.ts';
 import { allItems, typedClients } from '../../../kube/api/typedClients.ts';
 import type { RequestRouter } from '../../../rpc/requestRouter.ts';
 import { clusterRef, type SetRef } from '../../../state/objects/refs.ts';
-import type { NamesRow } from '../../../state/rows/rows.ts';
+import type { NamesRow } from '../../../views/rows/rows.ts';
 import { clusterChanged, type Sessions } from '../../../state/session/sessions.ts';
 import { setConnectionString } from '../connectionStrings.worker.ts';
 import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';

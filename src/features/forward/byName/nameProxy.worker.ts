@@ -6,7 +6,7 @@ import { Emitter, type Event } from '../../../base/emitter.ts';
 import { toErrorData } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
-import type { ForwardState } from '../../../state/rows/rows.ts';
+import type { ForwardState } from '../../../views/rows/rows.ts';
 import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
 import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
 import { countingClock, type CountingClock } from '../counting.worker.ts';

@@ -1,6 +1,6 @@
 import { request } from '../../../rpc/messages.ts';
 import type { SetRef, ClusterRef } from '../../../state/objects/refs.ts';
-import type { NamesRow } from '../../../state/rows/rows.ts';
+import type { NamesRow } from '../../../views/rows/rows.ts';
 import type { CopiedString } from '../protocol.ts';
 
 /** The parameters for a proxy that connects to Services and pods by their cluster DNS names. */

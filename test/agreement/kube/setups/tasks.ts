@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { V1UserInfo } from '@kubernetes/client-node';
 import { UserError } from '../../../../src/base/errors.ts';
 import type { Client } from '../../../../src/kube/client.ts';
-import { stateRequests } from '../../../../src/state/protocol.ts';
+import { viewRequests } from '../../../../src/views/protocol.ts';
 import { ask } from '../../../journeys/ask.ts';
 import { statefulSet } from '../../../journeys/sets.ts';
 import { builtFile, builtWorkerParts } from '../../../support/built.ts';
@@ -173,7 +173,7 @@ export const forwardPort: Task = {
   },
   ours: (env) =>
     withWorker(env, async ({ client, forwards }) => {
-      const { set } = await client.request(stateRequests.members, {
+      const { set } = await client.request(viewRequests.members, {
         kind: 'StatefulSet',
         namespace,
         name: 'web',

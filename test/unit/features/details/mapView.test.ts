@@ -5,7 +5,7 @@ import type { DaemonSet, StatefulSet } from '../../../../src/state/objects/objec
 import { tileText } from '../../../../src/features/details/mapText.ts';
 import { timelines } from '../../../../src/features/details/mapItems.ts';
 import { MapView } from '../../../../src/features/details/mapView.worker.ts';
-import { PodRecorder } from '../../../../src/state/session/rowService.ts';
+import { PodRecorder } from '../../../../src/state/session/podRecorder.ts';
 import type { ResourceName, WatchedObject } from '../../../../src/state/store/resources.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeClock } from '../forward/fakeClock.ts';

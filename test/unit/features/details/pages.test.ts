@@ -4,7 +4,7 @@ import { commands } from '../../../../src/commands.ts';
 import type { PageMessage, PageQuery, PageRequest } from '../../../../src/features/details/page.ts';
 import { pageChanged } from '../../../../src/features/details/protocol.ts';
 import { connectionChanged } from '../../../../src/state/protocol.ts';
-import { everyMemberRow } from '../../../../src/state/rows/memberRows.ts';
+import { everyMemberRow } from '../../../../src/views/rows/memberRows.ts';
 import * as vscode from '../../../support/fakeVscode.ts';
 import { pod, rowSources, statefulSet } from '../../state/support.ts';
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { PortFacts } from '../../../../src/state/objects/objects.ts';
+import { viewRequests } from '../../../../src/views/protocol.ts';
 import { fake, window } from '../../../support/fakeVscode.ts';
 import {
   forwardRequests,
@@ -113,7 +114,7 @@ test('from the palette, Port Forward asks for a set, and then for its pod or nod
   const request = (type: unknown, params?: { name: keyof typeof members }) => {
     if (type === stateRequests.sets) return Promise.resolve([set, agent]);
     return Promise.resolve(
-      type === stateRequests.members && params ? { members: members[params.name] } : null,
+      type === viewRequests.members && params ? { members: members[params.name] } : null,
     );
   };
   const { all, started } = deps();

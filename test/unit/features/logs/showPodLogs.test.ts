@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LogPods } from '../../../../src/features/logs/logs.ts';
-import type { Row } from '../../../../src/state/rows/rows.ts';
+import type { Row } from '../../../../src/views/rows/rows.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
 const { showPodLogs, showPreviousLog } = await import('../../../../src/features/logs/showPodLogs.ui.ts');

@@ -5,9 +5,10 @@ import manifest from '../../../../package.json' with { type: 'json' };
 import { commands } from '../../../../src/commands.ts';
 import { contextValueOf, entriesOf, type Access } from '../../../../src/host/command.ts';
 import { found, type Cause } from '../../../../src/state/causes/cause.ts';
-import { rowCause } from '../../../../src/state/rows/rowCause.ts';
-import type { Reason, Row } from '../../../../src/state/rows/rows.ts';
-import { childRows, rootRows } from '../../../../src/state/rows/rowTree.ts';
+import type { Reason } from '../../../../src/state/causes/reason.ts';
+import { rowCause } from '../../../../src/views/rows/rowCause.ts';
+import type { Row } from '../../../../src/views/rows/rows.ts';
+import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
 import { claim, daemonSet, managedBy, node, pod, rowSources, statefulSet } from '../../state/support.ts';
 
 const offers = (command: keyof typeof commands, row: Row, access: Access = {}): boolean =>

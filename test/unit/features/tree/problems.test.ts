@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Row } from '../../../../src/state/rows/rows.ts';
+import type { Row } from '../../../../src/views/rows/rows.ts';
 import { onlyProblems } from '../../../../src/features/tree/problems.ts';
 
 const node = (row: object): { readonly row: Row } => ({ row: row as Row });

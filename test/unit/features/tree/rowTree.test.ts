@@ -4,9 +4,9 @@ import { setImmediate } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
 import { commands } from '../../../../src/commands.ts';
-import type { Row } from '../../../../src/state/rows/rows.ts';
+import type { RowChange, ViewName } from '../../../../src/views/protocol.ts';
+import type { Row } from '../../../../src/views/rows/rows.ts';
 import { window } from '../../../support/fakeVscode.ts';
-import type { RowChange, ViewName } from '../../../../src/state/protocol.ts';
 import { FakeClock } from '../forward/fakeClock.ts';
 
 const { RowTree } = await import('../../../../src/features/tree/rowTree.ui.ts');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import type { Row } from '../../../../src/state/rows/rows.ts';
+import type { Row } from '../../../../src/views/rows/rows.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 
 const { copyAsKubectl } = await import('../../../../src/operations/plan/copyAsKubectl.ui.ts');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Reason } from '../../../../src/state/rows/rows.ts';
 import { causeText } from '../../../../src/state/causes/cause.ts';
+import type { Reason } from '../../../../src/state/causes/reason.ts';
 
 // Messages of Kubernetes 1.36 and containerd. The agreement tests use a real control plane.
 

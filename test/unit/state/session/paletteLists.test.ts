@@ -4,6 +4,7 @@ import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { viewRequests } from '../../../../src/views/protocol.ts';
 import type { TestWorker } from '../../../support/worker.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
@@ -95,5 +96,5 @@ test('palette commands report missing permissions instead of an empty list', asy
   bench.fail = (response) => answerStatus(response, 403, 'Forbidden');
   await assert.rejects(bench.names(), { code: 'forbidden' });
   const web = { kind: 'StatefulSet', namespace: 'default', name: 'web' } as const;
-  await assert.rejects(bench.worker.client.request(stateRequests.members, web), { code: 'forbidden' });
+  await assert.rejects(bench.worker.client.request(viewRequests.members, web), { code: 'forbidden' });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { timelines } from '../../../../src/features/details/mapItems.ts';
-import { PodRecorder } from '../../../../src/state/session/rowService.ts';
+import { PodRecorder } from '../../../../src/state/session/podRecorder.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { ago, node, NOW, pod, statefulSet } from '../support.ts';

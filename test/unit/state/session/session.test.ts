@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { ServerResponse } from 'node:http';
 import { test } from 'node:test';
-import { formatKey } from '../../../../src/state/rows/keys.ts';
-import type { Row } from '../../../../src/state/rows/rows.ts';
-import { RowService } from '../../../../src/state/session/rowService.ts';
+import { formatKey } from '../../../../src/views/rows/keys.ts';
+import type { Row } from '../../../../src/views/rows/rows.ts';
+import { RowService } from '../../../../src/views/rowService.worker.ts';
 import { Session } from '../../../../src/state/session/session.ts';
 import { answerStatus, clientFor, FakeApiServer, targetFor } from '../../kube/support.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../../../../src/features/editor/codeLens/setLenses.ui.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../../../src/state/objects/lookups.ts';
-import type { DaemonSetRow, StatefulSetRow } from '../../../../../src/state/rows/rows.ts';
+import type { DaemonSetRow, StatefulSetRow } from '../../../../../src/views/rows/rows.ts';
 
 const manifest = `# The namespace.
 apiVersion: v1

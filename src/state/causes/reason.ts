@@ -1,0 +1,57 @@
+import type { MemberState } from '../members/memberState.ts';
+import type { Match } from './table.ts';
+
+/** An observation that explains the state of a pod. `causeOf` looks up its cause. */
+export type Reason =
+  | { readonly code: 'waitsForOrdinal'; readonly pod: string; readonly state: MemberState }
+  | { readonly code: 'nodeName'; readonly want: string }
+  | { readonly code: 'nodeSelector'; readonly key: string; readonly want: string; readonly have?: string }
+  | { readonly code: 'nodeAffinity'; readonly expression: string; readonly invalid: boolean }
+  | { readonly code: 'taint'; readonly key: string; readonly value: string; readonly effect: string }
+  | { readonly code: 'event'; readonly reason: string; readonly message: string }
+  | { readonly code: 'unschedulable'; readonly message: string }
+  /** A cause that was derived from objects. `values` are those of its texts. */
+  | (Match & { readonly code: 'found'; readonly evidence: string; readonly object?: CauseObject })
+  | {
+      readonly code: 'claim';
+      readonly name: string;
+      readonly phase: string;
+      readonly deleting: boolean;
+      readonly message?: string;
+    }
+  | {
+      readonly code: 'container';
+      readonly name: string;
+      /** As shown by kubectl, for example `CrashLoopBackOff`. */
+      readonly reason: string;
+      readonly message?: string;
+      readonly init?: boolean;
+      /** How the container last exited. Present only if that exit explains why the container isn't running. */
+      readonly ended?: { readonly reason: string; readonly exitCode: number; readonly message?: string };
+      readonly memoryLimit?: string;
+    }
+  | { readonly code: 'failed'; readonly reason: string; readonly message?: string }
+  | { readonly code: 'setDeleting' }
+  | { readonly code: 'notObserved' } // the controller hasn't processed this generation yet
+  /** `isAvailable` is set if the pod would be ready according to its own status. */
+  | { readonly code: 'nodeNotReady'; readonly node?: string; readonly isAvailable?: true }
+  /** The node lacks a network for pods. `plugin` is the failing pod of its network plugin, if that is known. */
+  | {
+      readonly code: 'network';
+      readonly node: string;
+      readonly plugin?: { readonly name: string; readonly namespace: string; readonly cause: Reason };
+    }
+  | { readonly code: 'nodeGone' } // its node was deleted
+  /**
+   * The container is running. Before `until`, failing probes are normal. At `probedAt`, its startup or readiness probe reaches its
+   * `failureThreshold`. Both times are in ms since 1970.
+   */
+  | { readonly code: 'startingUp'; readonly until: number; readonly probedAt: number }
+  /** The pod is Ready. At `until` (ms since 1970), it will have been Ready for minReadySeconds. */
+  | { readonly code: 'settling'; readonly until: number };
+
+/** The object that a cause is about. */
+export interface CauseObject {
+  readonly kind: 'Node' | 'PersistentVolumeClaim' | 'Container';
+  readonly name: string;
+}

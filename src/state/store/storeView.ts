@@ -1,0 +1,32 @@
+import type { Findings, Vacancy } from '../objects/findings.ts';
+import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
+import type { ClusterRef, SetKind } from '../objects/refs.ts';
+
+/** The objects of one cluster, indexed for rows. The cost of each method depends only on the size of its result. */
+export interface StoreView extends ClusterRef {
+  /** All nodes, sorted by `compareNames`. Undefined if nodes haven't been listed yet or can't be listed. */
+  readonly nodes: readonly Node[] | undefined;
+  /** Returns the sets in `namespaces`, unsorted. If `namespaces` is omitted, returns all sets. */
+  sets(namespaces?: readonly string[]): readonly SetObject[];
+  set(uid: string): SetObject | undefined;
+  setNamed(kind: SetKind, namespace: string, name: string): SetObject | undefined;
+  pod(uid: string): Pod | undefined;
+  podNamed(namespace: string, name: string): Pod | undefined;
+  podsOf(setUid: string): readonly Pod[];
+  /** Returns the pods with this `targetNode`. */
+  podsOn(node: string): readonly Pod[];
+  /** Like {@link podsOn}, but returns only pods with a container that isn't ready. */
+  unreadyPodsOn(node: string): readonly Pod[];
+  node(name: string): Node | undefined;
+  claim(namespace: string, name: string): Claim | undefined;
+  /** Returns the pods that use a claim that is being deleted, unsorted and possibly repeated. */
+  podsWithTerminatingClaims(): readonly Pod[];
+  /** Returns the claims created from the set's templates, including those whose ordinals are out of range. */
+  claimsOf(set: StatefulSet): readonly Claim[];
+  /** Returns the claims of deleted StatefulSets, unsorted. Pods may still use them: see {@link RowSources.isUnused}. */
+  retainedClaims(namespaces?: readonly string[]): readonly Claim[];
+  warningsOf(uid: string): readonly Warning[];
+  findingsOf(podUid: string): Findings | undefined;
+  vacancyOf(setUid: string): Vacancy | undefined;
+  evictionsLike(pod: Pod['meta']): readonly Warning[];
+}

@@ -1,0 +1,315 @@
+import type { Disposable } from '../../base/disposable.ts';
+import { toErrorData, hasCode } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
+import type { Clock } from '../../base/timers.ts';
+import type { Usage, Amount, NearLimit } from '../../state/objects/usage.ts';
+import type { Row } from '../rows/rows.ts';
+import type { Session } from '../../state/session/session.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { intern } from '../../state/objects/intern.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import type { ContainerFacts, Node, Pod } from '../../state/objects/objects.ts';
+import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
+import type { Client } from '../../kube/client.ts';
+
+/** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */
+const INTERVAL = 20_000;
+/** How long to wait (ms) before trying again if the cluster serves no metrics. */
+const RETRY_DELAY_MS = 60_000;
+/** The minimum pause between requests, as a multiple of the last request's duration. Matters only in large clusters. */
+const MIN_PAUSE_FACTOR = 20;
+/** The longest pause (ms). Reading also takes long if the computer sleeps or the connection is lost. */
+const MAX_PAUSE = 300_000;
+
+/**
+ * Polls pod resource usage while any rows display it.
+ * If the cluster has no metrics, or the user isn't allowed to read them, rows show no usage.
+ */
+export class PodUsage implements Disposable {
+  readonly #session: Session;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #changed: () => void;
+  #metrics: Metrics = new Map();
+  /** The rows with their usage, cached until the next request. */
+  #rows = new WeakMap<Row, Row>();
+  #isWanted = false;
+  #isDisposed = false;
+  #due = 0;
+  #timer: Disposable | undefined;
+  #reading: Promise<void> | undefined;
+
+  constructor(session: Session, clock: Clock, log: Log, changed: () => void) {
+    this.#session = session;
+    this.#clock = clock;
+    this.#log = log;
+    this.#changed = changed;
+  }
+
+  /** Starts or stops polling. Pass true while any visible row shows usage. */
+  want(isWanted: boolean): void {
+    if (isWanted === this.#isWanted) return;
+    this.#isWanted = isWanted;
+    this.#schedule();
+  }
+
+  /** Resolves when the usage is current. */
+  async refresh(): Promise<void> {
+    if (this.#clock.now() < this.#due) return;
+    this.#reading ??= this.#read().finally(() => (this.#reading = undefined));
+    await this.#reading;
+  }
+
+  addTo(row: Row): Row {
+    if (this.#metrics.size === 0) return row;
+    const known = this.#rows.get(row);
+    if (known) return known;
+    const usage = this.#usageOf(row);
+    const measured = usage ? { ...row, usage } : row;
+    this.#rows.set(row, measured);
+    return measured;
+  }
+
+  ofContainers(podUid: string): ReadonlyMap<string, Usage> {
+    const pod = this.#session.store.pod(podUid);
+    return pod ? containerUsage(this.#metrics, pod) : new Map();
+  }
+
+  #usageOf(row: Row): Usage | undefined {
+    const { store, namespaces } = this.#session;
+    switch (row.kind) {
+      case 'statefulset':
+      case 'daemonset':
+        return usageOf(this.#metrics, store.podsOf(row.set.uid));
+      case 'ordinal':
+      case 'nodeMember':
+      case 'nodePod': {
+        const pod = row.pod && store.pod(row.pod.ref.uid);
+        return pod && usageOf(this.#metrics, [pod]);
+      }
+      case 'node': {
+        // A node's total usage is known only if all namespaces are shown.
+        const node = namespaces ? undefined : store.node(row.name);
+        return node && daemonSetUsage(this.#metrics, node, store.podsOn(row.name));
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  #schedule(): void {
+    this.#timer?.dispose();
+    this.#timer = this.#isWanted
+      ? this.#clock.after(Math.max(0, this.#due - this.#clock.now()), () => {
+          void this.refresh().finally(() => this.#schedule());
+        })
+      : undefined;
+  }
+
+  async #read(): Promise<void> {
+    const began = this.#clock.now();
+    const had = this.#metrics.size;
+    try {
+      this.#metrics = await readMetrics(this.#session.client, this.#session.namespaces);
+      const pause = Math.max(INTERVAL, MIN_PAUSE_FACTOR * (this.#clock.now() - began));
+      this.#due = this.#clock.now() + Math.min(MAX_PAUSE, pause);
+    } catch (error) {
+      const { code, message } = toErrorData(error);
+      const stack = error instanceof Error ? error.stack : undefined;
+      this.#log(
+        code === 'bug' ? 'error' : 'debug',
+        `Metrics: ${code === 'bug' ? (stack ?? message) : message}`,
+      );
+      this.#metrics = new Map();
+      this.#due = this.#clock.now() + RETRY_DELAY_MS;
+    }
+    this.#rows = new WeakMap();
+    if (!this.#isDisposed && (this.#metrics.size > 0 || had > 0)) this.#changed();
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+    this.want(false);
+  }
+}
+
+const RESOURCES = ['cpu', 'memory'] as const;
+/** CPU is measured in millicores, and memory in MiB. */
+const UNITS = { cpu: 1e-3, memory: 2 ** 20 } as const;
+/** Containers that use at least this share of their limit are reported. */
+const NEAR = 0.9;
+
+type Resource = (typeof RESOURCES)[number];
+
+interface RawMetrics extends RawObject {
+  readonly timestamp: string;
+  readonly containers: readonly {
+    readonly name: string;
+    readonly usage: Readonly<Partial<Record<Resource, string>>>;
+  }[];
+}
+
+interface PodMetrics {
+  /** The time of the measurement, in ms since 1970. */
+  readonly at: number;
+  readonly containers: readonly ({ readonly name: string } & Readonly<Record<Resource, number>>)[];
+}
+
+/** The measured usage of pods, by namespace and name. */
+export type Metrics = ReadonlyMap<string, PodMetrics>;
+
+/**
+ * Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. Skips forbidden
+ * namespaces, unless all of them are forbidden.
+ */
+export async function readMetrics(
+  client: Pick<Client, 'stream'>,
+  namespaces: readonly string[] | undefined,
+): Promise<Metrics> {
+  const metrics = new Map<string, PodMetrics>();
+  let allowed = namespaces?.length ?? 1;
+  for (const namespace of namespaces ?? [undefined]) {
+    const chunks = await client
+      .stream({
+        path: apiPath('metrics.k8s.io/v1beta1', 'pods', { namespace }),
+        query: { labelSelector: 'controller-revision-hash' },
+      })
+      .catch((error: unknown) => {
+        allowed -= 1;
+        if (allowed > 0 && hasCode(error, 'forbidden')) return undefined;
+        throw error;
+      });
+    if (!chunks) continue;
+    for await (const { metadata, timestamp, containers } of itemsIn(chunks)) {
+      metrics.set(`${metadata?.namespace}/${metadata?.name}`, {
+        at: Date.parse(timestamp),
+        containers: containers.map(({ name, usage }) => ({
+          name: intern(name),
+          cpu: amountOf(usage.cpu, 'cpu') ?? 0,
+          memory: amountOf(usage.memory, 'memory') ?? 0,
+        })),
+      });
+    }
+  }
+  return metrics;
+}
+
+/** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
+const BETWEEN = '},{"metadata":{';
+
+/** Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once delays all rows by a second. */
+async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
+  const parse = (text: string): readonly RawMetrics[] =>
+    (JSON.parse(text) as { readonly items?: readonly RawMetrics[] }).items ?? [];
+  const decoder = new TextDecoder();
+  let rest = '';
+  for await (const chunk of chunks) {
+    rest += decoder.decode(chunk, { stream: true });
+    const end = rest.lastIndexOf(BETWEEN);
+    if (end < 0) continue;
+    yield* parse(`${rest.slice(0, end)}}]}`);
+    rest = `{"items":[{"metadata":{${rest.slice(end + BETWEEN.length)}`;
+  }
+  yield* parse(rest);
+}
+
+export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefined {
+  const byPod = pods.map((pod) => containersOf(metrics, pod));
+  const measured = byPod.filter((containers) => containers.length > 0).length;
+  if (measured === 0) return undefined;
+  const omitted = pods.filter(({ phase }, i) => phase === 'Running' && byPod[i]?.length === 0).length;
+  const usage = total(byPod.flat());
+  return omitted === 0 ? usage : { ...usage, partial: { measured, running: measured + omitted } };
+}
+
+export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
+  return new Map(containersOf(metrics, pod).map((one) => [one.name, total([one])]));
+}
+
+/** Returns the total usage and requests of all DaemonSets on a node. The limit is the node's allocatable amount. */
+export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
+  const usage = usageOf(
+    metrics,
+    pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet'),
+  );
+  const [cpu, memory] = RESOURCES.map((resource) => amountOf(node.allocatable?.[resource], resource));
+  if (!usage || !cpu || !memory) return undefined;
+  return {
+    cpu: { ...usage.cpu, limit: Math.round(cpu) },
+    memory: { ...usage.memory, limit: Math.round(memory) },
+    ...(usage.partial ? { partial: usage.partial } : {}),
+  };
+}
+
+interface Measured extends Readonly<Record<Resource, Amount>> {
+  readonly name: string;
+  readonly member: string;
+}
+
+function containersOf(metrics: Metrics, { meta, containers, targetNode }: Pod): readonly Measured[] {
+  const found = metrics.get(`${meta.namespace}/${meta.name}`);
+  // These metrics belong to an earlier pod with the same name.
+  if (!found || found.at < meta.created) return [];
+  const member = (meta.owner?.kind === 'DaemonSet' && targetNode) || meta.name;
+  return found.containers.map(({ name, ...used }) => {
+    const facts = containers.find((container) => container.name === name);
+    const measure = (resource: Resource): Amount => {
+      const { request, limit } = boundsOf(facts, resource);
+      return {
+        used: used[resource],
+        ...(request === undefined ? {} : { request }),
+        ...(limit === undefined ? {} : { limit }),
+      };
+    };
+    return { name, member, cpu: measure('cpu'), memory: measure('memory') };
+  });
+}
+
+function boundsOf(facts: ContainerFacts | undefined, resource: Resource): Omit<Amount, 'used'> {
+  const request = amountOf(facts?.resources?.requests?.[resource], resource);
+  const limit = amountOf(facts?.resources?.limits?.[resource], resource);
+  return { ...(request ? { request } : {}), ...(limit ? { limit } : {}) };
+}
+
+function amountOf(text: string | undefined, resource: Resource): number | undefined {
+  const nanos = text === undefined ? undefined : parseQuantity(text);
+  return nanos === undefined ? undefined : Number(nanos) / 1e9 / UNITS[resource];
+}
+
+function total(measured: readonly Measured[]): Usage {
+  const near = nearest(measured);
+  return {
+    cpu: sum(measured.map(({ cpu }) => cpu)),
+    memory: sum(measured.map(({ memory }) => memory)),
+    ...(near ? { near } : {}),
+  };
+}
+
+function sum(amounts: readonly Amount[]): Amount {
+  const add = (values: readonly (number | undefined)[]): number =>
+    Math.round(values.reduce<number>((all, value = 0) => all + value, 0));
+  const request = add(amounts.map((amount) => amount.request));
+  const isLimited = amounts.every(({ limit }) => limit !== undefined);
+  return {
+    used: add(amounts.map(({ used }) => used)),
+    ...(request > 0 ? { request } : {}),
+    ...(isLimited ? { limit: add(amounts.map(({ limit }) => limit)) } : {}),
+  };
+}
+
+/** Returns the container with the highest usage relative to its limit. In a tie, the first member by name wins. */
+function nearest(measured: readonly Measured[]): NearLimit | undefined {
+  let near: NearLimit | undefined;
+  let highest = NEAR;
+  for (const { member, ...container } of measured) {
+    for (const resource of RESOURCES) {
+      const { used, limit } = container[resource];
+      if (limit === undefined || used / limit < highest) continue;
+      if (near && used / limit === highest && compareNames(member, near.member) > 0) continue;
+      highest = used / limit;
+      near = { resource, used: Math.round(used), limit: Math.round(limit), member };
+    }
+  }
+  return near;
+}

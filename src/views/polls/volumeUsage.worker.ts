@@ -1,0 +1,301 @@
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { Emitter } from '../../base/emitter.ts';
+import { UserError } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
+import { Coalescer, DeadlineTimer, type Clock } from '../../base/timers.ts';
+import type { Api } from '../../kube/api/api.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { nano, parseQuantity } from '../../manifests/schema/formats/quantity.ts';
+import { isNodeReady } from '../../state/members/podState.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import type { Claim, Pod } from '../../state/objects/objects.ts';
+import { fullPercent, isFull, type Fullness, type Space } from '../../state/objects/usage.ts';
+import { isMember, isSetRow, type Row } from '../rows/rows.ts';
+import type { StoreView } from '../../state/store/storeView.ts';
+
+/** The interval (ms) between requests to a node. By default, the kubelet measures volumes no more often. */
+const INTERVAL = 60_000;
+/** How often (ms) changed rows are checked for nodes that haven't been asked yet. */
+const CHECK_INTERVAL = 1_000;
+/** How long (ms) a measurement is shown. */
+const MAX_AGE = 300_000;
+/** The number of nodes that are asked for a view. Each response covers all pods of its node. */
+const MAX_NODES = 50;
+const PARALLEL_READS = 10;
+const TIMEOUT = 10_000;
+
+/** The numbers of a claim's file system, from the kubelet or from `df`. */
+export interface Measurement {
+  readonly namespace: string;
+  readonly claim: string;
+  /** In ms since 1970. */
+  readonly at: number;
+  readonly bytes: Space;
+  readonly inodes: Space | undefined;
+  /** The bytes of the disk that holds the kubelet's files. */
+  readonly nodeDisk: Space | undefined;
+}
+
+interface Recorded {
+  readonly measurement: Measurement;
+  readonly expires: number;
+  /** The claim at that time. */
+  readonly claim: Claim | undefined;
+}
+
+/** Tracks how full the volumes of claims are. Rows show nothing for volumes that nobody has measured. */
+export class VolumeUsage implements Disposable {
+  readonly #view: StoreView;
+  readonly #client: Pick<Api, 'json'>;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #store = new DisposableStore();
+  readonly #changed = this.#store.add(new Emitter<void>());
+  readonly #poll: Coalescer;
+  readonly #next: DeadlineTimer;
+  /** By namespace and claim. */
+  readonly #recorded = new Map<string, Map<string, Recorded>>();
+  /** When each node is due again. */
+  readonly #due = new Map<string, number>();
+  /** The rows with their volumes, cached until the next measurement. */
+  #rows = new WeakMap<Row, Row>();
+  #visible: () => readonly Row[] = () => [];
+  #access: 'unknown' | 'granted' | 'denied' = 'unknown';
+  #reading: Promise<unknown> = Promise.resolve();
+
+  readonly onDidChange = this.#changed.event;
+
+  constructor(view: StoreView, client: Pick<Api, 'json'>, clock: Clock, log: Log) {
+    this.#view = view;
+    this.#client = client;
+    this.#clock = clock;
+    this.#log = log;
+    this.#poll = this.#store.add(new Coalescer(clock, CHECK_INTERVAL, () => void this.#refresh()));
+    this.#next = this.#store.add(new DeadlineTimer(clock, () => this.#poll.request()));
+  }
+
+  /** Polls the volumes of the rows that `visible` returns. Call this whenever these rows change. */
+  want(visible: () => readonly Row[]): void {
+    this.#visible = visible;
+    this.#poll.request();
+  }
+
+  /** Asks the kubelets about all volumes of these rows, unless they were asked recently. Never rejects. */
+  async read(rows: () => readonly Row[], maxNodes = Infinity): Promise<void> {
+    await (this.#reading = this.#reading.then(() => this.#readNodes(rows, maxNodes)));
+  }
+
+  /** Like `read`, but only for the first nodes, because views ask again and again. */
+  readForView(rows: () => readonly Row[]): Promise<void> {
+    return this.read(rows, MAX_NODES);
+  }
+
+  /** Adds a measurement, and returns what rows show for its claim. */
+  record(measurement: Measurement): Fullness {
+    const recorded = this.#put(measurement);
+    this.#fire();
+    return fullnessOf(measurement, recorded.claim);
+  }
+
+  addTo<R extends Row>(row: R): R {
+    if (this.#recorded.size === 0) return row;
+    const measured = this.#rows.get(row) ?? this.#measured(row);
+    this.#rows.set(row, measured);
+    return measured as R;
+  }
+
+  /** Returns the fullest volume of these claims, if any has been measured. */
+  fullest(namespace: string, claims: readonly string[]): Fullness | undefined {
+    return this.#of(namespace, claims).toSorted((a, b) => fullPercent(b) - fullPercent(a))[0];
+  }
+
+  #measured(row: Row): Row {
+    if (row.kind === 'claim') {
+      const [fullness] = this.#of(row.namespace, [row.name]);
+      return fullness ? { ...row, fullness } : row;
+    }
+    if (row.kind === 'namespace') {
+      const claims = [...(this.#recorded.get(row.name)?.keys() ?? [])];
+      const fullVolumes = this.#of(row.name, claims).filter(isFull).length;
+      return fullVolumes > 0 ? { ...row, fullVolumes } : row;
+    }
+    if (!isSetRow(row) && !isMember(row)) return row;
+    const [fullVolume] = this.#podsOf(row)
+      .flatMap(({ meta, claims }) => this.#of(meta.namespace, claims))
+      .filter(isFull)
+      .sort((a, b) => fullPercent(b) - fullPercent(a) || compareNames(a.claim, b.claim));
+    return fullVolume ? { ...row, fullVolume } : row;
+  }
+
+  #of(namespace: string, claims: readonly string[]): readonly Fullness[] {
+    return claims.flatMap((name) => {
+      const recorded = this.#recorded.get(namespace)?.get(name);
+      if (!recorded) return [];
+      const { measurement, claim: before } = recorded;
+      const claim = this.#view.claim(namespace, name);
+      const isReplacedOrGrown =
+        before && (before.meta.uid !== claim?.meta.uid || before.capacity !== claim.capacity);
+      return isReplacedOrGrown ? [] : fullnessOf(measurement, claim);
+    });
+  }
+
+  /** Returns the pods of a row that have claims. */
+  #podsOf(row: Row): readonly Pod[] {
+    if (isSetRow(row)) return this.#view.podsOf(row.set.uid).filter(({ claims }) => claims.length > 0);
+    const pod = isMember(row) && row.pod ? this.#view.pod(row.pod.ref.uid) : undefined;
+    return pod && pod.claims.length > 0 ? [pod] : [];
+  }
+
+  async #refresh(): Promise<void> {
+    await this.readForView(() => this.#visible());
+    if (this.#store.isDisposed || this.#due.size + this.#recorded.size === 0) return;
+    this.#next.request(this.#clock.date() + INTERVAL);
+  }
+
+  async #readNodes(rows: () => readonly Row[], maxNodes: number): Promise<void> {
+    this.#expire();
+    if (this.#access === 'denied') return;
+    const nodes = this.#nodesOf(rows(), maxNodes)
+      .filter((node) => !this.#due.has(node))
+      .values();
+    const work = async (): Promise<void> => {
+      for (const node of nodes)
+        if (this.#access !== 'denied' && !this.#store.isDisposed) await this.#readNode(node);
+    };
+    // The first request is sent alone, so that a user without permission causes only one denial.
+    const first = this.#access === 'unknown' ? nodes.next().value : undefined;
+    if (first !== undefined) await this.#readNode(first);
+    await Promise.all(Array.from({ length: PARALLEL_READS }, work));
+  }
+
+  #nodesOf(rows: readonly Row[], maxNodes: number): readonly string[] {
+    const nodes = new Set<string>();
+    for (const row of rows) {
+      for (const { nodeName } of this.#podsOf(row)) {
+        const node = this.#view.node(nodeName ?? '');
+        if (nodeName === undefined || (node && !isNodeReady(node))) continue;
+        if (nodes.add(nodeName).size === maxNodes) return [...nodes];
+      }
+    }
+    return [...nodes];
+  }
+
+  async #readNode(name: string): Promise<void> {
+    this.#due.set(name, this.#clock.now() + INTERVAL);
+    try {
+      const path = `${apiPath('v1', 'nodes', { name })}/proxy/stats/summary`;
+      const measurements = measurementsIn(await this.#client.json<Summary>({ path, timeout: TIMEOUT }));
+      if (this.#access === 'unknown') this.#access = 'granted';
+      for (const measurement of measurements) this.#put(measurement);
+      if (measurements.length > 0) this.#fire();
+    } catch (error) {
+      if (!(error instanceof UserError))
+        return this.#log(
+          'error',
+          `Volume statistics: ${error instanceof Error ? error.stack : String(error)}`,
+        );
+      // A kubelet that rejects the API server responds with 401, and each 401 runs the user's credential plugin again.
+      const isRejected = error.code === 'unauthorized' && this.#access === 'unknown';
+      if (error.code === 'forbidden' || isRejected) this.#access = 'denied';
+      // The server's message would read like a request to grant nodes/proxy, which allows running commands in all pods.
+      this.#log(
+        'debug',
+        `Volume statistics of ${name}: ${error.code === 'forbidden' ? 'not available' : error.message}`,
+      );
+    }
+  }
+
+  #put(measurement: Measurement): Recorded {
+    const { namespace, claim, at } = measurement;
+    const claims = this.#recorded.get(namespace) ?? new Map<string, Recorded>();
+    const recorded = {
+      measurement,
+      expires: this.#clock.now() + MAX_AGE,
+      claim: this.#view.claim(namespace, claim),
+    };
+    // The kubelet's numbers can be older than those of `df`.
+    if (at >= (claims.get(claim)?.measurement.at ?? 0))
+      this.#recorded.set(namespace, claims.set(claim, recorded));
+    return recorded;
+  }
+
+  #expire(): void {
+    const now = this.#clock.now();
+    for (const [node, due] of this.#due) if (due <= now) this.#due.delete(node);
+    let hasChanged = false;
+    for (const [namespace, claims] of this.#recorded) {
+      for (const [name, { expires }] of claims) if (expires <= now) hasChanged = claims.delete(name);
+      if (claims.size === 0) this.#recorded.delete(namespace);
+    }
+    if (hasChanged) this.#fire();
+  }
+
+  #fire(): void {
+    this.#rows = new WeakMap();
+    this.#changed.fire();
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+}
+
+/**
+ * For local-path, hostPath and many NFS volumes, the numbers are those of the disk that contains their folder. Such a disk is either the
+ * node's own, or much larger than the claim.
+ */
+function fullnessOf(
+  { claim: name, bytes, inodes, nodeDisk }: Measurement,
+  claim: Claim | undefined,
+): Fullness {
+  const capacity = Number((parseQuantity(claim?.capacity ?? '') ?? 0n) / nano);
+  const isNodeDisk =
+    nodeDisk?.total === bytes.total && Math.abs(nodeDisk.used - bytes.used) < bytes.total / 100;
+  const isShared = isNodeDisk || (capacity > 0 && bytes.total > 2 * capacity);
+  return { claim: name, bytes, ...(inodes && inodes.total > 0 && { inodes }), ...(isShared && { isShared }) };
+}
+
+/** See k8s.io/kubelet/pkg/apis/stats/v1alpha1. */
+interface Summary {
+  readonly node?: { readonly fs?: FsStats };
+  readonly pods?: readonly { readonly volume?: readonly VolumeStats[] }[] | null;
+}
+
+type FsStats = Readonly<
+  Partial<
+    Record<'capacityBytes' | 'usedBytes' | 'availableBytes' | 'inodes' | 'inodesUsed' | 'inodesFree', number>
+  >
+>;
+
+interface VolumeStats extends FsStats {
+  readonly time?: string;
+  readonly pvcRef?: { readonly namespace: string; readonly name: string };
+}
+
+function measurementsIn(summary: Summary | undefined): readonly Measurement[] {
+  const nodeDisk = bytesOf(summary?.node?.fs ?? {});
+  return (summary?.pods ?? [])
+    .flatMap(({ volume = [] }) => volume)
+    .flatMap(({ pvcRef, time = '', ...stats }) => {
+      const bytes = bytesOf(stats);
+      const inodes = spaceOf(stats.inodes, stats.inodesUsed, stats.inodesFree);
+      if (!pvcRef || !bytes) return [];
+      return {
+        namespace: pvcRef.namespace,
+        claim: pvcRef.name,
+        at: Date.parse(time) || 0,
+        bytes,
+        inodes,
+        nodeDisk,
+      };
+    });
+}
+
+function bytesOf({ capacityBytes, usedBytes, availableBytes }: FsStats): Space | undefined {
+  return spaceOf(capacityBytes, usedBytes, availableBytes);
+}
+
+/** Returns undefined for block devices, which report only their size. */
+function spaceOf(total = 0, used = 0, available = 0): Space | undefined {
+  return used + available > 0 ? { total, used, available } : undefined;
+}

@@ -1,0 +1,38 @@
+import { notification, request } from '../rpc/messages.ts';
+import type { PortFacts } from '../state/objects/objects.ts';
+import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
+import type { NamedSet } from '../state/protocol.ts';
+import type { Row, NodeMemberRow, NodeRow, OrdinalRow } from './rows/rows.ts';
+
+export type ViewName = 'sets' | 'nodes' | 'forwards';
+
+export interface RowChange {
+  readonly key: string;
+  /** The new row. Absent if the row itself hasn't changed. */
+  readonly row?: Row;
+  /** Whether the row's children were added, removed or reordered. The key '' stands for the root of the view. */
+  readonly children: boolean;
+}
+
+export const viewRequests = {
+  /** Tells the worker whether a view is visible. `pages` counts as visible while any page is shown. Watches run only for visible views. */
+  show: request<{ view: ViewName | 'pages'; visible: boolean }, void>('show'),
+  /** Returns the children of `key` ('' is the root). Their changes are pushed from now on. */
+  children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),
+  /** Returns the pods and nodes of a set. If a target is given, the set must be on that server. */
+  members: request<
+    NamedSet & Partial<ClusterRef>,
+    {
+      set: SetRef;
+      ports: readonly PortFacts[];
+      containers: readonly string[];
+      members: readonly (OrdinalRow | NodeMemberRow)[];
+    }
+  >('members'),
+  nodes: request<void, readonly NodeRow[]>('nodes'),
+};
+
+export const rowsChanged = notification<{ view: ViewName; changes: readonly RowChange[] }>('rows/changed');
+
+/** Main to worker: changes below the row aren't pushed any more. */
+export const rowCollapsed = notification<{ view: ViewName; key: string }>('rows/collapsed');

@@ -1,0 +1,373 @@
+import { pendingWork } from '../base/pendingWork.ts';
+import { DeadlineTimer, Coalescer, type Clock } from '../base/timers.ts';
+import { DisposableStore, type Disposable } from '../base/disposable.ts';
+import { Emitter } from '../base/emitter.ts';
+import type { Log } from '../base/log.ts';
+import { memberOf, positionOf } from '../state/members/member.ts';
+import { podState } from '../state/members/podState.ts';
+import { Recreations } from '../state/members/recreations.ts';
+import type { Claim, Pod } from '../state/objects/objects.ts';
+import { setRef, setResources } from '../state/objects/refs.ts';
+import { VolumeUsage } from './polls/volumeUsage.worker.ts';
+import type { RowChange } from './protocol.ts';
+import { parseKey, memberRowKey, rowId } from './rows/keys.ts';
+import { isMember, isSetRow, type NodeRow, type Row } from './rows/rows.ts';
+import { childRows, parentKey, rootRows, rowOf, type TreeName } from './rows/rowTree.ts';
+import type { RowSources, SetState } from './rows/rowSources.ts';
+import type { ResourceName } from '../state/store/resources.ts';
+import type { StoreChange } from '../state/store/storeChange.ts';
+import type { StoreView } from '../state/store/storeView.ts';
+import { PodRecorder } from '../state/session/podRecorder.ts';
+import { PodUsage } from './polls/podUsage.worker.ts';
+import { Investigations, suspectsOf, type Suspect } from './polls/investigations.worker.ts';
+import type { Session } from '../state/session/session.ts';
+import { UnusedClaims } from './polls/unusedClaims.worker.ts';
+
+/** The interval (ms) between pushes. */
+const INTERVAL = 50;
+
+/** The children that were last sent for a row. */
+interface Shown {
+  /** The JSON of each child, by key and in display order. */
+  readonly rows: ReadonlyMap<string, string>;
+  /** When the first of these rows becomes outdated (ms since 1970), for example because it shows an age. */
+  readonly until: number;
+  readonly suspects: readonly Suspect[];
+  /** The claims that these rows show or count if nothing uses them. */
+  readonly claims: readonly Claim[];
+  /** The rows of sets, and those of pods with claims. */
+  readonly mounting: readonly Row[];
+}
+
+/**
+ * Tracks a session's visible rows.
+ * Remembers which rows were sent, and emits those that have changed since then. Events are throttled.
+ */
+export class RowService implements Disposable {
+  readonly #session: Session;
+  readonly #clock: Clock;
+  readonly #shown: Readonly<Record<TreeName, Map<string, Shown>>> = { sets: new Map(), nodes: new Map() };
+  readonly #recreations = new Recreations();
+  readonly #setRows = new Map<string, SetState>();
+  readonly #nodeRows = new Map<string, NodeRow>();
+  readonly #texts = new WeakMap<Row, string>();
+  readonly #store = new DisposableStore();
+  readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
+  readonly #push: Coalescer;
+  readonly #deadline: DeadlineTimer;
+  readonly #investigations: Investigations;
+  readonly #unused: UnusedClaims;
+  readonly usage: PodUsage;
+  readonly volumes: VolumeUsage;
+  readonly #hidden = new Set<TreeName>();
+  /** Views whose rows must all be computed again. */
+  readonly #stale = new Set<TreeName>();
+  /** A cache of each set's members. It exists only while rows are being computed. */
+  #members: RowSources['members'] | undefined;
+  #onPages: readonly Row[] = [];
+  #sets = new Set<string>();
+  #namespaces = new Set<string>();
+  #nodes = new Set<string>();
+
+  readonly onDidChange = this.#changed.event;
+  readonly recorder: PodRecorder;
+
+  constructor(session: Session, clock: Clock, log: Log) {
+    this.#session = session;
+    this.#clock = clock;
+    this.#push = this.#store.add(
+      new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()),
+    );
+    this.recorder = this.#store.add(new PodRecorder(session.store, clock));
+    this.#investigations = this.#store.add(new Investigations(session, clock, log));
+    const measured = (): void => {
+      for (const view of TREES) this.#stale.add(view);
+      this.#push.request();
+    };
+    this.usage = this.#store.add(new PodUsage(session, clock, log, measured));
+    this.volumes = this.#store.add(new VolumeUsage(session.store, session.client, clock, log));
+    this.#store.add(this.volumes.onDidChange(measured));
+    this.#unused = this.#store.add(
+      new UnusedClaims(session, clock, log, () => {
+        this.#stale.add('sets');
+        this.#push.request();
+      }),
+    );
+    this.#deadline = this.#store.add(new DeadlineTimer(clock, () => this.#push.request()));
+    this.#store.add(session.store.onDidChange((touched) => this.#touch(touched)));
+    let known = '';
+    this.#store.add(
+      session.onDidChange(() => {
+        const { namespaces } = session;
+        const unlisted = RESOURCES.map((what) =>
+          (namespaces ?? [undefined]).map((n) => session.unlisted(what, n)),
+        );
+        const now = JSON.stringify([
+          namespaces,
+          unlisted,
+          RESOURCES.map((what) => this.#problem(what)),
+          session.polled,
+        ]);
+        if (now === known) return;
+        known = now;
+        this.#setRows.clear();
+        this.#nodeRows.clear();
+        for (const view of TREES) this.#stale.add(view);
+        const isEmpty = this.#shown.sets.get('')?.rows.size === 0;
+        // Don't delay the first sets.
+        if (isEmpty && session.hasAnswered && !session.isLoading(setResources)) this.#flush();
+        else this.#push.request();
+      }),
+    );
+  }
+
+  /** Returns the children of a row, and pushes their changes from now on. The key of the root is ''. */
+  children(view: TreeName, key: string): readonly Row[] {
+    const { rows } = this.#compute(view, key);
+    this.#requestDetails();
+    return rows;
+  }
+
+  /** Stops pushing changes below a collapsed row. */
+  forget(view: TreeName, key: string): void {
+    const shown = this.#shown[view].get(key);
+    this.#shown[view].delete(key);
+    for (const child of shown?.rows.keys() ?? []) this.forget(view, child);
+    if (shown && shown.claims.length > 0) this.#push.request();
+  }
+
+  /** Sets whether a view is visible. For hidden views, only the rows that the badge needs are computed. */
+  show(view: TreeName, visible: boolean): void {
+    if (!visible) this.#hidden.add(view);
+    else if (this.#hidden.delete(view)) {
+      const root = this.#shown[view].get('');
+      // The top rows may have only what the badge needs.
+      if (root) this.#shown[view].set('', { ...root, until: 0 });
+      this.#push.request();
+    }
+    this.#requestDetails();
+  }
+
+  parent(view: TreeName, key: string): Row | undefined {
+    const parent = parentKey(key, this.sources);
+    return parent ? rowOf(view, parent, this.sources, this.#session.namespaces) : undefined;
+  }
+
+  /** Sets the rows that pages show. They are measured and investigated like those of the views. */
+  showOnPages(rows: readonly Row[]): void {
+    this.#onPages = rows;
+    this.#requestDetails();
+  }
+
+  get sources(): RowSources {
+    return {
+      view: this.#session.store,
+      now: this.#clock.date(),
+      recreatedIn: (key) => this.#recreations.duration(key),
+      problem: (what) => this.#problem(what),
+      polled: () => this.#session.polled,
+      unlisted: (what, namespace) => this.#session.unlisted(what as ResourceName, namespace),
+      hasSets: (namespace) => this.#session.listed(['statefulsets'], namespace),
+      isUnused: (claim) => this.#unused.has(claim),
+      setRows: this.#setRows,
+      nodeRows: this.#nodeRows,
+      ...(this.#members ? { members: this.#members } : {}),
+    };
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+
+  #problem(what: string): ReturnType<NonNullable<RowSources['problem']>> {
+    return this.#session.denied(what as ResourceName, undefined);
+  }
+
+  #compute(view: TreeName, key: string): { readonly rows: readonly Row[]; readonly shown: Shown } {
+    let until = Infinity;
+    const claims: Claim[] = [];
+    const summarized: Row[] = [];
+    const sources: RowSources = {
+      ...this.sources,
+      expectChange: (at) => (until = Math.min(until, at)),
+      isBadgeOnly: key === '' && this.#hidden.has(view),
+      summarizes: (row) => summarized.push(row),
+      isUnused: (claim) => {
+        // The answer also depends on the watched pods.
+        if (!this.#session.listed(['pods'], claim.meta.namespace)) return false;
+        claims.push(claim);
+        return this.#unused.has(claim);
+      },
+    };
+    const { namespaces } = this.#session;
+    const found = key === '' ? rootRows(view, sources, namespaces) : childRows(key, sources, namespaces);
+    const rows = found.map((row) => this.usage.addTo(this.volumes.addTo(row)));
+    const shown = {
+      rows: new Map(rows.map((row) => [rowId(row), this.#text(row)])),
+      until,
+      suspects: [...rows, ...summarized].flatMap(suspectsOf),
+      claims,
+      mounting: found.filter(mayMountClaims),
+    };
+    this.#shown[view].set(key, shown);
+    this.#deadline.request(until);
+    return { rows, shown };
+  }
+
+  #touch({ sets, namespaces, nodes, pods, gone }: StoreChange): void {
+    const now = this.#clock.now();
+    for (const pod of gone) this.#note(pod, (key) => this.#recreations.removed(key, pod.meta.uid, now));
+    for (const pod of pods) {
+      if (pod.meta.deleting === undefined && !this.#recreations.isWaiting) continue;
+      this.#note(pod, (key) =>
+        this.#recreations.changed(key, pod.meta.uid, podState(pod, now, 0).state, now),
+      );
+    }
+    for (const uid of sets) {
+      this.#sets.add(uid);
+      this.#setRows.delete(uid);
+    }
+    for (const name of namespaces) this.#namespaces.add(name);
+    for (const name of nodes) {
+      this.#nodes.add(name);
+      this.#nodeRows.delete(name);
+    }
+    this.#push.request();
+  }
+
+  #note(pod: Pod, run: (memberKey: string) => void): void {
+    const { store } = this.#session;
+    const set = store.set(pod.meta.owner?.uid ?? '');
+    const member = memberOf(pod);
+    if (set && member.kind !== 'pod') run(memberRowKey(setRef(set, store), positionOf(member)));
+  }
+
+  #flush(): void {
+    const affects = affectedBy(this.#session.store, {
+      sets: this.#sets,
+      namespaces: this.#namespaces,
+      nodes: this.#nodes,
+    });
+    this.#sets = new Set();
+    this.#namespaces = new Set();
+    this.#nodes = new Set();
+    const now = this.#clock.date();
+    this.#members = new Map();
+    for (const view of TREES) {
+      const due = [...this.#shown[view]].filter(
+        ([key, { until }]) => this.#stale.has(view) || until <= now || affects(view, key),
+      );
+      // The badge needs the top rows of the Sets view, even while the view is hidden.
+      const isNeeded = ([key]: [string, Shown]): boolean =>
+        !this.#hidden.has(view) || (view === 'sets' && key === '');
+      if (due.every(isNeeded)) this.#stale.delete(view);
+      else this.#stale.add(view);
+      const changes = due.filter(isNeeded).flatMap(([key, before]) => this.#update(view, key, before));
+      if (changes.length > 0) this.#changed.fire({ view, changes });
+      for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#deadline.request(until);
+    }
+    this.#members = undefined;
+    this.#requestDetails();
+  }
+
+  #text(row: Row): string {
+    const text = this.#texts.get(row) ?? JSON.stringify(row);
+    this.#texts.set(row, text);
+    return text;
+  }
+
+  /**
+   * Requests resource usage for pods, the users of claims, and findings about pods that aren't ready.
+   * Findings are needed only if the pod's row is expanded or nothing else explains the problem.
+   */
+  #requestDetails(): void {
+    const wanted = TREES.filter((view) => !this.#hidden.has(view)).flatMap((view) => {
+      const shown = this.#shown[view];
+      // The number of investigations is limited, so the sets that the top rows only summarize come last.
+      return [...shown]
+        .sort(([a], [b]) => Number(a === '') - Number(b === ''))
+        .map(([, rows]) => rows)
+        .flatMap(({ suspects }) => suspects)
+        .filter(({ key, isUnexplained }) => isUnexplained || shown.has(key));
+    });
+    const onPages = this.#onPages.flatMap(suspectsOf).filter(({ isUnexplained }) => isUnexplained);
+    this.#investigations.want([...onPages, ...wanted]);
+    const claims = [...this.#shown.sets.values()].flatMap((shown) => shown.claims);
+    this.#unused.want(claims, !this.#hidden.has('sets'));
+    const measured = [...this.#shown.sets.keys()].some((key) => key !== '') && !this.#hidden.has('sets');
+    const hasNodes = this.#shown.nodes.size > 0 && !this.#hidden.has('nodes');
+    this.usage.want(this.#session.isRunning && (measured || hasNodes || this.#onPages.length > 0));
+    this.volumes.want(() => this.#mountingRows());
+  }
+
+  /** Returns the visible rows whose volumes are measured. Expanded pods come first, because they show their claims. */
+  #mountingRows(): readonly Row[] {
+    const rows = TREES.filter((view) => !this.#hidden.has(view)).flatMap((view) =>
+      [...this.#shown[view].values()].flatMap(({ mounting }) => mounting),
+    );
+    const expanded = rows.filter((row) => isMember(row) && this.#shown.sets.has(row.key));
+    return [...this.#onPages.filter(isMember), ...expanded, ...this.#onPages, ...rows];
+  }
+
+  #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
+    const { rows, shown } = this.#compute(view, key);
+    if (rows.length === 0 && key !== '' && this.parent(view, key) === undefined)
+      this.#shown[view].delete(key);
+    return difference(key, before.rows, rows, shown.rows);
+  }
+}
+
+const TREES: readonly TreeName[] = ['sets', 'nodes'];
+
+/** The resources that must be listed before rows are complete. */
+const RESOURCES: readonly ResourceName[] = [...setResources, 'pods', 'persistentvolumeclaims', 'nodes'];
+
+function mayMountClaims(row: Row): boolean {
+  return isSetRow(row) || (isMember(row) && row.pod?.claims !== undefined);
+}
+
+/** Returns a function that checks whether a change can affect the rows below a key. */
+function affectedBy(
+  store: StoreView,
+  { sets, namespaces, nodes }: Pick<StoreChange, 'sets' | 'namespaces' | 'nodes'>,
+): (view: TreeName, key: string) => boolean {
+  return (view, key) => {
+    const parsed = parseKey(key);
+    switch (parsed?.kind) {
+      case undefined:
+        return nodes.size > 0 || (view === 'sets' && namespaces.size > 0);
+      case 'incident':
+        return sets.size > 0;
+      case 'namespace':
+      case 'retained':
+        return namespaces.has(parsed.name);
+      case 'set':
+      case 'ordinal':
+      case 'nodeMember':
+      case 'fold':
+      case 'group':
+        return sets.has(parsed.uid);
+      case 'node':
+        return (
+          nodes.has(parsed.name) ||
+          store.podsOn(parsed.name).some((pod) => sets.has(pod.meta.owner?.uid ?? ''))
+        );
+      default:
+        return false;
+    }
+  };
+}
+
+function difference(
+  key: string,
+  before: Shown['rows'],
+  rows: readonly Row[],
+  after: Shown['rows'],
+): readonly RowChange[] {
+  const ids = [...after.keys()];
+  const sameChildren = before.size === after.size && [...before.keys()].every((id, i) => ids[i] === id);
+  const changed = rows
+    .filter((row) => before.has(rowId(row)) && before.get(rowId(row)) !== after.get(rowId(row)))
+    .map((row) => ({ key: rowId(row), row, children: false }));
+  return sameChildren ? changed : [...changed, { key, children: true }];
+}

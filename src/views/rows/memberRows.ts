@@ -1,0 +1,186 @@
+import { terminatingClaim, isResolved } from '../../state/causes/podReasons.ts';
+import { WORST_FIRST, type MemberState } from '../../state/members/memberState.ts';
+import type { MemberStatus } from '../../state/members/memberStatus.ts';
+import type { NodeMember } from '../../state/members/nodeMembers.ts';
+import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
+import { podFacts } from '../../state/members/podState.ts';
+import { isUpdated } from '../../state/members/rollout.ts';
+import type { DaemonSet, SetObject, StatefulSet } from '../../state/objects/objects.ts';
+import { setRef, type SetRef } from '../../state/objects/refs.ts';
+import { problemRow } from './childRows.ts';
+import { formatKey, memberRowKey, type GroupName } from './keys.ts';
+import type { FoldRow, GroupRow, NodeMemberRow, Row, OrdinalRow, MemberRow } from './rows.ts';
+import { nodeMembersOf, setKey, ordinalMembersOf, unused } from './setRows.ts';
+import type { RowSources } from './rowSources.ts';
+
+/** If a set has more pods than this, its pods are grouped into one row per state. */
+const MAX_UNFOLDED_MEMBERS = 200;
+
+export function memberRows(set: SetObject, sources: RowSources): readonly Row[] {
+  return set.kind === 'StatefulSet' ? ordinalChildren(set, sources) : nodeChildren(set, sources);
+}
+
+function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
+  const ref = setRef(set, sources.view);
+  const found = ordinalMembersOf(set, sources);
+  const members = isFolded(found.ordinals.length)
+    ? foldRows(ref, countStates(found.ordinals))
+    : found.ordinals.map((member) => ordinalRow(set, ref, member, sources));
+  return [
+    ...members,
+    ...groupRow(ref, 'retainedVolumes', unused(found.retained, sources).length),
+    ...groupRow(ref, 'leftoverPods', found.leftovers.length),
+  ];
+}
+
+function nodeChildren(set: DaemonSet, sources: RowSources): readonly Row[] {
+  const ref = setRef(set, sources.view);
+  const { members, counts } = nodeMembersOf(set, sources);
+  const problem = problemRow(sources, setKey(ref), 'nodes');
+  if (isFolded(members.length - counts.excluded)) return [...foldRows(ref, counts), ...problem];
+  const shown = members.filter((member) => member.state !== 'excluded');
+  return [
+    ...shown.map((member) => nodeMemberRow(set, ref, member, sources)),
+    ...foldRows(ref, { excluded: counts.excluded }),
+    ...problem,
+  ];
+}
+
+function isFolded(members: number): boolean {
+  return members > MAX_UNFOLDED_MEMBERS;
+}
+
+export function foldedRows(
+  set: SetObject,
+  of: MemberState,
+  sources: RowSources,
+): readonly (OrdinalRow | NodeMemberRow)[] {
+  return allMemberRows(set, sources, ({ state }) => state === of);
+}
+
+/** Returns a row for each of a set's ordinals or nodes, for use in quick picks. Omits excluded nodes. */
+export function everyMemberRow(set: SetObject, sources: RowSources): readonly (OrdinalRow | NodeMemberRow)[] {
+  return allMemberRows(set, sources, ({ state }) => state !== 'excluded');
+}
+
+function allMemberRows(
+  set: SetObject,
+  sources: RowSources,
+  wanted: (member: MemberStatus) => boolean,
+): readonly (OrdinalRow | NodeMemberRow)[] {
+  const ref = setRef(set, sources.view);
+  return set.kind === 'StatefulSet'
+    ? ordinalMembersOf(set, sources)
+        .ordinals.filter(wanted)
+        .map((member) => ordinalRow(set, ref, member, sources))
+    : nodeMembersOf(set, sources)
+        .members.filter(wanted)
+        .map((member) => nodeMemberRow(set, ref, member, sources));
+}
+
+export function leftoverRows(set: StatefulSet, sources: RowSources): readonly OrdinalRow[] {
+  const ref = setRef(set, sources.view);
+  return ordinalMembersOf(set, sources).leftovers.map((member) => ordinalRow(set, ref, member, sources));
+}
+
+/** Returns the key of the row that contains an ordinal or a node. */
+export function memberParent(
+  set: SetObject,
+  position: number | string,
+  sources: RowSources,
+): string | undefined {
+  const ref = setRef(set, sources.view);
+  const { context, uid } = ref;
+  const fold = (of: MemberState): string => formatKey({ kind: 'fold', context, uid, of });
+  if (set.kind === 'StatefulSet') {
+    const found = ordinalMembersOf(set, sources);
+    const member = found.ordinals.find(({ ordinal }) => ordinal === position);
+    if (member) return isFolded(found.ordinals.length) ? fold(member.state) : setKey(ref);
+    const left = found.leftovers.some(({ ordinal }) => ordinal === position);
+    return left ? formatKey({ kind: 'group', context, uid, group: 'leftoverPods' }) : undefined;
+  }
+  const { members, counts } = nodeMembersOf(set, sources);
+  const found = members.find(({ node }) => node === position);
+  if (!found) return undefined;
+  const folded = found.state === 'excluded' || isFolded(members.length - counts.excluded);
+  return folded ? fold(found.state) : setKey(ref);
+}
+
+/** Returns the row of one of a set's ordinals or nodes. */
+export function memberRow(
+  set: SetObject,
+  member: OrdinalMember | NodeMember,
+  sources: RowSources,
+): OrdinalRow | NodeMemberRow {
+  const ref = setRef(set, sources.view);
+  return 'ordinal' in member
+    ? ordinalRow(set, ref, member, sources)
+    : nodeMemberRow(set, ref, member, sources);
+}
+
+function ordinalRow(set: SetObject, ref: SetRef, member: OrdinalMember, sources: RowSources): OrdinalRow {
+  const { ordinal, name } = member;
+  const row = commonFields(set, ref, ordinal, member, sources);
+  return {
+    kind: 'ordinal',
+    ...row,
+    expandable: row.expandable || (set.kind === 'StatefulSet' && set.claimTemplates.length > 0),
+    ordinal,
+    name,
+  };
+}
+
+function nodeMemberRow(set: SetObject, ref: SetRef, member: NodeMember, sources: RowSources): NodeMemberRow {
+  return { kind: 'nodeMember', ...commonFields(set, ref, member.node, member, sources), node: member.node };
+}
+
+function commonFields(
+  set: SetObject,
+  ref: SetRef,
+  position: number | string,
+  member: MemberStatus,
+  sources: RowSources,
+): MemberRow {
+  const { state, reasons, pod } = member;
+  const key = memberRowKey(ref, position);
+  const recreatedIn = sources.recreatedIn?.(key);
+  return {
+    key,
+    expandable: hasDetails(member, sources),
+    set: ref,
+    state,
+    reasons,
+    ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod)) } : {}),
+    ports: (pod ?? set).ports,
+    ...terminatingClaim([member], sources.view),
+    ...(recreatedIn === undefined ? {} : { recreatedIn }),
+  };
+}
+
+/** Returns whether a pod's row can be expanded. Always true for an unready pod, because events are loaded only on expansion. */
+function hasDetails({ pod, state }: MemberStatus, { view }: RowSources): boolean {
+  if (!pod) return false;
+  if (state !== 'ready' || pod.claims.length > 0) return true;
+  return view.warningsOf(pod.meta.uid).some((warning) => !isResolved(warning, pod));
+}
+
+function countStates(found: readonly OrdinalMember[]): Partial<Record<MemberState, number>> {
+  const counts: Partial<Record<MemberState, number>> = {};
+  for (const { state } of found) counts[state] = (counts[state] ?? 0) + 1;
+  return counts;
+}
+
+function foldRows(set: SetRef, counts: Partial<Record<MemberState, number>>): readonly FoldRow[] {
+  return WORST_FIRST.flatMap((of) => {
+    const count = counts[of] ?? 0;
+    if (count === 0) return [];
+    const key = formatKey({ kind: 'fold', context: set.context, uid: set.uid, of });
+    return [{ kind: 'fold', key, expandable: true, set, of, count } as const];
+  });
+}
+
+function groupRow(set: SetRef, group: GroupName, count: number): readonly GroupRow[] {
+  if (count === 0) return [];
+  const key = formatKey({ kind: 'group', context: set.context, uid: set.uid, group });
+  return [{ kind: 'group', key, expandable: true, set, group, count }];
+}

@@ -1,0 +1,81 @@
+import { memberOf } from '../../state/members/member.ts';
+import { problemRow } from './childRows.ts';
+import { formatKey } from './keys.ts';
+import { compareNames } from '../../state/objects/names.ts';
+import type { Node, Pod, SetObject, Meta } from '../../state/objects/objects.ts';
+import { placementOn } from '../../state/members/placement.ts';
+import { isUpdated } from '../../state/members/rollout.ts';
+import { networkReason } from '../../state/causes/networkReasons.ts';
+import { explainPod, terminatingClaim } from '../../state/causes/podReasons.ts';
+import { isNodeReady, podFacts, type StateFacts } from '../../state/members/podState.ts';
+import type { NodePodRow, NodeRow, ProblemRow } from './rows.ts';
+import { setRef, clusterRef } from '../../state/objects/refs.ts';
+import { expectStateChange, podSources } from './setRows.ts';
+import type { RowSources } from './rowSources.ts';
+
+export function nodeRows(sources: RowSources): readonly (NodeRow | ProblemRow)[] {
+  const nodes = sources.view.nodes ?? [];
+  return [...nodes.map((node) => nodeRow(node, sources)), ...problemRow(sources, '', 'nodes')];
+}
+
+export function nodeRow(node: Node, sources: RowSources): NodeRow {
+  const known = sources.nodeRows?.get(node.meta.name);
+  if (known) return known;
+  const row = newNodeRow(node, sources);
+  sources.nodeRows?.set(node.meta.name, row);
+  return row;
+}
+
+function newNodeRow(node: Node, { view, unlisted }: RowSources): NodeRow {
+  const { name } = node.meta;
+  const pods = view.podsOn(name).length;
+  const reason = networkReason(name, podSources(view));
+  return {
+    kind: 'node',
+    key: formatKey({ kind: 'node', context: view.context, name }),
+    expandable: pods > 0,
+    ...clusterRef(view),
+    name,
+    uid: node.meta.uid,
+    ready: isNodeReady(node),
+    ...(reason && { reason }),
+    unschedulable: node.unschedulable,
+    taints: node.taints.map(({ key, value, effect }) => `${value ? `${key}=${value}` : key}:${effect}`),
+    ...(unlisted?.('pods') ? {} : { pods }),
+  };
+}
+
+export function nodePodRows(node: string, sources: RowSources): readonly NodePodRow[] {
+  const { view } = sources;
+  const pods = view.podsOn(node).toSorted(compareOnNode);
+  return pods.map((pod) => nodePodRow(pod, view.set(pod.meta.owner?.uid ?? ''), sources));
+}
+
+/** Sorts the pods on a node by name. Pods of DaemonSets come first. */
+export function compareOnNode({ meta: a }: Pod, { meta: b }: Pod): number {
+  const rank = ({ owner }: Meta): number => (owner?.kind === 'DaemonSet' ? 0 : 1);
+  return rank(a) - rank(b) || compareNames(a.name, b.name) || compareNames(a.namespace, b.namespace);
+}
+
+function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): NodePodRow {
+  const { view } = sources;
+  const facts = podStateOnNode(pod, set, sources);
+  expectStateChange(facts, sources);
+  return {
+    kind: 'nodePod',
+    key: formatKey({ kind: 'nodePod', context: view.context, uid: pod.meta.uid }),
+    expandable: false,
+    ...(set ? { set: setRef(set, view) } : {}),
+    member: memberOf(pod),
+    ...facts,
+    ...terminatingClaim([{ pod }], view),
+    pod: podFacts(pod, view, set ? isUpdated(set, pod) : true),
+  };
+}
+
+/** Returns the state of a pod. Works even if its set hasn't been listed. */
+export function podStateOnNode(pod: Pod, set: SetObject | undefined, { view, now }: RowSources): StateFacts {
+  const node = view.node(pod.targetNode ?? '');
+  const exclusions = set?.kind === 'DaemonSet' && node ? placementOn(set.placement, node).reasons : [];
+  return explainPod(pod, set?.minReadySeconds ?? 0, podSources(view), now, exclusions);
+}

@@ -1,0 +1,104 @@
+import * as l10n from '@vscode/l10n';
+import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
+import { isProblem } from '../../state/causes/podReasons.ts';
+import type { MemberState } from '../../state/members/memberState.ts';
+import { isMember, isSetRow, type NamespaceRow, type Row, type SetRow } from './rows.ts';
+import { fullVolumeCause } from '../text/volumeText.ts';
+
+/** Returns why the row of a set, a pod or an incident needs attention. Returns undefined for healthy rows, and for normal progress. */
+export function rowCause(row: Row): Cause | undefined {
+  if (isSetRow(row)) return setCause(row) ?? fullVolumeCause(row.fullVolume);
+  if (row.kind === 'incident') {
+    const { failure, nodes, node } = row;
+    const object = node && ({ kind: 'Node', name: node.name } as const);
+    return causeOf(found(failure.cause, [...failure.values, ...nodes], '', object));
+  }
+  if (!('reasons' in row)) return undefined;
+  const [reason] = row.reasons;
+  return reason && isProblem(row) ? causeOf(reason) : (claimCause(row) ?? fullVolumeCause(row.fullVolume));
+}
+
+function claimCause({ terminatingClaim: name }: Pick<SetRow, 'terminatingClaim'>): Cause | undefined {
+  return name === undefined ? undefined : causeOf({ code: 'claim', name, phase: 'Bound', deleting: true });
+}
+
+function setCause(row: SetRow): Cause | undefined {
+  const { unready } = row;
+  const blocked = row.kind === 'statefulset' && !row.blocked?.starting ? row.blocked : undefined;
+  const rollout =
+    blocked &&
+    causeOf(found(blocked.by === 'outdated' ? 'rollout-blocked' : 'rollout-failed', [blocked.pod]));
+  if (!unready?.isProblem) return claimCause(row) ?? rollout;
+  const cause = causeOf(unready.reason ?? found('unknown', [l10n.t('Not ready')]));
+  const evidence = `${unready.member}: ${cause.evidence}`;
+  if (!rollout?.command || isOutsideTemplate(cause)) return { ...cause, evidence };
+  // The template was corrected, so the pod's own cause no longer needs a remedy.
+  if (rollout.code === 'rollout-blocked') return { ...rollout, evidence };
+  const remedy = `${cause.remedy} ${l10n.t('If the new template causes this, use Roll Back.')}`;
+  return { ...cause, evidence, remedy, command: rollout.command };
+}
+
+/** Another template can't repair a node or a volume. */
+function isOutsideTemplate({ code, object, command = 'showPreviousLog' }: Cause): boolean {
+  const isStorage = [
+    'volume-attached-elsewhere',
+    'attach-failed',
+    'csi-driver-missing',
+    'file-system-damaged',
+  ].includes(code);
+  return isStorage || command !== 'showPreviousLog' || (object !== undefined && object.kind !== 'Container');
+}
+
+export type Severity = 'ok' | 'progressing' | 'warning' | 'error';
+
+/**
+ * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a StatefulSet has lost its majority. A
+ * namespace or an incident is as bad as its worst set.
+ */
+export function rowSeverity(row: Row): Severity {
+  if (isSetRow(row)) return setSeverity(row);
+  if (isMember(row)) return memberSeverity(row);
+  if (row.kind === 'namespace') return namespaceSeverity(row);
+  if (row.kind === 'incident') return row.errors > 0 ? 'error' : 'warning';
+  return row.kind === 'node' && (!row.ready || row.reason) ? 'warning' : 'ok';
+}
+
+function setSeverity(row: SetRow): Severity {
+  const { unready, ready } = row;
+  const all = podsOf(row);
+  if (!rowCause(row))
+    return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
+  const needed = row.kind === 'statefulset' ? Math.floor(all / 2) + 1 : 1;
+  // A full volume doesn't turn a restart into an outage.
+  return unready?.isProblem && all > 0 && ready < needed ? 'error' : 'warning';
+}
+
+function memberSeverity(row: Extract<Row, { state: MemberState }>): Severity {
+  if (isProblem(row)) return row.state === 'failing' || row.state === 'missing' ? 'error' : 'warning';
+  if (rowCause(row)) return 'warning';
+  return row.state === 'ready' || row.state === 'excluded' ? 'ok' : 'progressing';
+}
+
+function namespaceSeverity(row: NamespaceRow): Severity {
+  if (row.errors) return 'error';
+  if (row.warnings || row.atRisk || row.fullVolumes) return 'warning';
+  return row.notReady > 0 ? 'progressing' : 'ok';
+}
+
+/** Returns the update that a set with the strategy OnDelete is waiting for. */
+export function pendingUpdate(row: SetRow): Cause | undefined {
+  const { outdated } = row;
+  const all = podsOf(row);
+  return outdated
+    ? causeOf(found('update-on-delete', [String(Math.max(0, all - outdated)), String(all)]))
+    : undefined;
+}
+
+/** Returns the number of pods that a set should have. */
+export function podsOf(row: SetRow): number {
+  return row.kind === 'statefulset' ? row.replicas : (row.eligible ?? row.desired);
+}
+
+export function remedyText(cause: Cause | undefined): string {
+  return cause ? l10n.t('Next step: {0}', cause.remedy) : '';
+}

@@ -1,0 +1,46 @@
+import type { ErrorData } from '../../base/errors.ts';
+import type { SetFailure } from '../../state/causes/failures.ts';
+import type { NodeMembers } from '../../state/members/nodeMembers.ts';
+import type { OrdinalMembers } from '../../state/members/ordinalMembers.ts';
+import type { Claim, SetObject } from '../../state/objects/objects.ts';
+import type { StoreView } from '../../state/store/storeView.ts';
+import type { NodeRow, Row, SetRow } from './rows.ts';
+
+/** A row that expires at `until` (ms since 1970), or earlier if its objects change. */
+export interface TimedRow<R extends Row = Row> {
+  readonly row: R;
+  readonly until: number;
+}
+
+export interface SetState extends TimedRow<SetRow> {
+  readonly failures: ReadonlyMap<string, SetFailure>;
+}
+
+/** Everything that rows depend on. */
+export interface RowSources {
+  readonly view: StoreView;
+  /** The current time (ms since 1970). */
+  readonly now: number;
+  /** Returns how long the last re-creation of a pod took (ms). `key` is the key of the pod's row. */
+  recreatedIn?(key: string): number | undefined;
+  /** A cache of set rows, keyed by UID. The worker removes outdated entries. */
+  readonly setRows?: Map<string, SetState>;
+  readonly nodeRows?: Map<string, NodeRow>;
+  /** A temporary cache of each set's pods, used while a batch of rows is computed. */
+  readonly members?: Map<SetObject, OrdinalMembers | NodeMembers>;
+  /** Schedules an update at `at` (ms since 1970), for a row that changes with time rather than through an event. */
+  readonly expectChange?: (at: number) => void;
+  /** Returns why `view` has an incomplete list of a resource such as `pods`. Returns undefined if the list is complete. */
+  readonly unlisted?: (what: string, namespace?: string) => 'loading' | 'unknown' | undefined;
+  /** Returns the error if a resource, such as `pods`, can't be listed. */
+  problem?(what: string): ErrorData | undefined;
+  /** Returns the resources that are listed regularly because they can't be watched, if any. */
+  polled?(): { readonly what: readonly string[]; readonly error: ErrorData } | undefined;
+  /** If true, the top rows have only what the badge shows. */
+  readonly isBadgeOnly?: boolean;
+  /** Receives the sets that the top rows summarize. Their causes may need findings, even if their own rows are hidden. */
+  readonly summarizes?: (row: SetRow) => void;
+  hasSets?(namespace: string): boolean;
+  /** Returns whether the server has confirmed that nothing uses the claim. A call also requests this confirmation. */
+  isUnused?(claim: Claim): boolean;
+}

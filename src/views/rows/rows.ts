@@ -1,0 +1,347 @@
+import type { ErrorData } from '../../base/errors.ts';
+import type { Failure } from '../../state/causes/failures.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import type { Member } from '../../state/members/member.ts';
+import type { MemberState } from '../../state/members/memberState.ts';
+import type { PodFacts } from '../../state/members/podState.ts';
+import type { RolloutBlocker } from '../../state/members/rollout.ts';
+import type { Manager } from '../../state/objects/managers.ts';
+import type { PortFacts } from '../../state/objects/objects.ts';
+import type { ClusterRef, SetRef, PodRef, NodeRef } from '../../state/objects/refs.ts';
+import type { Fullness, Usage } from '../../state/objects/usage.ts';
+
+interface RowBase {
+  /** Identifies the object of the row. See also `rowId`. */
+  readonly key: string;
+  readonly expandable: boolean;
+}
+
+interface MeasuredRow extends RowBase {
+  /** CPU and memory usage. For a node, this is the total for its DaemonSet pods. Absent if the cluster has no metrics. */
+  readonly usage?: Usage;
+}
+
+/** The row of a set or a pod. */
+interface WorkloadRow extends MeasuredRow {
+  /** A claim that is being deleted while a pod of this row still uses it. */
+  readonly terminatingClaim?: string;
+  /** The fullest volume of this row's pods, if it is almost full. */
+  readonly fullVolume?: Fullness;
+}
+
+export interface NamespaceRow extends RowBase {
+  readonly kind: 'namespace';
+  readonly context: string;
+  readonly name: string;
+  readonly sets: number;
+  /** The number of sets that have unready pods. */
+  readonly notReady: number;
+  /** How many of those have the severity `error`, and how many `warning`. Absent if there are none. */
+  readonly errors?: number;
+  readonly warnings?: number;
+  /** The number of other sets that use a claim that is being deleted. Absent if there are none. */
+  readonly atRisk?: number;
+  /** The number of volumes that are known to be almost full. Absent if there are none. */
+  readonly fullVolumes?: number;
+  /** The number of claims left behind by deleted StatefulSets. Absent if there are none. */
+  readonly retained?: number;
+}
+
+/** A failure that affects several sets. */
+export interface IncidentRow extends RowBase {
+  readonly kind: 'incident';
+  readonly failure: Failure;
+  readonly sets: number;
+  /** The number of sets with the severity `error`. */
+  readonly errors: number;
+  /** The number of nodes that the failure is about. */
+  readonly nodeCount: number;
+  /** The first few of their names. */
+  readonly nodes: readonly string[];
+  readonly zones: readonly { readonly name: string; readonly nodes: number }[];
+  /** Set if the failure is about one node that exists. */
+  readonly node?: NodeRow;
+}
+
+export interface UnreadyMember {
+  /** The name of the pod. For a DaemonSet, the name of the pod's node. */
+  readonly member: string;
+  /** False while the pod is being created, started or replaced. */
+  readonly isProblem: boolean;
+  readonly state: MemberState;
+  readonly reason?: Reason;
+  readonly podUid?: string;
+  /** The UIDs of a few more pods that aren't ready. One of them may have a problem that only its events show. */
+  readonly others?: readonly string[];
+}
+
+export interface StatefulSetRow extends WorkloadRow {
+  readonly kind: 'statefulset';
+  /** The key of the parent row, if that is an incident. */
+  readonly incident?: string;
+  readonly set: SetRef;
+  readonly manager?: Manager;
+  readonly ready: number;
+  readonly replicas: number;
+  readonly updated: number;
+  readonly rolling: boolean;
+  readonly updatesOnDelete?: true;
+  /** With OnDelete, the number of pods that have an old template. */
+  readonly outdated?: number;
+  /** The first pod that stops a rolling update, and the reason. `starting` is true if the pod may still become ready. */
+  readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
+  /** Whether the partition excludes some pods from the update. */
+  readonly held: boolean;
+  readonly hasClaims?: true;
+  readonly deleting: boolean;
+  readonly unready?: UnreadyMember;
+  readonly ports: readonly PortFacts[];
+}
+
+export interface DaemonSetRow extends WorkloadRow {
+  readonly kind: 'daemonset';
+  /** The key of the parent row, if that is an incident. */
+  readonly incident?: string;
+  readonly set: SetRef;
+  readonly manager?: Manager;
+  readonly ready: number;
+  /** The number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
+  readonly eligible?: number;
+  /** The number of nodes that should run a pod, according to the controller. Always available. */
+  readonly desired: number;
+  readonly excluded: number;
+  readonly updated: number;
+  readonly rolling: boolean;
+  readonly updatesOnDelete?: true;
+  /** With OnDelete, the number of pods that have an old template. */
+  readonly outdated?: number;
+  readonly deleting: boolean;
+  readonly unready?: UnreadyMember;
+  readonly ports: readonly PortFacts[];
+}
+
+export type SetRow = StatefulSetRow | DaemonSetRow;
+
+export function isSetRow(row: Row | undefined): row is SetRow {
+  return row?.kind === 'statefulset' || row?.kind === 'daemonset';
+}
+
+export interface MemberRow extends WorkloadRow {
+  readonly set: SetRef;
+  readonly state: MemberState;
+  readonly reasons: readonly Reason[];
+  readonly pod?: PodFacts;
+  readonly ports: readonly PortFacts[];
+  /** Time (ms) from the deletion of the previous pod until this pod was ready. Absent if that wasn't observed. */
+  readonly recreatedIn?: number;
+}
+
+export interface OrdinalRow extends MemberRow {
+  readonly kind: 'ordinal';
+  readonly ordinal: number;
+  readonly name: string;
+}
+
+export interface NodeMemberRow extends MemberRow {
+  readonly kind: 'nodeMember';
+  readonly node: string;
+}
+
+/** A row that groups the excluded nodes of a DaemonSet. Large sets also use these rows to group their pods by state. */
+export interface FoldRow extends RowBase {
+  readonly kind: 'fold';
+  readonly set: SetRef;
+  readonly of: MemberState;
+  readonly count: number;
+}
+
+/**
+ * A row that groups a set's claims (*Retained volumes*) or pods (*Leftover pods*) with out-of-range ordinals. If `set` is absent, the row
+ * groups the claims of deleted sets.
+ */
+export interface GroupRow extends RowBase {
+  readonly kind: 'group';
+  readonly set?: SetRef;
+  readonly group: 'retainedVolumes' | 'leftoverPods';
+  readonly count: number;
+}
+
+export interface ClaimRow extends RowBase, ClusterRef {
+  readonly kind: 'claim';
+  readonly namespace: string;
+  readonly name: string;
+  /** The phase of the claim, `Missing` if it doesn't exist, or `Loading` until claims have been listed. */
+  readonly phase: string;
+  readonly size: string;
+  readonly storageClass?: string;
+  readonly deleting: boolean;
+  /** The pod that the claim was created for. Set only if it exists and is from a claim template. */
+  readonly member?: { readonly set: SetRef; readonly ordinal: number };
+  /** The manager of that pod's set. */
+  readonly manager?: Manager;
+  /** The claim's UID. Set only if nothing uses the claim anymore. */
+  readonly retained?: string;
+  /** The pod above this row, if it mounts the claim. */
+  readonly mountedBy?: PodRef;
+  readonly fullness?: Fullness;
+}
+
+export interface ContainerRow extends RowBase {
+  readonly kind: 'container';
+  readonly pod: PodRef;
+  readonly name: string;
+  readonly status: string;
+  readonly message?: string;
+  /** Why the container is failing. Absent if it is running but not ready. */
+  readonly cause?: Reason;
+  readonly restarts: number;
+}
+
+export interface WarningRow extends RowBase {
+  readonly kind: 'warning';
+  readonly reason: string;
+  readonly message: string;
+  readonly count: number;
+  readonly last: number;
+  /** Time since `last` in ms, rounded down to a whole minute. */
+  readonly age?: number;
+}
+
+export interface NodeRow extends MeasuredRow, NodeRef {
+  readonly kind: 'node';
+  readonly uid: string;
+  readonly ready: boolean;
+  /** Why the node lacks a network for pods. */
+  readonly reason?: Reason;
+  readonly unschedulable: boolean;
+  readonly taints: readonly string[];
+  /** The number of pods on the node. Absent until pods have been listed. */
+  readonly pods?: number;
+}
+
+export interface NodePodRow extends WorkloadRow {
+  readonly kind: 'nodePod';
+  readonly set?: SetRef;
+  readonly member: Member;
+  readonly state: MemberState;
+  readonly reasons: readonly Reason[];
+  readonly pod: PodFacts;
+}
+
+/** Explains why rows can't be shown, or aren't live. */
+export interface ProblemRow extends RowBase {
+  readonly kind: 'problem';
+  /** The plural name of the resource in the API: `nodes`, `persistentvolumeclaims`, … */
+  readonly what: string;
+  readonly error: ErrorData;
+  /** If true, the rows are shown but not live. `what` can then have several names. */
+  readonly isPolled?: true;
+}
+
+export type ForwardState =
+  | { readonly is: 'starting' }
+  | { readonly is: 'listening' }
+  /** `isGone` is set if the pod's StatefulSet or DaemonSet doesn't exist. */
+  | { readonly is: 'waiting'; readonly why: string; readonly isGone?: true }
+  | { readonly is: 'closed'; readonly why: string };
+
+/** A well-known server behind a port forward. */
+export interface ForwardServer {
+  /** An ID such as `mongodb`. */
+  readonly system: string;
+  /** Why the server's clients can't work through the forward. */
+  readonly warning?: string | undefined;
+}
+
+/** Why a port forward didn't get the local port that was requested. `name` is the target of one of this window's forwards. */
+export type PortConflict =
+  { readonly with: 'forward'; readonly name: string } | { readonly with: 'program' | 'permission' };
+
+interface ForwardTargetRow extends RowBase {
+  /** What distinguishes the target from others of the same name in the view. Absent if there are none. */
+  readonly differsBy?: readonly ('namespace' | 'context')[];
+}
+
+export interface ForwardRow extends ForwardTargetRow, Partial<ForwardServer> {
+  readonly kind: 'forward';
+  readonly id: string;
+  /** The ID of the parent {@link ForwardSetRow}. */
+  readonly memberOf?: string;
+  readonly context: string;
+  readonly server: string;
+  readonly namespace: string;
+  /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
+  readonly member: string;
+  readonly remotePort: number | string;
+  readonly localPort: number;
+  /** The local port that was requested. Set only if that port was unavailable. */
+  readonly wantedPort?: number;
+  readonly conflict?: PortConflict;
+  readonly address: string;
+  readonly exposed: boolean;
+  readonly state: ForwardState;
+  readonly connections: number;
+  /** Why the last connection failed. Absent once a connection succeeds. */
+  readonly lastError?: string;
+}
+
+/** The forwards to all pods of a set. */
+export interface ForwardSetRow extends ForwardTargetRow {
+  readonly kind: 'forwardSet';
+  readonly id: string;
+  readonly context: string;
+  readonly namespace: string;
+  /** The name of the set. */
+  readonly member: string;
+  readonly remotePort: number | string;
+  /** The requested port for the first pod. */
+  readonly localPort: number;
+  /** The actual local ports, by ordinal or node. */
+  readonly memberPorts: Readonly<Record<string, number>>;
+  readonly forwards: readonly ForwardRow[];
+}
+
+/** A proxy that reaches Services and pods by their names in the cluster. */
+export interface NamesRow extends RowBase {
+  readonly kind: 'names';
+  readonly id: string;
+  readonly context: string;
+  readonly server: string;
+  readonly namespaces: readonly string[];
+  readonly localPort: number;
+  readonly address: string;
+  readonly state: ForwardState;
+  readonly connections: number;
+  /** Why the last connection to a pod failed. Absent once a connection succeeds. */
+  readonly lastError?: string;
+  /** Why the last client was rejected. Includes the name that the client requested. */
+  readonly rejected?: string;
+}
+
+export type Row =
+  | IncidentRow
+  | NamespaceRow
+  | StatefulSetRow
+  | DaemonSetRow
+  | OrdinalRow
+  | NodeMemberRow
+  | FoldRow
+  | GroupRow
+  | ClaimRow
+  | ContainerRow
+  | WarningRow
+  | NodeRow
+  | NodePodRow
+  | ProblemRow
+  | ForwardRow
+  | ForwardSetRow
+  | NamesRow;
+
+/** Returns the row that commands run on. The incident of a node stands for that node. */
+export function commandRow(row: Row): Row {
+  return row.kind === 'incident' ? (row.node ?? row) : row;
+}
+
+export function isMember(row: Row): row is OrdinalRow | NodeMemberRow | NodePodRow {
+  return row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod';
+}

@@ -1,0 +1,343 @@
+import type { FailingPlugin } from '../../state/causes/networkReasons.ts';
+import { explainPod, isProblem, terminatingClaim } from '../../state/causes/podReasons.ts';
+import { failuresOf } from '../../state/causes/failures.ts';
+import { LIMIT_INTERVAL } from '../../state/causes/limits.ts';
+import type { PodSources } from '../../state/causes/sources.ts';
+import { WORST_FIRST, type MemberState } from '../../state/members/memberState.ts';
+import type { MemberSources, MemberStatus } from '../../state/members/memberStatus.ts';
+import { nodeMembers, type NodeMembers } from '../../state/members/nodeMembers.ts';
+import { isInRange, ordinalMembers, type OrdinalMembers } from '../../state/members/ordinalMembers.ts';
+import { isNodeReady, type StateFacts } from '../../state/members/podState.ts';
+import { blockedRollout, firstFailedProbe, isUpdated } from '../../state/members/rollout.ts';
+import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import type { Claim, DaemonSet, Pod, SetObject, StatefulSet } from '../../state/objects/objects.ts';
+import { setRef, type SetRef, desiredPods } from '../../state/objects/refs.ts';
+import type { StoreView } from '../../state/store/storeView.ts';
+import { formatKey } from './keys.ts';
+import type { DaemonSetRow, NamespaceRow, StatefulSetRow, UnreadyMember, SetRow } from './rows.ts';
+import type { RowSources, SetState } from './rowSources.ts';
+
+export function setKey(set: SetRef): string {
+  return formatKey({ kind: 'set', context: set.context, uid: set.uid });
+}
+
+export function podSources(view: StoreView): PodSources {
+  const own: PodSources = {
+    warningsOf: (uid) => view.warningsOf(uid),
+    claim: (namespace, name) => view.claim(namespace, name),
+    findingsOf: (uid) => view.findingsOf(uid),
+  };
+  return {
+    ...own,
+    nodes: view.nodes,
+    evictionsLike: (pod) => view.evictionsLike(pod),
+    failingPlugins: (node) => failingPlugins(view, node, own),
+    ...(view.nodes ? { node: (name: string) => view.node(name) } : {}),
+  };
+}
+
+/** Ignores pods whose containers are all ready. The node lifecycle controller marks even those as not ready when their node fails. */
+function failingPlugins(view: StoreView, node: string, sources: PodSources): readonly FailingPlugin[] {
+  const isPlugin = ({ meta }: Pod): boolean => {
+    const set = view.set(meta.owner?.uid ?? '');
+    return set?.kind === 'DaemonSet' && set.isNetworkPlugin === true;
+  };
+  const rank = ({ state }: StateFacts): number => WORST_FIRST.indexOf(state);
+  // Allow no time for startup, so that the rows of other pods don't depend on the clock. Other time limits don't apply.
+  const explain = (pod: Pod): FailingPlugin => ({
+    pod,
+    ...explainPod(pod, 0, sources, pod.phase === 'Running' && !pod.deletion ? Infinity : 0),
+  });
+  return view
+    .unreadyPodsOn(node)
+    .filter(isPlugin)
+    .map(explain)
+    .filter(isProblem)
+    .sort((a, b) => rank(a) - rank(b) || compareNames(a.pod.meta.name, b.pod.meta.name));
+}
+
+export function ordinalMembersOf(set: StatefulSet, sources: RowSources): OrdinalMembers {
+  const { view, now, members } = sources;
+  const read = (): OrdinalMembers =>
+    ordinalMembers(set, { ...setSources(set, sources), claims: view.claimsOf(set) }, now);
+  const found = (members?.get(set) as OrdinalMembers | undefined) ?? read();
+  members?.set(set, found);
+  for (const member of found.ordinals) {
+    expectStateChange(member, sources);
+    const probed = firstFailedProbe(member);
+    if (sources.now < probed) sources.expectChange?.(probed);
+  }
+  for (const member of found.leftovers) expectStateChange(member, sources);
+  return found;
+}
+
+export function nodeMembersOf(set: DaemonSet, sources: RowSources): NodeMembers {
+  const { view, now, members } = sources;
+  const read = (): NodeMembers => nodeMembers(set, { ...setSources(set, sources), nodes: view.nodes }, now);
+  const found = (members?.get(set) as NodeMembers | undefined) ?? read();
+  members?.set(set, found);
+  for (const member of found.members.concat(found.surging)) expectStateChange(member, sources);
+  return found;
+}
+
+function setSources({ meta }: SetObject, { view, unlisted }: RowSources): MemberSources {
+  return {
+    ...podSources(view),
+    pods: view.podsOf(meta.uid),
+    vacancy: view.vacancyOf(meta.uid),
+    unlisted: unlisted?.('pods', meta.namespace),
+  };
+}
+
+const TRANSITIONAL: ReadonlySet<MemberState> = new Set(['pending', 'starting', 'terminating']);
+
+/** Schedules an update for states that change with time rather than through an event. */
+export function expectStateChange({ state, reasons }: StateFacts, sources: RowSources): void {
+  if (TRANSITIONAL.has(state) || reasons[0]?.code === 'found')
+    sources.expectChange?.((Math.floor(sources.now / LIMIT_INTERVAL) + 1) * LIMIT_INTERVAL);
+  for (const reason of reasons) {
+    if ('until' in reason) sources.expectChange?.(reason.until);
+    if (reason.code === 'startingUp' && sources.now < reason.probedAt)
+      sources.expectChange?.(reason.probedAt);
+  }
+}
+
+/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads only pods with failed nodes or terminating claims. */
+export function namespaceRows(
+  sources: RowSources,
+  namespaces?: readonly string[],
+  unreadyOnes = unreadySets(sources.view, namespaces),
+): readonly NamespaceRow[] {
+  const { context } = sources.view;
+  const found = new Map<string, { sets: number; notReady: number; atRisk?: number; retained?: number }>();
+  const notReady = new Set(unreadyOnes);
+  const atRisk = setsAtRisk(sources.view);
+  for (const set of sources.view.sets(namespaces)) {
+    const counts = found.get(set.meta.namespace) ?? { sets: 0, notReady: 0 };
+    counts.sets += 1;
+    if (notReady.has(set)) counts.notReady += 1;
+    else if (atRisk.has(set.meta.uid)) counts.atRisk = (counts.atRisk ?? 0) + 1;
+    found.set(set.meta.namespace, counts);
+  }
+  for (const { meta } of retainedClaims(sources, namespaces)) {
+    const counts = found.get(meta.namespace) ?? { sets: 0, notReady: 0 };
+    found.set(meta.namespace, { ...counts, retained: (counts.retained ?? 0) + 1 });
+  }
+  return [...found]
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([name, counts]) => ({
+      kind: 'namespace',
+      key: formatKey({ kind: 'namespace', context, name }),
+      expandable: true,
+      context,
+      name,
+      ...counts,
+    }));
+}
+
+/** Returns the unused claims of deleted sets. Skips namespaces whose sets haven't been listed yet. */
+export function retainedClaims(
+  sources: RowSources,
+  namespaces: readonly string[] | undefined,
+): readonly Claim[] {
+  const claims = sources.view.retainedClaims(namespaces);
+  return unused(
+    claims.filter(({ meta }) => sources.hasSets?.(meta.namespace) ?? true),
+    sources,
+  );
+}
+
+/** Returns the claims that nothing uses, according to the server. */
+export function unused(claims: readonly Claim[], sources: RowSources): readonly Claim[] {
+  return claims.filter((claim) => sources.isUnused?.(claim));
+}
+
+/** Returns the sets with pods that aren't ready. For speed, reads only the pods on failed nodes. */
+export function unreadySets(view: StoreView, namespaces?: readonly string[]): readonly SetObject[] {
+  const inOutage = setsInOutage(view);
+  return view.sets(namespaces).filter((set) => !isReady(set) || inOutage.has(set.meta.uid));
+}
+
+function isReady(set: SetObject): boolean {
+  return set.status.ready >= desiredPods(set);
+}
+
+/**
+ * Returns the UIDs of sets with pods on failed nodes. Their status may not show the outage: the pods can stay Ready, and the DaemonSet
+ * controller lowers the desired number of pods.
+ */
+function setsInOutage(view: StoreView): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (const node of view.nodes ?? []) {
+    if (isNodeReady(node)) continue;
+    for (const { meta } of view.podsOn(node.meta.name)) {
+      if (!meta.owner || found.has(meta.owner.uid)) continue;
+      const set = view.set(meta.owner.uid);
+      const isLeftover =
+        set?.kind === 'StatefulSet' && !isInRange(set, parseOrdinal(set.meta.name, meta.name) ?? -1);
+      if (!isLeftover) found.add(meta.owner.uid);
+    }
+  }
+  return found;
+}
+
+/** Returns the UIDs of sets that lose data when a pod is re-created. */
+function setsAtRisk(view: StoreView): ReadonlySet<string | undefined> {
+  const pods = view
+    .podsWithTerminatingClaims()
+    .filter((pod) => terminatingClaim([{ pod }], view).terminatingClaim);
+  return new Set(pods.map(({ meta }) => meta.owner?.uid));
+}
+
+export function setRows(sources: RowSources, namespace: string): readonly SetRow[] {
+  const sets = [...sources.view.sets([namespace])];
+  sets.sort((a, b) => compareNames(a.meta.name, b.meta.name) || -compareNames(a.kind, b.kind));
+  return sets.map((set) => setRow(set, sources));
+}
+
+export function setRow(set: SetObject, sources: RowSources): SetRow {
+  return setState(set, sources).row;
+}
+
+export function setState(set: SetObject, sources: RowSources): SetState {
+  const known = sources.setRows?.get(set.meta.uid);
+  const current = known && known.until > sources.now ? known : newState(set, sources);
+  sources.setRows?.set(set.meta.uid, current);
+  sources.expectChange?.(current.until);
+  return current;
+}
+
+function newState(set: SetObject, sources: RowSources): SetState {
+  let until = Infinity;
+  const timed = { ...sources, expectChange: (at: number) => (until = Math.min(until, at)) };
+  const [row, members] = set.kind === 'StatefulSet' ? statefulSetRow(set, timed) : daemonSetRow(set, timed);
+  return { row, until, failures: failuresOf(row.unready?.isProblem ? members : [], set.meta.namespace) };
+}
+
+/** While pods are loading, the row of a ready set shows only its status. Checking its pods after each page would slow down loading. */
+function isStatusEnough(set: SetObject, { unlisted }: RowSources): boolean {
+  return set.status.ready > 0 && isReady(set) && unlisted?.('pods', set.meta.namespace) === 'loading';
+}
+
+function optionalFacts(
+  set: SetObject,
+  { view }: RowSources,
+): Pick<SetRow, 'manager' | 'updatesOnDelete' | 'outdated'> {
+  const { manager, updateStrategy, meta } = set;
+  if (updateStrategy !== 'OnDelete') return manager ? { manager } : {};
+  const outdated =
+    set.status.observedGeneration < set.generation
+      ? 0
+      : view.podsOf(meta.uid).filter((pod) => !isUpdated(set, pod)).length;
+  return { ...(manager && { manager }), updatesOnDelete: true, ...(outdated > 0 && { outdated }) };
+}
+
+function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow, readonly MemberStatus[]] {
+  const ref = setRef(set, sources.view);
+  const found = isStatusEnough(set, sources) ? undefined : ordinalMembersOf(set, sources);
+  const ordinals = found?.ordinals ?? [];
+  const blocked = blockedRollout(set, ordinals, sources.now);
+  const members = ordinals.concat(found?.leftovers.filter(isProblem) ?? []);
+  const row: StatefulSetRow = {
+    kind: 'statefulset',
+    key: setKey(ref),
+    expandable: !found || ordinals.length + found.leftovers.length + found.retained.length > 0,
+    set: ref,
+    // Use the status until pods have been listed.
+    ready: sources.unlisted?.('pods', set.meta.namespace)
+      ? set.status.ready
+      : ordinals.filter((member) => member.state === 'ready').length,
+    replicas: set.replicas,
+    updated: set.status.updated,
+    rolling: isRolling(set),
+    ...optionalFacts(set, sources),
+    held: set.partition > 0 && set.updateStrategy === 'RollingUpdate',
+    ...(set.claimTemplates.length > 0 ? { hasClaims: true } : {}),
+    ...(blocked
+      ? { blocked: { by: blocked.by, pod: blocked.pods[0]?.name ?? '', starting: blocked.starting } }
+      : {}),
+    deleting: set.meta.deleting !== undefined,
+    ...unready(members, ({ name }) => name, set.podManagementPolicy !== 'Parallel'),
+    ...terminatingClaim(ordinals.concat(found?.leftovers ?? []), sources.view),
+    ports: set.ports,
+  };
+  return [row, members];
+}
+
+/** Returns whether a rolling update is in progress. Pods that stay outdated because of a partition or OnDelete don't count. */
+function isRolling({ status, ...set }: StatefulSet): boolean {
+  const moving = status.updateRevision !== status.currentRevision && set.updateStrategy === 'RollingUpdate';
+  return moving && status.updated < set.replicas - set.partition;
+}
+
+function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, readonly MemberStatus[]] {
+  const ref = setRef(set, sources.view);
+  const found = isStatusEnough(set, sources) ? undefined : nodeMembersOf(set, sources);
+  const { desired, current, updated } = set.status;
+  const members = found?.members.concat(found.surging) ?? [];
+  const row: DaemonSetRow = {
+    kind: 'daemonset',
+    key: setKey(ref),
+    expandable: !found || found.members.length > 0,
+    set: ref,
+    ready: !found || sources.unlisted?.('pods', set.meta.namespace) ? set.status.ready : found.counts.ready,
+    ...(found?.eligible === undefined ? {} : { eligible: found.eligible }),
+    desired,
+    excluded: found?.counts.excluded ?? 0,
+    updated,
+    rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
+    ...optionalFacts(set, sources),
+    deleting: set.meta.deleting !== undefined,
+    ...unready(members, ({ node }) => node, false),
+    ...terminatingClaim(found?.members ?? [], sources.view),
+    ports: set.ports,
+  };
+  return [row, members];
+}
+
+/** How many more pods to investigate while the first one has no cause. */
+const MAX_OTHERS = 4;
+
+const isVague = ({ reasons: [first] }: StateFacts): boolean =>
+  first?.code === 'container' && first.reason === 'NotReady';
+
+const SETTLED: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
+
+/**
+ * Finds the unready pod to mention in a set's row. Pods with problems take precedence over those that are starting or terminating. In a
+ * tie, the first pod wins if `isOrdered` is true. Otherwise, the pod in the worst state wins.
+ */
+function unready<P extends MemberStatus>(
+  all: readonly P[],
+  nameOf: (member: P) => string,
+  isOrdered: boolean,
+): { readonly unready?: UnreadyMember } {
+  const rank = (member: P): number =>
+    (isProblem(member) ? 0 : WORST_FIRST.length) +
+    (isOrdered ? 0 : WORST_FIRST.indexOf(member.state) + (isVague(member) ? 0.5 : 0));
+  let first: P | undefined;
+  const unsettled = all.filter(
+    (member) => !SETTLED.has(member.state) || (member.state === 'ready' && isProblem(member)),
+  );
+  for (const member of unsettled) if (!first || rank(member) < rank(first)) first = member;
+  if (!first) return {};
+  const { state, reasons, pod } = first;
+  const others =
+    isProblem(first) && !isVague(first)
+      ? []
+      : unsettled
+          .filter((one) => one !== first && one.state !== 'terminating')
+          .slice(0, MAX_OTHERS)
+          .flatMap((one) => one.pod?.meta.uid ?? []);
+  const reason = reasons.find(({ code }) => code !== 'startingUp') ?? reasons[0];
+  return {
+    unready: {
+      member: nameOf(first),
+      isProblem: isProblem(first),
+      state,
+      ...(reason ? { reason } : {}),
+      ...(pod ? { podUid: pod.meta.uid } : {}),
+      ...(others.length > 0 && { others }),
+    },
+  };
+}

@@ -1,0 +1,36 @@
+import { UserError } from '../base/errors.ts';
+import { setRef, setResources } from '../state/objects/refs.ts';
+import { findSet } from '../state/session/session.ts';
+import { sameCluster } from '../state/session/sessions.ts';
+import { viewRequests } from './protocol.ts';
+import { everyMemberRow } from './rows/memberRows.ts';
+import { nodeRows } from './rows/nodeRows.ts';
+import type { ViewServices } from './services.ts';
+
+/** Serves the visibility of views, and the rows that commands offer. `sendState` sends the state of the connection again. */
+export function serveViews({ router, sessions, rows }: ViewServices, sendState: () => void): void {
+  const visible = new Set<string>();
+  router.on(viewRequests.show, async ({ view, visible: shown }) => {
+    if (shown) visible.add(view);
+    else visible.delete(view);
+    if (view === 'sets' || view === 'nodes') rows.show(view, shown);
+    await sessions.setVisible(visible.has('sets') || visible.has('nodes') || visible.has('pages'));
+    if (shown) sessions.current?.allowSignIn();
+    sendState();
+  });
+  router.on(viewRequests.nodes, async (_, signal) => {
+    const session = await sessions.live(['nodes'], signal);
+    const failure = session.failure('nodes');
+    if (failure) throw new UserError(failure);
+    return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
+  });
+  router.on(viewRequests.members, async (wanted, signal) => {
+    const session = await sessions.live([...setResources, 'pods'], signal);
+    const { context } = wanted;
+    if (context !== undefined) sameCluster(session, { ...wanted, context });
+    const set = findSet(session, wanted, sessions.defaultNamespace(session));
+    const sources = rows.of(session).sources;
+    const { ports, containers } = set;
+    return { set: setRef(set, session.store), ports, containers, members: everyMemberRow(set, sources) };
+  });
+}

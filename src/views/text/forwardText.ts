@@ -1,0 +1,172 @@
+import * as l10n from '@vscode/l10n';
+import { assertNever } from '../../base/errors.ts';
+import type { ForwardRow, ForwardSetRow, ForwardState, NamesRow } from '../rows/rows.ts';
+import { join, warningIcon, type RowText } from './rowText.ts';
+
+interface Facts {
+  readonly state: ForwardState;
+  readonly exposed: boolean;
+  readonly lastError?: string | undefined;
+  readonly warning?: string | undefined;
+}
+
+export function forwardText(row: ForwardRow): RowText {
+  const ports = String(row.localPort);
+  const label = labelOf(row, ports);
+  const description = descriptionOf(row, conflictText(row), statusText(row.state, row.connections));
+  return {
+    noun: l10n.t('Port forward'),
+    label,
+    description,
+    ...iconOf(row),
+    tooltip: [
+      `${addressText(row, ports)} → ${row.member}:${row.remotePort}`,
+      description,
+      ...goneLines(row.state),
+      l10n.t('Context {0}, namespace {1}', row.context, row.namespace),
+      l10n.t('Server {0}', row.server),
+    ],
+  };
+}
+
+/** Summarizes a set's forwards and shows the worst of their states. */
+export function forwardSetText(row: ForwardSetRow): RowText {
+  const { forwards, member, remotePort, localPort } = row;
+  const [first] = forwards;
+  const ports = first ? portsText(forwards.map((forward) => forward.localPort)) : String(localPort);
+  const label = labelOf(row, ports);
+  const worst = (['closed', 'waiting', 'starting'] as const)
+    .map((is) => forwards.filter(({ state }) => state.is === is))
+    .find((some) => some.length > 0);
+  const state: ForwardState = worst?.[0]?.state ?? first?.state ?? { is: 'waiting', why: l10n.t('no pods') };
+  const connections = forwards.reduce((sum, forward) => sum + forward.connections, 0);
+  const status =
+    state.is === 'waiting' && worst && worst.length < forwards.length
+      ? l10n.t('{0} of {1} waiting: {2}', worst.length, forwards.length, state.why)
+      : statusText(state, connections);
+  const all: Facts = {
+    state,
+    exposed: first?.exposed === true,
+    lastError: forwards.find(({ lastError }) => lastError !== undefined)?.lastError,
+    warning: forwards.find(({ warning }) => warning !== undefined)?.warning,
+  };
+  const description = descriptionOf(all, forwards.map(conflictText).find(Boolean), status);
+  return {
+    noun: l10n.t('Port forwards'),
+    label,
+    description,
+    ...iconOf(all),
+    tooltip: [
+      `${first ? addressText(first, ports) : ports} → ${member}:${remotePort}`,
+      description,
+      ...goneLines(state),
+      l10n.t('Context {0}, namespace {1}', row.context, row.namespace),
+    ],
+  };
+}
+
+/** For example `27018 → shop/mongodb-0:27017`. The local port comes first, because a narrow sidebar cuts off the end. */
+function labelOf(row: ForwardRow | ForwardSetRow, ports: string): string {
+  const { differsBy = [], namespace, member, remotePort, context } = row;
+  const label = `${ports} → ${differsBy.includes('namespace') ? `${namespace}/` : ''}${member}:${remotePort}`;
+  return differsBy.includes('context') ? `${label} (${context})` : label;
+}
+
+/** Explains why a forward didn't get the requested local port. Returns '' if it did. */
+export function conflictText({ wantedPort: port, conflict }: ForwardRow): string {
+  if (port === undefined || !conflict) return '';
+  if (conflict.with === 'forward')
+    return l10n.t('Port {0} was taken by your forward to {1}', port, conflict.name);
+  if (conflict.with === 'program') return l10n.t('Port {0} was taken by another program', port);
+  // Higher ports need no permission, but Windows reserves some for Hyper-V.
+  return port < 1024
+    ? l10n.t('No permission to listen on port {0}', port)
+    : l10n.t('Port {0} is reserved or blocked by the system', port);
+}
+
+export function isGone(
+  state: ForwardState,
+): state is ForwardState & { readonly is: 'waiting'; readonly isGone: true } {
+  return state.is === 'waiting' && state.isGone === true;
+}
+
+function goneLines(state: ForwardState): readonly string[] {
+  return isGone(state)
+    ? [state.why, l10n.t('Next step: Stop the port forward to free its port, or apply the workload again.')]
+    : [];
+}
+
+/** Returns ports as ranges, such as `8080–8082, 8090`. */
+function portsText(ports: readonly number[]): string {
+  const ranges: [first: number, last: number][] = [];
+  for (const port of [...ports].sort((a, b) => a - b)) {
+    const range = ranges.at(-1);
+    if (range && port === range[1] + 1) range[1] = port;
+    else ranges.push([port, port]);
+  }
+  return ranges.map(([from, to]) => (from === to ? String(from) : `${from}–${to}`)).join(', ');
+}
+
+function addressText({ address, exposed }: ForwardRow, ports: string): string {
+  const host = address.includes(':') ? `[${address}]` : address;
+  return `${exposed ? host : 'localhost'}:${ports}`;
+}
+
+function descriptionOf(
+  { state, lastError, warning, exposed }: Facts,
+  conflict: string | undefined,
+  status: string,
+): string {
+  const exposure = exposed ? l10n.t('reachable from other machines') : '';
+  if (isGone(state)) return join(l10n.t('Workload is gone'), exposure);
+  return join(lastError, warning, conflict, exposure, status);
+}
+
+function statusText(state: ForwardState, connections: number): string {
+  switch (state.is) {
+    case 'starting':
+      return l10n.t('Starting');
+    case 'listening':
+      return join(l10n.t('Listening'), connectionsText(connections));
+    case 'waiting':
+      return l10n.t('Waiting: {0}', state.why);
+    case 'closed':
+      return l10n.t('Closed: {0}', state.why);
+    default:
+      return assertNever(state);
+  }
+}
+
+function connectionsText(count: number): string {
+  if (count === 0) return '';
+  return count === 1 ? l10n.t('1 connection') : l10n.t('{0} connections', count);
+}
+
+function iconOf({ state, lastError, warning, exposed }: Facts): Pick<RowText, 'icon' | 'color'> {
+  if (state.is === 'closed') return { icon: 'circle-slash' };
+  if (isGone(state) || lastError !== undefined || warning !== undefined) return warningIcon;
+  const icon = state.is === 'listening' ? 'arrow-swap' : 'loading~spin';
+  return { ...(exposed ? warningIcon : {}), icon };
+}
+
+export function namesText(row: NamesRow): RowText {
+  const { state, lastError, rejected } = row;
+  const status = statusText(state, row.connections);
+  const label = l10n.t('{0} → names in {1}', row.localPort, row.namespaces.join(', '));
+  const description = join(lastError, rejected, status);
+  const icon = state.is === 'closed' ? 'circle-slash' : 'globe';
+  return {
+    noun: l10n.t('Connect by Name'),
+    label,
+    description,
+    ...(lastError !== undefined && state.is !== 'closed' ? warningIcon : { icon }),
+    tooltip: [
+      label,
+      ...[lastError, rejected].filter((text) => text !== undefined),
+      status,
+      l10n.t('SOCKS5 and HTTP proxy on localhost:{0}', row.localPort),
+      l10n.t('Context {0}', row.context),
+      l10n.t('Server {0}', row.server),
+    ],
+  };
+}

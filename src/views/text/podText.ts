@@ -1,0 +1,98 @@
+import * as l10n from '@vscode/l10n';
+import { formatDuration } from '../../base/duration.ts';
+import { isProblem } from '../../state/causes/podReasons.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import type { MemberState } from '../../state/members/memberState.ts';
+import type { StateFacts } from '../../state/members/podState.ts';
+import type { Role } from '../../state/objects/managers.ts';
+import type { NodePodRow, NodeMemberRow, OrdinalRow } from '../rows/rows.ts';
+import { causeText } from '../../state/causes/cause.ts';
+import { reasonText, stateText } from '../../state/causes/reasonText.ts';
+import { join, restartsText, stateIcon, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
+import { remedyText, rowCause } from '../rows/rowCause.ts';
+import { nearLimitText, usageLines } from './usageText.ts';
+import { withFullVolume } from './volumeText.ts';
+
+type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
+
+/** For example `Insufficient cpu on 4 of 6 nodes · Pending`. */
+export function podText(row: PodRow): RowText {
+  const { state, reasons, pod } = row;
+  const role = roleText(pod?.role);
+  const containers = pod && pod.total > 1 ? l10n.t('{0}/{1} containers', pod.ready, pod.total) : '';
+  const restarts = restartsText(pod?.restarts ?? 0);
+  const recreated = row.kind !== 'nodePod' && state === 'ready' ? recreatedText(row.recreatedIn) : '';
+  const revision = pod && !pod.updated ? l10n.t('old revision') : '';
+  const details = reasons.map(reasonText);
+  const status = pod?.status ?? stateOf(row);
+  const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
+  const cause = rowCause(row);
+  const text = {
+    noun: row.kind === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
+    label: labelOf(row),
+    description: join(
+      memberText(row),
+      role,
+      containers,
+      nearLimitText(row.usage),
+      restarts,
+      revision,
+      recreated,
+    ),
+    ...iconOf(row),
+    tooltip: [
+      titleOf(row),
+      ...(pod?.node ? [l10n.t('Node {0}', pod.node)] : []),
+      join(isRepeated ? '' : status, role, containers, restarts, revision, recreated),
+      ...details,
+      remedyText(cause),
+      ...usageLines(row.usage),
+    ].filter(Boolean),
+  };
+  return withClaimWarning(withFullVolume(text, row.fullVolume, cause), row.terminatingClaim);
+}
+
+export function roleText(role: Role | undefined): string | undefined {
+  return role && (role === 'primary' ? l10n.t('primary') : l10n.t('replica'));
+}
+
+function labelOf(row: PodRow): string {
+  if (row.kind === 'ordinal') return row.name;
+  return row.kind === 'nodeMember' ? row.node : row.pod.ref.name;
+}
+
+function titleOf(row: PodRow): string {
+  if (row.pod) return l10n.t('Pod {0}', `${row.pod.ref.namespace}/${row.pod.ref.name}`);
+  if (row.kind === 'ordinal') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
+  return l10n.t('Node {0}', labelOf(row));
+}
+
+function iconOf(row: PodRow): Pick<RowText, 'icon' | 'color'> {
+  const icon = stateIcon(row.state);
+  if (isProblem(row)) return ['starting', 'ready', 'terminating'].includes(row.state) ? warningIcon : icon;
+  if (row.state === 'missing') return stateIcon('waiting');
+  return row.state === 'pending' ? { icon: icon.icon } : icon;
+}
+
+/** Returns the cause and the state. Omits the state if the cause implies it. */
+export function memberText(facts: StateFacts): string {
+  const [first] = facts.reasons;
+  if (!first || first.code === 'startingUp') return stateOf(facts);
+  return join(causeText(first), impliesState(facts.state, first) ? '' : stateOf(facts));
+}
+
+function impliesState(state: MemberState, reason: Reason): boolean {
+  if (state === 'excluded' || reason.code === 'waitsForOrdinal' || reason.code === 'settling') return true;
+  return reason.code === 'container' && reason.reason === 'NotReady' && !reason.ended;
+}
+
+export function stateOf(facts: StateFacts): string {
+  return facts.state === 'missing' && !isProblem(facts) ? l10n.t('Not created yet') : stateText(facts.state);
+}
+
+function recreatedText(ms: number | undefined): string {
+  if (ms === undefined) return '';
+  // Show tenths of a second, because most re-creations take only a few seconds.
+  const duration = ms < 10_000 ? l10n.t('{0} s', (ms / 1000).toFixed(1)) : formatDuration(ms);
+  return l10n.t('re-created in {0}', duration);
+}

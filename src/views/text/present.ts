@@ -1,0 +1,327 @@
+import * as l10n from '@vscode/l10n';
+import { visible } from '../../base/visible.ts';
+import { formatDuration } from '../../base/duration.ts';
+import {
+  isSetRow,
+  type ClaimRow,
+  type ContainerRow,
+  type FoldRow,
+  type NamespaceRow,
+  type NodeRow,
+  type Row,
+  type WarningRow,
+  type UnreadyMember,
+  type SetRow,
+} from '../rows/rows.ts';
+import { causeText } from '../../state/causes/cause.ts';
+import { managerText } from '../../state/objects/managers.ts';
+import { isFull } from '../../state/objects/usage.ts';
+import { forwardSetText, forwardText, namesText } from './forwardText.ts';
+import { remedyText, rowCause, rowSeverity, pendingUpdate, podsOf } from '../rows/rowCause.ts';
+import { incidentText } from './incidentText.ts';
+import { podText } from './podText.ts';
+import { reasonText, stateText } from '../../state/causes/reasonText.ts';
+import {
+  errorIcon,
+  join,
+  podsText,
+  restartsText,
+  stateIcon,
+  warningIcon,
+  type Presentation,
+  type RowText,
+  withClaimWarning,
+} from './rowText.ts';
+import { shareLines, shareText, nearLimitText, usageLines } from './usageText.ts';
+import { fullnessLines, fullnessText, withFullVolume } from './volumeText.ts';
+
+/** Returns the localized texts and the icon of a row. Names and messages from the cluster are escaped. */
+export function present(row: Row): Presentation {
+  const { noun, ...text } = textOf(row);
+  const label = visible(text.label);
+  const description = visible(text.description);
+  return {
+    ...text,
+    label,
+    description,
+    tooltip: text.tooltip.map(visible),
+    accessibilityLabel: [noun ? `${noun} ${label}` : label, severityText(row), description]
+      .filter(Boolean)
+      .join(', '),
+  };
+}
+
+function textOf(row: Row): RowText {
+  switch (row.kind) {
+    case 'incident':
+      return incidentText(row);
+    case 'namespace':
+      return namespaceText(row);
+    case 'statefulset':
+    case 'daemonset':
+      return setText(row);
+    case 'ordinal':
+    case 'nodeMember':
+    case 'nodePod':
+      return podText(row);
+    case 'fold':
+      return foldText(row);
+    case 'group':
+      return {
+        noun: '',
+        label: row.group === 'retainedVolumes' ? l10n.t('Retained volumes') : l10n.t('Leftover pods'),
+        description: String(row.count),
+        icon: row.group === 'retainedVolumes' ? 'archive' : 'question',
+        tooltip: [
+          row.group === 'retainedVolumes'
+            ? l10n.t('Volume claims that no pod uses, because their StatefulSet was scaled down or deleted')
+            : l10n.t('Pods whose ordinal is outside the range of the StatefulSet'),
+        ],
+      };
+    case 'claim':
+      return claimText(row);
+    case 'container':
+      return containerRowText(row);
+    case 'warning':
+      return warningText(row);
+    case 'node':
+      return nodeText(row);
+    case 'problem':
+      return problemText(row);
+    case 'forward':
+      return forwardText(row);
+    case 'forwardSet':
+      return forwardSetText(row);
+    case 'names':
+      return namesText(row);
+  }
+}
+
+function namespaceText(row: NamespaceRow): RowText {
+  const { errors = 0, warnings = 0 } = row;
+  const description = join(
+    severitiesText(errors, warnings),
+    row.sets === 0 ? '' : row.sets === 1 ? l10n.t('1 set') : l10n.t('{0} sets', row.sets),
+    row.notReady > errors + warnings ? l10n.t('{0} not ready', row.notReady) : '',
+    row.atRisk ? l10n.t('{0} with data at risk', row.atRisk) : '',
+    fullVolumesText(row.fullVolumes ?? 0),
+    retainedText(row.retained ?? 0),
+  );
+  return {
+    noun: l10n.t('Namespace'),
+    label: row.name,
+    description,
+    ...severityIcon(row),
+    // The icon tells a namespace from an incident, so the description has the severity.
+    icon: 'symbol-namespace',
+    tooltip: [l10n.t('Namespace {0}', row.name), description],
+  };
+}
+
+function severitiesText(errors: number, warnings: number): string {
+  return join(
+    errors === 0 ? '' : errors === 1 ? l10n.t('1 error') : l10n.t('{0} errors', errors),
+    warnings === 0 ? '' : warnings === 1 ? l10n.t('1 warning') : l10n.t('{0} warnings', warnings),
+  );
+}
+
+function fullVolumesText(count: number): string {
+  if (count === 0) return '';
+  return count === 1 ? l10n.t('1 volume almost full') : l10n.t('{0} volumes almost full', count);
+}
+
+function retainedText(count: number): string {
+  if (count === 0) return '';
+  return count === 1 ? l10n.t('1 retained volume') : l10n.t('{0} retained volumes', count);
+}
+
+function foldText({ set, of, count }: FoldRow): RowText {
+  const label = stateText(of);
+  const nodes = count === 1 ? l10n.t('1 node') : l10n.t('{0} nodes', count);
+  const description = set.kind === 'DaemonSet' ? nodes : podsText(count);
+  return {
+    noun: '',
+    label,
+    description,
+    ...stateIcon(of),
+    tooltip: [
+      of === 'excluded' ? l10n.t('Nodes on which {0} must not run', set.name) : `${label}: ${description}`,
+    ],
+  };
+}
+
+function claimText(row: ClaimRow): RowText {
+  const { fullness } = row;
+  const deleting = row.deleting ? l10n.t('being deleted') : '';
+  const description = join(row.phase, deleting, fullnessText(fullness), row.size, row.storageClass);
+  return {
+    noun: l10n.t('Claim'),
+    label: row.name,
+    description,
+    ...(row.phase === 'Bound' && !(fullness && isFull(fullness)) ? {} : warningIcon),
+    icon: 'archive',
+    tooltip: [`PersistentVolumeClaim ${row.namespace}/${row.name}`, description, ...fullnessLines(fullness)],
+  };
+}
+
+function containerRowText(row: ContainerRow): RowText {
+  const status = row.status === 'NotReady' ? stateText('notReady') : row.status;
+  const restarts = restartsText(row.restarts);
+  return {
+    noun: l10n.t('Container'),
+    label: row.name,
+    description: join(row.cause ? causeText(row.cause) : status, restarts),
+    ...(row.cause ? errorIcon : warningIcon),
+    tooltip: [row.cause ? reasonText(row.cause) : `${row.name}: ${status}`, restarts].filter(Boolean),
+  };
+}
+
+function warningText(row: WarningRow): RowText {
+  const times = join(ageText(row.age), row.count > 1 ? `×${row.count}` : '');
+  return {
+    noun: l10n.t('Warning'),
+    label: row.reason,
+    description: join(causeText({ code: 'event', reason: row.reason, message: row.message }), times),
+    ...warningIcon,
+    tooltip: [row.message, times].filter(Boolean),
+  };
+}
+
+function ageText(age: number | undefined): string {
+  if (age === undefined) return '';
+  return age === 0 ? l10n.t('just now') : l10n.t('{0} ago', formatDuration(age));
+}
+
+function nodeText(row: NodeRow): RowText {
+  const description = join(
+    row.reason && causeText(row.reason),
+    row.ready ? '' : stateText('notReady'),
+    row.unschedulable ? l10n.t('cordoned') : '',
+    row.pods === undefined ? '' : podsText(row.pods),
+    shareText(row.usage),
+  );
+  return {
+    noun: l10n.t('Node'),
+    label: row.name,
+    description,
+    ...(row.ready && !row.reason ? { icon: 'server' } : warningIcon),
+    tooltip: [
+      l10n.t('Node {0}', row.name),
+      description,
+      ...(row.reason ? [reasonText(row.reason)] : []),
+      ...shareLines(row.usage),
+      ...row.taints.map((taint) => l10n.t('Taint {0}', taint)),
+    ],
+  };
+}
+
+/** For example `2/3 ready`. */
+export function readyText(row: SetRow): string {
+  return l10n.t('{0}/{1} ready', row.ready, podsOf(row));
+}
+
+/** For example `2/3 ready · starting mongodb-2`, or `2/3 · Image not found: web:2 · web-2`. */
+function setText(row: SetRow): RowText {
+  const { set, unready } = row;
+  const problem = unready?.isProblem ? unready : undefined;
+  const cause = rowCause(row);
+  const blocked = blockedText(row, problem);
+  const progress = progressText(row);
+  const plain = {
+    noun: set.kind,
+    label: set.name,
+    description: join(problem?.member, blocked, progress, nearText(row)),
+    icon: row.kind === 'statefulset' ? 'database' : 'server-environment',
+    tooltip: [
+      `${set.kind} ${set.namespace}/${set.name}`,
+      join(readyText(row), blocked, progress),
+      ...(problem ? [`${problem.member}: ${detailsOf(problem)}`] : []),
+      remedyText(cause),
+      nearText(row),
+      ...usageLines(row.usage),
+      row.manager ? l10n.t('Managed by {0}', managerText(row.manager)) : '',
+    ].filter(Boolean),
+  };
+  const text = withClaimWarning(withFullVolume(plain, row.fullVolume, cause), row.terminatingClaim);
+  // The sidebar is narrow, so only the count precedes a cause. An incident already names the cause, but not the namespace.
+  const count = cause || blocked ? `${row.ready}/${podsOf(row)}` : readyText(row);
+  const description = join(
+    count,
+    row.incident && set.namespace,
+    problem && causeOf(problem),
+    text.description,
+  );
+  return { ...text, description, ...severityIcon(row) };
+}
+
+function severityIcon(row: Row): Partial<Pick<RowText, 'icon' | 'color'>> {
+  const severity = rowSeverity(row);
+  return severity === 'error' ? errorIcon : severity === 'warning' ? warningIcon : {};
+}
+
+/** Says what the icon shows, for screen readers. */
+function severityText(row: Row): string {
+  if (!isSetRow(row) && row.kind !== 'incident') return '';
+  const severity = rowSeverity(row);
+  return severity === 'error' ? l10n.t('error') : severity === 'warning' ? l10n.t('warning') : '';
+}
+
+function nearText({ usage }: SetRow): string {
+  return usage?.near ? `${usage.near.member}: ${nearLimitText(usage)}` : '';
+}
+
+/** For example `1/3 updated`. */
+export function progressText(row: SetRow): string {
+  const updated = row.rolling ? l10n.t('{0}/{1} updated', row.updated, podsOf(row)) : '';
+  return join(
+    pendingUpdate(row)?.summary,
+    row.deleting ? l10n.t('being deleted') : '',
+    row.kind === 'statefulset' && row.held ? l10n.t('rollout on hold') : '',
+    updated || row.deleting || isWaiting(row) ? updated : startText(row.unready),
+    row.kind === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '',
+  );
+}
+
+/** Describes a rolling update that can't continue. If `problem` is set, its text already names the pod. */
+function blockedText(row: SetRow, problem: UnreadyMember | undefined): string {
+  if (row.kind === 'daemonset' || !row.blocked) return '';
+  if (row.blocked.starting && !problem) {
+    const { pod } = row.blocked;
+    const reason = row.unready?.member === pod ? row.unready.reason : undefined;
+    return join(reason?.code === 'event' ? causeText(reason) : '', l10n.t('Rollout waiting for {0}', pod));
+  }
+  return problem ? l10n.t('Rollout blocked') : l10n.t('Rollout blocked by {0}', row.blocked.pod);
+}
+
+/** Whether a rolling update waits for a pod that may still become ready. */
+function isWaiting(row: SetRow): boolean {
+  return row.kind === 'statefulset' && row.blocked?.starting === true;
+}
+
+function startText(unready: UnreadyMember | undefined): string {
+  if (!unready || unready.isProblem) return '';
+  const { member, state } = unready;
+  return state === 'terminating' ? l10n.t('terminating {0}', member) : l10n.t('starting {0}', member);
+}
+
+function causeOf({ state, reason }: UnreadyMember): string {
+  return reason ? causeText(reason) : stateText(state);
+}
+
+function detailsOf({ state, reason }: UnreadyMember): string {
+  return reason ? reasonText(reason) : stateText(state);
+}
+
+function problemText({ what, error, isPolled }: Extract<Row, { kind: 'problem' }>): RowText {
+  const noun = l10n.t('Problem');
+  const tooltip = error.remedy ? [error.message, error.remedy] : [error.message];
+  if (!isPolled)
+    return { noun, label: l10n.t("Can't show {0}", what), description: error.message, icon: 'lock', tooltip };
+  return {
+    noun,
+    label: l10n.t('Not live'),
+    description: l10n.t('No permission to watch {0}', what),
+    icon: 'history',
+    tooltip: [l10n.t('Changes to {0} appear after a few seconds.', what), ...tooltip],
+  };
+}

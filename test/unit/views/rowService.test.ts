@@ -1,0 +1,412 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { describe, test } from 'node:test';
+import { Emitter } from '../../../src/base/emitter.ts';
+import type { Node, Pod, SetObject } from '../../../src/state/objects/objects.ts';
+import type { RowChange } from '../../../src/views/protocol.ts';
+import type { Row } from '../../../src/views/rows/rows.ts';
+import { present } from '../../../src/views/text/present.ts';
+import type { ResourceName, WatchedObject } from '../../../src/state/store/resources.ts';
+import { RowService } from '../../../src/views/rowService.worker.ts';
+import type { Session } from '../../../src/state/session/session.ts';
+import { Store } from '../../../src/state/store/store.ts';
+import { FakeClock } from '../features/forward/fakeClock.ts';
+import { NOW, claim, daemonSet, node, pod, statefulSet, warning } from '../state/support.ts';
+
+/** A store that records which pods are read. Computing the rows of a set reads its pods once. */
+class CountingStore extends Store {
+  reads: string[] = [];
+  nodeReads: string[] = [];
+  override podsOf(setUid: string): readonly Pod[] {
+    this.reads.push(setUid);
+    return super.podsOf(setUid);
+  }
+  override podsOn(node: string): readonly Pod[] {
+    this.nodeReads.push(node);
+    return super.podsOn(node);
+  }
+}
+
+class Screen {
+  readonly store = new CountingStore('ctx');
+  readonly clock = new FakeClock();
+  readonly changes: RowChange[] = [];
+  readonly service: RowService;
+  /** The response of metrics-server. */
+  metrics: readonly object[] = [];
+  metricsRead = 0;
+  /** The UIDs of the pods whose events were read. */
+  readonly eventsRead: string[] = [];
+  events: readonly object[] = [];
+
+  constructor(
+    objects: Partial<Record<ResourceName, readonly WatchedObject[]>>,
+    namespaces?: readonly string[],
+  ) {
+    this.clock.advance(NOW);
+    for (const [resource, list] of Object.entries(objects)) {
+      this.store.apply(resource, resource as ResourceName, { type: 'replace', objects: list });
+    }
+    const session = {
+      isRunning: true,
+      store: this.store,
+      namespaces,
+      onDidChange: new Emitter<void>().event,
+      denied: () => undefined,
+      listed: () => true,
+      unlisted: () => undefined,
+      client: {
+        clock: this.clock,
+        json: ({ query }: { query?: { fieldSelector: string } }) => {
+          if (query) this.eventsRead.push(query.fieldSelector.replace('involvedObject.uid=', ''));
+          return Promise.resolve({ items: this.events });
+        },
+        stream: () => {
+          this.metricsRead++;
+          return Promise.resolve(Readable.from([Buffer.from(JSON.stringify({ items: this.metrics }))]));
+        },
+      },
+    } as unknown as Session;
+    this.service = new RowService(session, this.clock, () => undefined);
+    this.service.onDidChange(({ changes }) => this.changes.push(...changes));
+  }
+
+  put(resource: ResourceName, object: WatchedObject): void {
+    this.store.apply(resource, resource, {
+      type: 'put',
+      object: { ...object, meta: { ...object.meta, resourceVersion: crypto.randomUUID() } },
+    });
+  }
+
+  /** Runs pending updates, and returns the UIDs of the recomputed sets. */
+  computed(): ReadonlySet<string> {
+    this.store.reads = [];
+    this.clock.advance(200);
+    return new Set(this.store.reads);
+  }
+
+  rows(view: 'sets' | 'nodes', key: string): string[] {
+    return this.service.children(view, key).map(text);
+  }
+}
+
+function text(row: Row): string {
+  if (row.kind === 'nodePod')
+    return `${row.pod.ref.namespace}/${row.pod.ref.name} ${row.state} ${row.set?.name ?? '-'}`;
+  if (row.kind === 'statefulset') return `${row.set.name} ${row.ready}/${row.replicas}`;
+  if (row.kind === 'claim') return `${row.name} ${row.phase}`;
+  return row.key;
+}
+
+const N1 = 'node/ctx/n1';
+
+describe('rows are updated with their dependencies', () => {
+  test('a pod becomes ready in the Nodes view after minReadySeconds', () => {
+    const web = statefulSet({ spec: { replicas: 1, minReadySeconds: 40 } });
+    const screen = new Screen({
+      statefulsets: [web],
+      nodes: [node('n1')],
+      pods: [pod('web-0', web, { readyFor: 30 })],
+    });
+    assert.deepEqual(screen.rows('nodes', N1), ['shop/web-0 notReady web']);
+    screen.clock.advance(11_000);
+    assert.deepEqual(
+      screen.changes.map(({ row }) => row && text(row)),
+      ['shop/web-0 ready web'],
+    );
+  });
+
+  test("a pod's row changes if only its role label changes", () => {
+    const web = statefulSet({ spec: { replicas: 1 } });
+    const withRole = (role: string): Pod => pod('web-0', web, { uid: 'p', labels: { 'spilo-role': role } });
+    const screen = new Screen({ statefulsets: [web], nodes: [node('n1')], pods: [withRole('replica')] });
+    screen.rows('sets', `set/ctx/${web.meta.uid}`);
+    screen.rows('nodes', N1);
+    screen.put('pods', withRole('master'));
+    screen.clock.advance(200);
+    assert.deepEqual(
+      screen.changes.map(({ row }) => row && present(row).description),
+      ['Ready · primary', 'Ready · primary'],
+    );
+  });
+
+  test('a collapsed set counts a pod as ready after minReadySeconds', () => {
+    const web = statefulSet({ spec: { replicas: 3, minReadySeconds: 40 } });
+    const pods = [
+      pod('web-0', web, { ready: false }),
+      pod('web-1', web, { readyFor: 30 }),
+      pod('web-2', web),
+    ];
+    const screen = new Screen({ statefulsets: [web], pods });
+    assert.deepEqual(screen.rows('sets', 'namespace/ctx/shop'), ['web 0/3']);
+    screen.clock.advance(11_000);
+    assert.deepEqual(screen.rows('sets', 'namespace/ctx/shop'), ['web 2/3']);
+    assert.deepEqual(
+      screen.changes.map(({ row }) => row && text(row)),
+      ['web 2/3'],
+    );
+  });
+
+  test('a pod belongs to its set even if the pod arrives first', () => {
+    const web = statefulSet({ spec: { replicas: 1 } });
+    const screen = new Screen({ nodes: [node('n1')], pods: [pod('web-0', web)] });
+    assert.deepEqual(screen.rows('nodes', N1), ['shop/web-0 ready -']);
+    screen.put('statefulsets', web);
+    screen.clock.advance(200);
+    assert.deepEqual(
+      screen.changes.map(({ row }) => row && text(row)),
+      ['shop/web-0 ready web'],
+    );
+  });
+
+  test('the events of an expanded pod are reread until it is ready', async () => {
+    const web = statefulSet({ spec: { replicas: 2 } });
+    const pods = [pod('web-0', web, { node: '', uid: 'waits' }), pod('web-1', web, { uid: 'runs' })];
+    const screen = new Screen({ statefulsets: [web], pods });
+    screen.rows('sets', `set/ctx/${web.meta.uid}`);
+    for (const ordinal of [0, 1]) screen.rows('sets', `ordinal/ctx/${web.meta.uid}/${ordinal}`);
+    screen.clock.advance(200);
+    for (let i = 0; i < 2; i++) {
+      screen.clock.advance(20_000);
+      await new Promise(setImmediate);
+    }
+    assert.deepEqual(screen.eventsRead, ['waits', 'waits']);
+  });
+
+  test('checks early for a failed probe if a rolling update waits for the pod', async () => {
+    const web = statefulSet({ spec: { replicas: 1 }, status: { updateRevision: 'r2' } });
+    const startedAt = new Date(NOW).toISOString();
+    const status = { ready: false, started: true, restartCount: 0, state: { running: { startedAt } } };
+    const waits = pod('web-0', web, {
+      uid: 'waits',
+      ready: false,
+      labels: { 'controller-revision-hash': 'r2' },
+      container: { readinessProbe: {} },
+      status: { containerStatuses: [{ name: 'main', ...status }] },
+    });
+    const screen = new Screen({ statefulsets: [web], pods: [waits] });
+    screen.rows('sets', 'namespace/ctx/shop');
+    const reads: number[] = [];
+    for (let i = 0; i < 40; i++) {
+      screen.clock.advance(100);
+      await new Promise(setImmediate);
+      reads.push(screen.eventsRead.length);
+    }
+    assert.equal(reads[8], 0, 'before the first probe');
+    assert.equal(reads[12], 1);
+    assert.equal(reads[39], 2, 'again while there is no event');
+    const metadata = { name: 'e1', uid: 'e1', namespace: 'shop' };
+    const message = 'Readiness probe failed: HTTP probe failed with statuscode: 503';
+    screen.events = [
+      { metadata, involvedObject: { uid: 'waits' }, type: 'Warning', reason: 'Unhealthy', message },
+    ];
+    for (let i = 0; i < 100; i++) {
+      screen.clock.advance(100);
+      await new Promise(setImmediate);
+    }
+    assert.ok(screen.eventsRead.length <= 4, 'only rarely once it is known');
+  });
+
+  test('pods with the same name are sorted by namespace', () => {
+    const web = statefulSet({ spec: { replicas: 1 } });
+    const other = (p: Pod, namespace: string): Pod => ({ ...p, meta: { ...p.meta, namespace } });
+    const [a, b] = [other(pod('web-0', web), 'a'), other(pod('web-0', web), 'b')];
+    for (const pods of [
+      [a, b],
+      [b, a],
+    ]) {
+      const rows = new Screen({ nodes: [node('n1')], pods }).rows('nodes', N1);
+      assert.deepEqual(rows, ['a/web-0 ready -', 'b/web-0 ready -']);
+    }
+  });
+
+  for (const [how, name] of [
+    ['without a template', 'shared'],
+    ['of a removed template', 'data-web-0'],
+  ] as const) {
+    test(`a mounted claim ${how} is shown as missing when it is deleted`, () => {
+      const web = statefulSet({ spec: { replicas: 1 } });
+      const mounted = claim(name);
+      const screen = new Screen({
+        statefulsets: [web],
+        pods: [pod('web-0', web, { claims: [name] })],
+        persistentvolumeclaims: [mounted],
+      });
+      assert.deepEqual(screen.rows('sets', `ordinal/ctx/${web.meta.uid}/0`), [`${name} Bound`]);
+      screen.store.apply('persistentvolumeclaims', 'persistentvolumeclaims', {
+        type: 'remove',
+        uid: mounted.meta.uid,
+      });
+      screen.clock.advance(200);
+      assert.deepEqual(
+        screen.changes.map(({ row }) => row && text(row)),
+        [`${name} Missing`],
+      );
+    });
+  }
+});
+
+describe('warnings below a pod', () => {
+  const web = statefulSet({ spec: { replicas: 1 } });
+  const ready = pod('web-0', web, { readyFor: 300 });
+  const { uid } = ready.meta;
+  const key = `ordinal/ctx/${web.meta.uid}/0`;
+
+  test('drops warnings from before the pod was Ready, even within the same second', () => {
+    const screen = new Screen({ statefulsets: [web], pods: [ready] });
+    screen.store.setWarnings(uid, [
+      warning(uid, 'FailedScheduling', 'the scheduler repeats itself late', 5),
+      warning(uid, 'Unhealthy', 'Startup probe failed', 299.5),
+    ]);
+    assert.deepEqual(screen.rows('sets', key), []);
+  });
+
+  test('updates the age of warnings', () => {
+    const screen = new Screen({ statefulsets: [web], pods: [ready] });
+    screen.store.setWarnings(uid, [warning(uid, 'Unhealthy', 'Liveness probe failed', 110)]);
+    const age = (row: Row | undefined): string => (row ? present(row).description : '');
+    assert.deepEqual(screen.service.children('sets', key).map(age), ['Liveness probe failed · 60s ago · ×3']);
+    screen.changes.length = 0;
+    screen.clock.advance(11_000);
+    assert.deepEqual(
+      screen.changes.map(({ row }) => age(row)),
+      ['Liveness probe failed · 2m ago · ×3'],
+    );
+  });
+});
+
+describe('with 5,000 nodes and 50 DaemonSets', () => {
+  const sets = Array.from({ length: 50 }, (_, n) =>
+    daemonSet({
+      name: `agent-${n}`,
+      ...(n === 7 ? {} : { template: { tolerations: [{ operator: 'Exists' }] } }),
+    }),
+  );
+  const nodes: Node[] = Array.from({ length: 5000 }, (_, n) => node(`n${n}`));
+  const uid = (n: number): string => (sets[n] as SetObject).meta.uid;
+  const onN1 = pod('agent-3-x', sets[3] as SetObject, { node: 'n1', ready: false });
+  const screen = new Screen({ daemonsets: sets, nodes, pods: [onN1] });
+  screen.rows('sets', 'namespace/ctx/shop');
+  screen.computed();
+
+  test("an irrelevant change to a node doesn't recompute any set", () => {
+    screen.computed(); // The events of the unready pod have arrived.
+    screen.put('nodes', node('n1', { labels: { 'example.com/kernel': '6.12' } }));
+    assert.equal(screen.computed().size, 0);
+  });
+
+  test("a taint recomputes only the set that doesn't tolerate it", () => {
+    screen.put('nodes', node('n1', { taints: [{ key: 'maintenance', effect: 'NoSchedule' }] }));
+    assert.deepEqual([...screen.computed()], [uid(7)]);
+  });
+
+  test('a node that becomes unready recomputes only the sets with a pod on it', () => {
+    screen.put('nodes', node('n1', { ready: false, taints: [{ key: 'maintenance', effect: 'NoSchedule' }] }));
+    assert.deepEqual([...screen.computed()], [uid(3)]);
+    screen.put('nodes', node('n1'));
+    screen.computed();
+  });
+
+  test('the members of a set are computed once for all of its rows', () => {
+    const keys = [`set/ctx/${uid(3)}`, `nodeMember/ctx/${uid(3)}/n1`];
+    for (const key of keys) screen.rows('sets', key);
+    screen.put('pods', pod('agent-3-x', sets[3] as SetObject, { uid: onN1.meta.uid, node: 'n1' }));
+    screen.computed();
+    assert.deepEqual(screen.store.reads, [uid(3)]);
+    for (const key of keys) screen.service.forget('sets', key);
+  });
+
+  test('a change to a node recomputes only its row', () => {
+    screen.service.children('nodes', '');
+    screen.store.nodeReads = [];
+    screen.put('nodes', node('n1', { taints: [{ key: 'maintenance', effect: 'NoSchedule' }] }));
+    screen.computed();
+    assert.deepEqual(screen.store.nodeReads, ['n1']);
+    screen.service.forget('nodes', '');
+  });
+
+  test('nothing is computed for collapsed namespaces and hidden views', () => {
+    screen.rows('sets', `set/ctx/${uid(3)}`);
+    screen.service.forget('sets', 'namespace/ctx/shop');
+    screen.put('pods', pod('agent-3-x', sets[3] as SetObject, { uid: onN1.meta.uid, node: 'n1' }));
+    assert.equal(screen.computed().size, 0);
+    screen.rows('sets', 'namespace/ctx/shop');
+    screen.changes.length = 0;
+    screen.service.show('sets', false);
+    screen.put(
+      'pods',
+      pod('agent-3-x', sets[3] as SetObject, { uid: onN1.meta.uid, node: 'n1', ready: false }),
+    );
+    assert.equal(screen.computed().size, 0);
+    screen.service.show('sets', true);
+    assert.deepEqual([...screen.computed()], [uid(3)]);
+    assert.deepEqual(
+      screen.changes.map(({ key }) => key),
+      [`set/ctx/${uid(3)}`],
+    );
+  });
+});
+
+describe('resource usage', () => {
+  const web = statefulSet({ spec: { replicas: 1 } });
+  const metrics = (memory: string): readonly object[] => [
+    {
+      metadata: { namespace: 'shop', name: 'web-0' },
+      timestamp: new Date(NOW).toISOString(),
+      containers: [{ name: 'main', usage: { cpu: '120m', memory } }],
+    },
+  ];
+  const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+  test('requests metrics only while rows that show them are visible', async () => {
+    const limited = pod('web-0', web, { resources: { limits: { memory: '256Mi' } } });
+    const screen = new Screen({ statefulsets: [web], pods: [limited] });
+    /** Advances the clock by 30 s. Returns whether metrics were requested. */
+    const poll = async (): Promise<boolean> => {
+      const before = screen.metricsRead;
+      for (let i = 0; i < 60; i++) {
+        screen.clock.advance(500);
+        await settle();
+      }
+      return screen.metricsRead > before;
+    };
+    screen.metrics = metrics('80Mi');
+    screen.rows('sets', '');
+    assert.equal(await poll(), false, 'namespaces show no usage');
+    screen.rows('sets', 'namespace/ctx/shop');
+    assert.equal(await poll(), true);
+    const [row] = screen.service.children('sets', 'namespace/ctx/shop');
+    assert.ok(row);
+    assert.deepEqual(present(row).tooltip.slice(-2), ['CPU 120m', 'Memory 80Mi (limit 256Mi)']);
+
+    screen.metrics = metrics('250Mi');
+    screen.changes.length = 0;
+    await poll();
+    assert.deepEqual(
+      screen.changes.map((change) => change.row && present(change.row).description),
+      ['1/1 ready · web-0: memory 98% of limit'],
+    );
+    screen.service.show('sets', false);
+    assert.equal(await poll(), false);
+    screen.service.show('sets', true);
+    assert.equal(await poll(), true);
+  });
+
+  test('a node shows how much its DaemonSets use, unless only some namespaces are visible', async () => {
+    const agent = daemonSet();
+    const n1 = node('n1', { allocatable: { cpu: '1', memory: '1Gi' } });
+    for (const namespaces of [undefined, ['shop']]) {
+      const screen = new Screen(
+        { daemonsets: [agent], nodes: [n1], pods: [pod('web-0', agent)] },
+        namespaces,
+      );
+      screen.metrics = metrics('256Mi');
+      screen.service.children('nodes', '');
+      screen.clock.advance(0);
+      await settle();
+      const [row] = screen.service.children('nodes', '');
+      const share = namespaces ? '' : ' · DaemonSets 25% memory';
+      assert.equal(row && present(row).description, `1 pod${share}`);
+    }
+  });
+});

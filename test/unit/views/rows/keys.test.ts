@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { WORST_FIRST } from '../../../../src/state/members/memberState.ts';
+import { formatKey, parseKey, type RowKey } from '../../../../src/views/rows/keys.ts';
+import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
+
+const text = fc.oneof(fc.string(), fc.constantFrom('a/b', '', '%2F', 'kind@cluster', 'Ünïcode ☃'));
+
+const anyKey: Arbitrary<RowKey> = fc.oneof(
+  fc.record({
+    kind: fc.constantFrom('namespace' as const, 'retained' as const, 'node' as const),
+    context: text,
+    name: text,
+  }),
+  fc.record({ kind: fc.constantFrom('set' as const, 'nodePod' as const), context: text, uid: text }),
+  fc.record({ kind: fc.constant('ordinal' as const), context: text, uid: text, ordinal: fc.nat() }),
+  fc.record({ kind: fc.constant('nodeMember' as const), context: text, uid: text, node: text }),
+  fc.record({
+    kind: fc.constant('fold' as const),
+    context: text,
+    uid: text,
+    of: fc.constantFrom(...WORST_FIRST),
+  }),
+  fc.record({
+    kind: fc.constant('group' as const),
+    context: text,
+    uid: text,
+    group: fc.constantFrom('retainedVolumes' as const, 'leftoverPods' as const),
+  }),
+  fc.record({
+    kind: fc.constantFrom('claim' as const, 'container' as const, 'warning' as const, 'problem' as const),
+    parent: text,
+    id: text,
+  }),
+);
+
+test('formatted keys can be parsed, whatever names they contain', () => {
+  fc.assert(fc.property(anyKey, (key) => assert.deepEqual(parseKey(formatKey(key)), { ...key })));
+});
+
+test('formats different keys differently', () => {
+  fc.assert(
+    fc.property(anyKey, anyKey, (a, b) => {
+      fc.pre(JSON.stringify(a) !== JSON.stringify(b));
+      assert.notEqual(formatKey(a), formatKey(b));
+    }),
+  );
+});
+
+test('returns undefined for invalid keys', () => {
+  for (const no of [
+    '',
+    'set',
+    'set/a',
+    'set/a/b/c/d',
+    'ordinal/a/b/x',
+    'group/a/b/c',
+    'what/a/b',
+    'set/%/b',
+  ]) {
+    assert.equal(parseKey(no), undefined, no);
+  }
+});

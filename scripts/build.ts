@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { bundles, type BundleReport } from './lib/bundle.ts';
+import { bundles, type BundleReport } from '../dev/lib/bundle.ts';
 
 /** The maximum size of the code that VS Code loads at startup, in bytes. */
 const mainBudget = 250 * 1024;

@@ -3,7 +3,7 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { root } from './lib/paths.ts';
+import { root } from '../dev/lib/paths.ts';
 
 const bundle = join(root, 'l10n/bundle.l10n.json');
 

@@ -2,10 +2,10 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createVSIX, listFiles, PackageManager } from '@vscode/vsce';
 import manifest from '../package.json' with { type: 'json' };
-import { runNode } from './lib/child.ts';
+import { runNode } from '../dev/lib/child.ts';
 import { packCommandLine } from './lib/commandLinePackage.ts';
 import { extensionPage } from './lib/extensionPage.ts';
-import { commandLinePackagePath, packagePath, root } from './lib/paths.ts';
+import { commandLinePackagePath, packagePath, root } from '../dev/lib/paths.ts';
 
 /** The maximum size of the VSIX, in bytes. */
 const budget = 1.5 * 1024 * 1024;

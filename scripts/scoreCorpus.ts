@@ -5,7 +5,7 @@ import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { root } from './lib/paths.ts';
+import { root } from '../dev/lib/paths.ts';
 
 const [folder, ...flags] = process.argv.slice(2);
 if (folder === undefined) {

@@ -18,8 +18,8 @@ import { realNodePackages, realNodeSupport } from '../dev/cluster/realNode/suppo
 import { runDesktop } from '../test/integration/desktop/run.ts';
 import { runIntegration } from '../test/integration/run.ts';
 import { testsFor, uncommittedFiles } from './lib/changedTests.ts';
-import { endChildren, runNode } from './lib/child.ts';
-import { end, endOnSignals } from './lib/endings.ts';
+import { endChildren, runNode } from '../dev/lib/child.ts';
+import { end, endOnSignals } from '../dev/lib/endings.ts';
 import { Jobs } from './lib/jobs.ts';
 import { nodeTests, type NodeTestOptions } from './lib/nodeTests.ts';
 import {
@@ -31,8 +31,8 @@ import {
   sum,
   summary,
 } from './lib/outcome.ts';
-import { screen } from './lib/output.ts';
-import { cache, root } from './lib/paths.ts';
+import { screen } from '../dev/lib/output.ts';
+import { cache, root } from '../dev/lib/paths.ts';
 import {
   prepareAgreement,
   prepareBinaries,
@@ -42,7 +42,7 @@ import {
   prepareWine,
   startTestCluster,
 } from './lib/prepare.ts';
-import { ensurePackages } from './lib/systemPackages.ts';
+import { ensurePackages } from '../dev/lib/systemPackages.ts';
 
 // Runs layers of tests one after the other, and installs what they need. Each layer runs at most one process per core. See
 // docs/contributing.md for the options.

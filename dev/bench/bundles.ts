@@ -1,8 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runNode } from '../../scripts/lib/child.ts';
-import { bundles } from '../../scripts/lib/bundle.ts';
-import { root } from '../../scripts/lib/paths.ts';
+import { runNode } from '../lib/child.ts';
+import { bundles } from '../lib/bundle.ts';
+import { root } from '../lib/paths.ts';
 import { round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 

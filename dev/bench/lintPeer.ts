@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { runChild } from '../../scripts/lib/child.ts';
-import { cache } from '../../scripts/lib/paths.ts';
+import { runChild } from '../lib/child.ts';
+import { cache } from '../lib/paths.ts';
 import { startCluster } from '../cluster/cluster.ts';
 
 // Runs yaml-language-server as a library in this process, without its server's debounce of 200 ms and without serialization.

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bundles as build } from '../../scripts/lib/bundle.ts';
+import { bundles as build } from '../lib/bundle.ts';
 import * as assist from './assist.ts';
 import * as bundles from './bundles.ts';
 import * as firstRows from './firstRows.ts';

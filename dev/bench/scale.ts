@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../lib/paths.ts';
 import type { Row } from '../../src/views/rows/rows.ts';
 import { startThread } from '../../src/rpc/thread.ts';
 import { SleepyWorker } from '../../test/chaos/sleepyWorker.ts';

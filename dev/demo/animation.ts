@@ -8,10 +8,10 @@ import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { eventually } from '../../test/journeys/driver.ts';
 import { statefulSet } from '../../test/journeys/sets.ts';
 import { noWindow, openWindow, type JourneyWindow } from '../../test/journeys/window.ts';
-import { endChildren, runChild, runNode } from '../../scripts/lib/child.ts';
-import { atEnd, end, endOnSignals } from '../../scripts/lib/endings.ts';
-import { root } from '../../scripts/lib/paths.ts';
-import { ensurePackages } from '../../scripts/lib/systemPackages.ts';
+import { endChildren, runChild, runNode } from '../lib/child.ts';
+import { atEnd, end, endOnSignals } from '../lib/endings.ts';
+import { root } from '../lib/paths.ts';
+import { ensurePackages } from '../lib/systemPackages.ts';
 
 // `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated cluster. Each frame is captured
 // when the window is ready, so the result doesn't depend on the speed of the machine.

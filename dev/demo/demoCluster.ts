@@ -7,7 +7,7 @@ import { ensureBinaries } from '../cluster/binaries.ts';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import { hasMongo } from '../cluster/mongo.ts';
-import { atEnd } from '../../scripts/lib/endings.ts';
+import { atEnd } from '../lib/endings.ts';
 
 export interface DemoCluster {
   /**

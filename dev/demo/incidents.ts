@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { openWindow } from '../../test/journeys/window.ts';
-import { endChildren, runNode } from '../../scripts/lib/child.ts';
-import { atEnd, end, endOnSignals } from '../../scripts/lib/endings.ts';
-import { root } from '../../scripts/lib/paths.ts';
+import { endChildren, runNode } from '../lib/child.ts';
+import { atEnd, end, endOnSignals } from '../lib/endings.ts';
+import { root } from '../lib/paths.ts';
 import { startCluster } from '../cluster/cluster.ts';
 import { startMetricsServer } from '../cluster/metricsServer.ts';
 import { createIncidents } from './incidentCluster.ts';

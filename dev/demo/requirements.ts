@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { ensurePackages } from '../../scripts/lib/systemPackages.ts';
+import { ensurePackages } from '../lib/systemPackages.ts';
 import { UserError } from '../../src/base/errors.ts';
 import { canGetGo, installGoOrMicromamba, needsBuild } from '../cluster/binaries.ts';
 import { volumesFolder } from '../cluster/cleanUp.ts';

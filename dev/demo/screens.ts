@@ -6,8 +6,8 @@ import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { delays, unreadyLabel } from '../cluster/kwok.ts';
 import { daemonSet, statefulSet } from '../../test/journeys/sets.ts';
 import { openWindow, type JourneyWindow } from '../../test/journeys/window.ts';
-import { runNode } from '../../scripts/lib/child.ts';
-import { root } from '../../scripts/lib/paths.ts';
+import { runNode } from '../lib/child.ts';
+import { root } from '../lib/paths.ts';
 
 // Takes pictures of the extension in all themes, with a 300-pixel sidebar: `node dev/demo/screens.ts`. Saves them in test/artifacts/screens.
 

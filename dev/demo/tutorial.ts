@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cache } from '../../scripts/lib/paths.ts';
+import { cache } from '../lib/paths.ts';
 
 /** The steps of the demo. Names in quotes refer to commands, views and choices. */
 export const thingsToTry = [

@@ -6,21 +6,22 @@ import { dirname, join, relative } from 'node:path';
 const manifests = (...names) => names.map((name) => `manifests/${name}`);
 const lint = manifests('yaml', 'schema', 'workspace', 'lint');
 
-/** The modules that each module may import, in addition to `base`. */
+/** The modules that each module may import, in addition to the {@link foundations}. */
 export const modules = {
   base: [],
+  domain: [],
   systems: [],
   'manifests/yaml': [],
   'manifests/schema': manifests('yaml'),
   'manifests/workspace': manifests('yaml', 'schema'),
   'manifests/lint': ['systems', ...manifests('yaml', 'schema', 'workspace')],
-  'manifests/language': [...manifests('yaml', 'schema', 'workspace'), 'state'],
+  'manifests/language': manifests('yaml', 'schema', 'workspace'),
   'manifests/scaffold': ['systems', ...manifests('yaml')],
   render: ['kube', 'rpc', ...lint],
   cli: ['kube', 'state', 'views', 'operations', 'render', ...lint],
   kube: [],
-  state: ['kube', 'rpc', 'manifests/schema'],
-  views: ['kube', 'state', 'rpc', 'manifests/schema'],
+  state: ['kube', 'rpc'],
+  views: ['kube', 'state', 'rpc'],
   rpc: [],
   host: ['kube', 'state', 'views', 'rpc'],
   operations: ['systems', 'kube', 'state', 'views', 'rpc', 'host', 'render', ...manifests('yaml', 'schema')],
@@ -37,6 +38,9 @@ export const modules = {
     ...manifests('language', 'scaffold'),
   ],
 };
+
+/** All other modules may import these, and `domain` may import `base`. */
+const foundations = ['base', 'domain'];
 
 const src = join(import.meta.dirname, '../../src');
 const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
@@ -67,7 +71,8 @@ function problemOf(file, source, isType) {
   const path = source.startsWith('.') ? inSrc(join(dirname(file), source)) : '..';
   if (path.startsWith('..')) return undefined;
   const other = moduleOf(path);
-  if (other !== module && other !== 'base' && !modules[module].includes(other))
+  const allowed = module === 'base' ? [] : [...foundations, ...modules[module]];
+  if (other !== module && !allowed.includes(other))
     return `${module} may not import ${other ?? path}. See the table in docs/architecture.md.`;
   if (isForeign(inSrc(file), path) && !(isType && featureOf(path) === 'tree'))
     return 'A feature may not import another feature, except types from the tree.';

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { root } from './paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 
 /** Returns the paths of uncommitted changes, relative to the repository's root. */
 export function uncommittedFiles(): readonly string[] {

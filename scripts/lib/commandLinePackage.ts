@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import spawn from 'cross-spawn';
 import manifest from '../../package.json' with { type: 'json' };
-import { commandLinePackagePath, root } from './paths.ts';
+import { commandLinePackagePath, root } from '../../dev/lib/paths.ts';
 
 /** The rules' pages are the help texts in SARIF. */
 const files = ['dist/cli*.js', 'dist/ThirdPartyNotices.txt', 'docs/rules/*.md', 'LICENSE'];

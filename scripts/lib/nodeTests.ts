@@ -1,11 +1,11 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { runNode } from './child.ts';
+import { runNode } from '../../dev/lib/child.ts';
 import type { Counted } from './countReporter.ts';
 import { type Counts, sum } from './outcome.ts';
-import { BufferedOutput, type Output, screen } from './output.ts';
-import { root } from './paths.ts';
+import { BufferedOutput, type Output, screen } from '../../dev/lib/output.ts';
+import { root } from '../../dev/lib/paths.ts';
 
 export interface NodeTestOptions {
   readonly grep?: string | undefined;

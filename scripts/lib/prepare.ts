@@ -9,8 +9,8 @@ import { findHost } from '../../test/integration/run.ts';
 import { helmFolder } from '../../test/support/helm.ts';
 import { hostSupport, installHost } from '../../dev/vscode/host.ts';
 import { browserPath } from '../../dev/vscode/window.ts';
-import { atEnd } from './endings.ts';
-import { aptCommand, ensurePackages } from './systemPackages.ts';
+import { atEnd } from '../../dev/lib/endings.ts';
+import { aptCommand, ensurePackages } from '../../dev/lib/systemPackages.ts';
 
 // Installs what the layers of tests need in advance, because tests would time out while they wait for it. Each function throws a UserError
 // if this machine can't have it.

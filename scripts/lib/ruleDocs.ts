@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { root } from './paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 
 /** A rule's section in docs/rules. */
 export interface RuleDocs {

@@ -3,7 +3,7 @@ import { namedOperation } from '../operations/plan/namedOperation.ts';
 import { makePlan } from '../operations/plan/plan.worker.ts';
 import { losesData, planText, refusalOf } from '../operations/plan/planText.ts';
 import type { Operation, Plan } from '../operations/plan/protocol.ts';
-import { types } from '../operations/prediction/item.ts';
+import { types } from '../operations/model/item.ts';
 import { connect } from './connect.ts';
 import { UsageError, type Options } from './options.ts';
 

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { bundles } from '../../scripts/lib/bundle.ts';
+import { bundles } from '../../dev/lib/bundle.ts';
 import { runChaos } from './run.ts';
 
 // `npm run chaos -- --seed N --rounds M`: see docs/contributing.md.

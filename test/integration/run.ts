@@ -11,7 +11,7 @@ import {
   TestRunFailedError,
 } from '@vscode/test-electron';
 import type { Counts } from '../../scripts/lib/outcome.ts';
-import { cache, packagePath, root } from '../../scripts/lib/paths.ts';
+import { cache, packagePath, root } from '../../dev/lib/paths.ts';
 import { hostSupport, profile } from '../../dev/vscode/host.ts';
 import { browserPath } from '../../dev/vscode/window.ts';
 import { bundleTests } from './bundle.ts';

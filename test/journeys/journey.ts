@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { ensureBinaries } from '../../dev/cluster/binaries.ts';
 import { type Cluster, startCluster } from '../../dev/cluster/cluster.ts';
-import { packagePath } from '../../scripts/lib/paths.ts';
+import { packagePath } from '../../dev/lib/paths.ts';
 import { helmFolder } from '../support/helm.ts';
 import { type JourneyWindow, noWindow, openWindow } from './window.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import spawn from 'cross-spawn';
-import { commandLinePackagePath, root } from '../../scripts/lib/paths.ts';
+import { commandLinePackagePath, root } from '../../dev/lib/paths.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kube-sets-installed-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

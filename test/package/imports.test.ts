@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import type { Metafile } from 'esbuild';
 import JSZip from 'jszip';
 import manifest from '../../package.json' with { type: 'json' };
-import { packagePath, root } from '../../scripts/lib/paths.ts';
+import { packagePath, root } from '../../dev/lib/paths.ts';
 import { builtFile } from '../support/built.ts';
 
 // Unpacks the VSIX outside the checkout, whose node_modules could supply what the package lacks.

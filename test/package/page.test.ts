@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import JSZip from 'jszip';
 import { extensionPage } from '../../scripts/lib/extensionPage.ts';
-import { packagePath, root } from '../../scripts/lib/paths.ts';
+import { packagePath, root } from '../../dev/lib/paths.ts';
 
 async function packaged(file: string): Promise<string> {
   const content = (await JSZip.loadAsync(readFileSync(packagePath))).file(`extension/${file}`);

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 import type * as cliParts from './cliParts.ts';
 import type * as workerParts from './workerParts.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ESLint, type Linter } from 'eslint';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 
 // Uses the project's configuration, so that these tests also fail if the rule is turned off.
 const eslint = new ESLint({

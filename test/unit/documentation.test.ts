@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../src/manifests/scaffold/scaffold.ts';
 import { kinds } from '../../src/manifests/schema/kinds.ts';

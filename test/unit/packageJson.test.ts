@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
 import texts from '../../package.nls.json' with { type: 'json' };
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 import { commands } from '../../src/commands.ts';
 import { entriesOf } from '../../src/host/command.ts';
 import { problems, viewIds } from '../../src/host/contributions.ts';

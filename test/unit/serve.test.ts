@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel } from 'node:worker_threads';
 import { CancellationToken } from 'vscode-jsonrpc';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 import { connectTo } from '../../src/rpc/connection.ts';
 import { request, type Request } from '../../src/rpc/messages.ts';
 import { RequestRouter } from '../../src/rpc/requestRouter.ts';

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 
 test('npm start says what is missing before it builds anything', (t) => {
   // A copy has no cache with a control plane.

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 import { thingsToTry } from '../../dev/demo/tutorial.ts';
 import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { root } from '../../scripts/lib/paths.ts';
+import { root } from '../../dev/lib/paths.ts';
 import { readRuleDocs } from '../../scripts/lib/ruleDocs.ts';
 import { folderWith, runCli, windowsPath } from './wine.ts';
 

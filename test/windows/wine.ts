@@ -8,7 +8,7 @@ import { after } from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { createMessageConnection, StreamMessageReader, StreamMessageWriter } from 'vscode-jsonrpc/node';
-import { cache } from '../../scripts/lib/paths.ts';
+import { cache } from '../../dev/lib/paths.ts';
 import type { WorkerThread } from '../../src/rpc/thread.ts';
 import { builtFile } from '../support/built.ts';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
 import { visibleLine } from '../../base/visible.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { Warning } from '../../state/objects/objects.ts';
 import { isSetKind } from '../../state/objects/refs.ts';
 import type { EventLine } from './page.ts';

@@ -6,7 +6,7 @@ import { WORST_FIRST } from '../../state/members/memberState.ts';
 import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
 import { type Phase, podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import { isNodeReady, strandedSince, type StateFacts } from '../../state/members/podState.ts';
-import { ZONE } from '../../state/objects/names.ts';
+import { ZONE } from '../../domain/names.ts';
 import type { DaemonSet, Node, Pod, StatefulSet } from '../../state/objects/objects.ts';
 import { podStateOnNode, compareOnNode } from '../../views/rows/nodeRows.ts';
 import { nodeMembersOf, expectStateChange, podSources, ordinalMembersOf } from '../../views/rows/setRows.ts';

@@ -8,7 +8,7 @@ import { memberLabel, memberOf } from '../../state/members/member.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
 import { nodeChangedAt, readySince, strandedSince, type StateFacts } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
-import { ZONE } from '../../state/objects/names.ts';
+import { ZONE } from '../../domain/names.ts';
 import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { fullPercent, isFull, type Amount, type Fullness, type Usage } from '../../state/objects/usage.ts';
 import { memberRow } from '../../views/rows/memberRows.ts';

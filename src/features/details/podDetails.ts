@@ -4,7 +4,7 @@ import { formatDuration } from '../../base/duration.ts';
 import { visibleLine } from '../../base/visible.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { containerStatus } from '../../state/members/podState.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { ContainerFacts } from '../../state/objects/objects.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { present } from '../../views/text/present.ts';

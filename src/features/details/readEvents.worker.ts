@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { visibleLine } from '../../base/visible.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { isResolved } from '../../state/causes/podReasons.ts';
-import { parseOrdinal } from '../../state/objects/names.ts';
+import { parseOrdinal } from '../../domain/names.ts';
 import type { Node, SetObject, Warning } from '../../state/objects/objects.ts';
 import { trimWarning } from '../../state/objects/trim.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';

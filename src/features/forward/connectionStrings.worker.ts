@@ -4,7 +4,7 @@ import { UserError } from '../../base/errors.ts';
 import { readPod, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { readSet } from '../../operations/plan/requests.worker.ts';
-import { podName } from '../../state/objects/names.ts';
+import { podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import {

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../base/errors.ts';
 import { readPod } from '../../kube/api/typedClients.ts';
 import { readSet } from '../../operations/plan/requests.worker.ts';
-import { podName } from '../../state/objects/names.ts';
+import { podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import { kafkaListeners } from '../../systems/kafka.ts';

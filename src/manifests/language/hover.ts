@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { clusterDomain } from '../../base/clusterDomain.ts';
 import type { TextRange } from '../../base/text.ts';
+import { type Toleration, DEFAULT_TOLERATIONS, tolerates } from '../../domain/tolerations.ts';
 import { nodeAt, stepsWithin, type NodeAtOffset } from '../yaml/locate.ts';
 import { at, entryOf, type Path, type YamlNode, scalarAt, stringAt, mapAt } from '../yaml/nodes.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
@@ -10,10 +11,8 @@ import { base64Stop, decodedSize } from '../schema/formats/base64.ts';
 import { isRequired, objectType, placeAt, typeText, type SchemaPlace } from '../schema/places.ts';
 import { versionText } from '../schema/versions.ts';
 import { prose, code } from './markdown.ts';
-import type { Toleration } from '../../state/objects/objects.ts';
-import { DEFAULT_TOLERATIONS, tolerates } from '../../state/members/placement.ts';
 import { given, integerIn } from '../schema/given.ts';
-import { claimName, podName } from '../../state/objects/names.ts';
+import { claimName, podName } from '../../domain/names.ts';
 
 /** The values that determine the names and order of a StatefulSet's pods. */
 interface Numbers {

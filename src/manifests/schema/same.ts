@@ -1,6 +1,7 @@
+import { parseQuantity } from '../../domain/quantity.ts';
 import { toJs, type Json, type MapNode, type Path, type YamlNode } from '../yaml/nodes.ts';
 import { fieldsOf, type Field } from './fields.ts';
-import { jsonNumber, parseQuantity } from './formats/quantity.ts';
+import { jsonNumber } from './formats/quantity.ts';
 
 // The API server's defaults for immutable fields (pkg/apis/*/v1/defaults.go).
 const defaults: Readonly<Record<string, Json>> = {

@@ -9,7 +9,7 @@ import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
-import { explainChange } from '../plan/explainChange.ts';
+import { explainChange } from '../model/explainChange.ts';
 import type { StepOf } from '../plan/protocol.ts';
 import { FIELD_MANAGER, readSame, retryOnConflict } from '../plan/requests.worker.ts';
 import {

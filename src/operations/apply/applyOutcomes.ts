@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ErrorData } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { objectLabel } from '../plan/changeText.ts';
+import { objectLabel } from '../model/changeText.ts';
 import type { ApplyOutcome } from './protocol.ts';
 
 /** Returns the error of the first object that the server rejected. */

@@ -3,7 +3,7 @@ import { hasCode } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { namesText, objectLabel } from '../plan/changeText.ts';
+import { namesText, objectLabel } from '../model/changeText.ts';
 import type { Risk, Step } from '../plan/protocol.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { written } from './provided.ts';

@@ -2,7 +2,7 @@ import type { ErrorData } from '../../base/errors.ts';
 import type { ManifestObject, FieldCause } from '../../kube/api/types.ts';
 import { request } from '../../rpc/messages.ts';
 import type { Where } from '../../state/protocol.ts';
-import type { FieldChange } from '../plan/explainChange.ts';
+import type { FieldChange } from '../model/explainChange.ts';
 
 export type ApplyOutcome =
   | {

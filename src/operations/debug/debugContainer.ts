@@ -8,7 +8,7 @@ import type {
 } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
-import { namesText } from '../plan/changeText.ts';
+import { namesText } from '../model/changeText.ts';
 import type { Risk } from '../plan/protocol.ts';
 
 type Mount = Json<V1VolumeMount>;

@@ -9,8 +9,8 @@ import { isAllowed, refused, type Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, StepOf } from '../plan/protocol.ts';
 import { patchSame, readSame } from '../plan/requests.worker.ts';
 import { permissionOn } from '../plan/steps.ts';
-import { stepObject, types, type PodItem } from '../prediction/item.ts';
-import { Model } from '../prediction/model.ts';
+import { stepObject, types, type PodItem } from '../model/item.ts';
+import { Model } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { debugContainerFor } from './debugContainer.ts';
 

@@ -6,7 +6,7 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
-import { objectLabel } from '../plan/changeText.ts';
+import { objectLabel } from '../model/changeText.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
 import { losesData } from '../plan/planText.ts';
 import type { OperationOf } from '../plan/protocol.ts';

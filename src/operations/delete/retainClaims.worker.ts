@@ -6,7 +6,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { StepOf } from '../plan/protocol.ts';
 import { patchSame, readSame, untilObserved } from '../plan/requests.worker.ts';
-import { itemOf, metadataItem, types, type SetItem } from '../prediction/item.ts';
+import { itemOf, metadataItem, types, type SetItem } from '../model/item.ts';
 import { RETAIN, retainedOwners } from '../prediction/simulate.ts';
 
 /**

@@ -5,10 +5,10 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { objectsText } from '../plan/changeText.ts';
+import { objectsText } from '../model/changeText.ts';
 import type { Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, Risk } from '../plan/protocol.ts';
-import { controllerOf, metadataItem, stepObject, types, type Item } from '../prediction/item.ts';
+import { controllerOf, metadataItem, stepObject, types, type Item } from '../model/item.ts';
 import { inParallel, type Snapshot } from '../prediction/snapshot.worker.ts';
 
 export async function planCordon(

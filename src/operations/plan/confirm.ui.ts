@@ -10,7 +10,7 @@ import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
 import { definitionOf } from '../volumes/protocol.ts';
-import { objectLabel } from './changeText.ts';
+import { objectLabel } from '../model/changeText.ts';
 import { kubectlText } from './kubectl.ui.ts';
 import { losesData, planText, refusalOf, summaryOf } from './planText.ts';
 import { planProgress, planRequests } from './protocol.ts';

@@ -5,7 +5,7 @@ import { accessReview } from '../../kube/api/typedClients.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { managerOf } from '../../state/objects/managers.ts';
 import type { ApplyOutcome } from '../apply/protocol.ts';
-import { stepObject, type Item, type SetItem } from '../prediction/item.ts';
+import { stepObject, type Item, type SetItem } from '../model/item.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import type { KubectlCommand, ObjectRef, Risk, Step, StepOf } from './protocol.ts';
 import { permissionOn } from './steps.ts';

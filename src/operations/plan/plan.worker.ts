@@ -8,7 +8,7 @@ import { planDelete } from '../delete/planDelete.worker.ts';
 import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
-import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../prediction/item.ts';
+import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../model/item.ts';
 import { predict } from '../prediction/predict.worker.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
 import { inParallel, Snapshot } from '../prediction/snapshot.worker.ts';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
-import { changeText, objectLabel, objectsText } from './changeText.ts';
+import { changeText, objectLabel, objectsText } from '../model/changeText.ts';
 import type { Effect, ObjectRef, Plan, Risk } from './protocol.ts';
 import { permissionText, stepText } from './steps.ts';
 

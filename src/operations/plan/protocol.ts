@@ -5,7 +5,7 @@ import { notification, request } from '../../rpc/messages.ts';
 import type { ClusterRef, SetKind, SetRef } from '../../state/objects/refs.ts';
 import type { ApplyOutcome } from '../apply/protocol.ts';
 import type { SavedSet } from '../volumes/protocol.ts';
-import type { FieldChange } from './explainChange.ts';
+import type { FieldChange } from '../model/explainChange.ts';
 
 /** Names an object of a known kind. With a `uid`, a successor of the same name doesn't match. */
 export interface Named {

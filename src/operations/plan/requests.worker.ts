@@ -8,7 +8,7 @@ import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { types, type AnySet } from '../prediction/item.ts';
+import { types, type AnySet } from '../model/item.ts';
 import { merged } from '../prediction/simulate.ts';
 import { missingError } from '../prediction/snapshot.worker.ts';
 import type { StepObject, StepOf } from './protocol.ts';

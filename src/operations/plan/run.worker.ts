@@ -7,12 +7,12 @@ import { addDebugContainer } from '../debug/planDebug.worker.ts';
 import { deleteObject, sendDeletion } from '../delete/deleteObject.worker.ts';
 import { retainClaims } from '../delete/retainClaims.worker.ts';
 import { deletePod } from '../pods/deletePod.worker.ts';
-import { hasType, isClaim, nameKey, types } from '../prediction/item.ts';
+import { hasType, isClaim, nameKey, types } from '../model/item.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
 import { growClaim, resize } from '../volumes/growClaim.worker.ts';
 import { recreateSet, tryCreation, type SavedSets } from '../volumes/recreateSet.worker.ts';
-import { objectLabel, objectsText } from './changeText.ts';
+import { objectLabel, objectsText } from '../model/changeText.ts';
 import { assess } from './plan.worker.ts';
 import type {
   Effect,

@@ -9,7 +9,7 @@ import type { ViewServices } from '../../views/services.ts';
 import { present } from '../../views/text/present.ts';
 import { findSet, type Session } from '../../state/session/session.ts';
 import { replacePod, type Forwards } from '../pods/replacePod.worker.ts';
-import { isClaim } from '../prediction/item.ts';
+import { isClaim } from '../model/item.ts';
 import { savedSetChanged } from '../volumes/protocol.ts';
 import { isConfirmed, makePlan } from './plan.worker.ts';
 import { refusalOf } from './planText.ts';

@@ -3,12 +3,12 @@ import { UserError } from '../../base/errors.ts';
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { roleOf } from '../../state/objects/managers.ts';
-import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import { compareNames, parseOrdinal } from '../../domain/names.ts';
 import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
 import { refused, type Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, Step } from '../plan/protocol.ts';
-import { stepObject, types, type Item, type PodItem, type SetItem } from '../prediction/item.ts';
-import { isUnchecked } from '../prediction/model.ts';
+import { stepObject, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import { isUnchecked } from '../model/model.ts';
 import { isAvailable } from '../prediction/rollout.ts';
 import { missingError, type Snapshot } from '../prediction/snapshot.worker.ts';
 

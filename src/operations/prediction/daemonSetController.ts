@@ -1,6 +1,6 @@
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { revisionOf, scaled, type PodItem } from './item.ts';
+import { revisionOf, scaled, type PodItem } from '../model/item.ts';
 import type { Template } from './revisions.ts';
 import { isAvailable, type Rollout } from './rollout.ts';
 

@@ -1,7 +1,7 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
-import type { FieldChange } from '../plan/explainChange.ts';
+import type { FieldChange } from '../model/explainChange.ts';
 import type { Availability, Effect } from '../plan/protocol.ts';
 import {
   groupOf,
@@ -13,7 +13,7 @@ import {
   types,
   type Item,
   type PodItem,
-} from './item.ts';
+} from '../model/item.ts';
 import {
   isUnchecked,
   type ClusterState,
@@ -22,7 +22,7 @@ import {
   volumeOf,
   type Fate,
   type Model,
-} from './model.ts';
+} from '../model/model.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.ts';

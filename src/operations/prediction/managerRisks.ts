@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import type { Operation, Risk, Step } from '../plan/protocol.ts';
-import { isSet, refOf, type Item, type SetItem } from './item.ts';
-import type { Fate, Model } from './model.ts';
+import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
+import type { Fate, Model } from '../model/model.ts';
 import type { Outcome } from './simulate.ts';
 
 /** What a change does to a managed object. `pods` means that only pods are replaced. */

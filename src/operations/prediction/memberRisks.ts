@@ -3,7 +3,7 @@ import { kafkaVariables } from '../../systems/kafka.ts';
 import { isVoter, listMismatchText, membershipOf, type Membership } from '../../systems/members.ts';
 import { firstValue, type Server } from '../../systems/server.ts';
 import type { Risk } from '../plan/protocol.ts';
-import type { AnySet } from './item.ts';
+import type { AnySet } from '../model/item.ts';
 import type { Outcome } from './simulate.ts';
 
 /** Finds the StatefulSets whose system doesn't follow a new number of replicas. */

@@ -1,7 +1,7 @@
 import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { explainChange, type FieldChange } from '../plan/explainChange.ts';
-import { controllerOf, hasType, revisionOf, selects, types, type Item, type SetItem } from './item.ts';
+import { explainChange, type FieldChange } from '../model/explainChange.ts';
+import { controllerOf, hasType, revisionOf, selects, types, type Item, type SetItem } from '../model/item.ts';
 
 export type Template = Json<V1PodTemplateSpec>;
 

@@ -6,10 +6,10 @@ import { isNetworkPlugin } from '../../state/objects/network.ts';
 import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import { isVoter } from '../../systems/members.ts';
 import { serverOf } from '../../systems/server.ts';
-import { changeText, namesText, objectLabel, objectsText } from '../plan/changeText.ts';
+import { changeText, namesText, objectLabel, objectsText } from '../model/changeText.ts';
 import { riskLevels } from '../plan/protocol.ts';
 import type { Availability, Effect, Operation, Risk, Step } from '../plan/protocol.ts';
-import { parseOrdinal } from '../../state/objects/names.ts';
+import { parseOrdinal } from '../../domain/names.ts';
 import { contestedPort } from './daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from './effects.ts';
 import {
@@ -23,11 +23,11 @@ import {
   scaled,
   selects,
   types,
-} from './item.ts';
-import type { Item, PodItem, SetItem } from './item.ts';
+} from '../model/item.ts';
+import type { Item, PodItem, SetItem } from '../model/item.ts';
 import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
-import { isUnchecked, volumeOf, type Blocker, type Model } from './model.ts';
+import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.ts';
 import { lacksClaims, MAX_REPLICAS } from './statefulSetController.ts';

@@ -1,5 +1,5 @@
 import { memo } from '../../base/memo.ts';
-import { claimName, parseOrdinal } from '../../state/objects/names.ts';
+import { claimName, parseOrdinal } from '../../domain/names.ts';
 import {
   controllerOf,
   isPod,
@@ -9,8 +9,8 @@ import {
   type Item,
   type PodItem,
   type SetItem,
-} from './item.ts';
-import type { Model } from './model.ts';
+} from '../model/item.ts';
+import type { Model } from '../model/model.ts';
 import {
   belongsTo,
   NEW_REVISION,

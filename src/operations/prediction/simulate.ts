@@ -1,14 +1,14 @@
 import type { V1Deployment } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
-import { parseOrdinal } from '../../state/objects/names.ts';
-import { explainChange } from '../plan/explainChange.ts';
+import { parseOrdinal } from '../../domain/names.ts';
+import { explainChange } from '../model/explainChange.ts';
 import type { ObjectRef, Step, StepOf } from '../plan/protocol.ts';
 import { definitionOf } from '../volumes/protocol.ts';
 import { syncDaemonSet } from './daemonSetController.ts';
-import { controllerOf, hasType, isClaim, isPod, isSet, selects, types } from './item.ts';
-import type { Item, PodItem, SetItem } from './item.ts';
-import { isUnchecked, Model, type ClusterState } from './model.ts';
+import { controllerOf, hasType, isClaim, isPod, isSet, selects, types } from '../model/item.ts';
+import type { Item, PodItem, SetItem } from '../model/item.ts';
+import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
 import { claimTemplatesOf, isAvailable, Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
 

@@ -13,9 +13,9 @@ import type { Node } from '../../state/objects/objects.ts';
 import { trimNode } from '../../state/objects/trim.ts';
 import { NODE, nodeSelector } from '../../state/store/protobufMessages.ts';
 import type { Named, NamedSet, ObjectRef } from '../plan/protocol.ts';
-import { hasType, isPod, itemOf, metadataItem, nameKey, types } from './item.ts';
-import type { Item, PodItem, SetItem, Type } from './item.ts';
-import type { ClusterState, Unchecked } from './model.ts';
+import { hasType, isPod, itemOf, metadataItem, nameKey, types } from '../model/item.ts';
+import type { Item, PodItem, SetItem, Type } from '../model/item.ts';
+import type { ClusterState, Unchecked } from '../model/model.ts';
 
 /** The fields that `itemOf` reads. Field numbers: k8s.io/api/core/v1/generated.proto */
 const POD: Message = {

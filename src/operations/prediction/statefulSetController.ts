@@ -1,7 +1,7 @@
-import { claimName, parseOrdinal } from '../../state/objects/names.ts';
+import { claimName, parseOrdinal } from '../../domain/names.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { revisionOf, scaled, types, type Item, type PodItem } from './item.ts';
+import { revisionOf, scaled, types, type Item, type PodItem } from '../model/item.ts';
 import { claimTemplatesOf, isAvailable, type Rollout } from './rollout.ts';
 
 // Follows pkg/controller/statefulset in Kubernetes 1.33 to 1.37.

@@ -7,7 +7,7 @@ import { listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
-import { changeText } from '../plan/changeText.ts';
+import { changeText } from '../model/changeText.ts';
 import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
 import { type Revision, rolloutRequests } from './protocol.ts';
 

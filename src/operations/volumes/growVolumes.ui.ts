@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { hasCode, UserError } from '../../base/errors.ts';
+import { parseQuantity } from '../../domain/quantity.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { notify } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { rowOf } from '../../host/selection.ts';
-import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';

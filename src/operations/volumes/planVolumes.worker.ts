@@ -4,19 +4,11 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
 import type { OperationOf, Risk, Step, StepOf } from '../plan/protocol.ts';
-import {
-  isClaim,
-  isPod,
-  stepObject,
-  types,
-  type AnySet,
-  type Item,
-  type SetItem,
-} from '../prediction/item.ts';
-import { isUnchecked } from '../prediction/model.ts';
+import { isClaim, isPod, stepObject, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
+import { isUnchecked } from '../model/model.ts';
 import { isTemplateClaim, merged } from '../prediction/simulate.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';

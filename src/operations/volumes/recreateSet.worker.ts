@@ -18,7 +18,7 @@ import {
   releaseFields,
   untilObserved,
 } from '../plan/requests.worker.ts';
-import type { AnySet } from '../prediction/item.ts';
+import type { AnySet } from '../model/item.ts';
 import { missingError } from '../prediction/snapshot.worker.ts';
 import { bytes } from './growClaim.worker.ts';
 import { definitionOf, type SavedSet } from './protocol.ts';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { selectedMembers, selectedSet } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
-import { claimName, parseOrdinal, podName } from '../../state/objects/names.ts';
+import { claimName, parseOrdinal, podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow, type OrdinalRow, type Row } from '../../views/rows/rows.ts';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
 import { until } from '../../base/waiting.ts';
-import { compareNames, parseOrdinal, parsePodName, podName } from '../objects/names.ts';
+import { compareNames, parseOrdinal, parsePodName, podName } from '../../domain/names.ts';
 import type { Pod, StatefulSet } from '../objects/objects.ts';
 import type { PodRef, SetKind } from '../objects/refs.ts';
 

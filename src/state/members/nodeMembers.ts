@@ -1,5 +1,5 @@
 import type { Reason } from '../causes/reason.ts';
-import { compareNames } from '../objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { podsByNode } from './member.ts';
 import type { MemberState } from './memberState.ts';

@@ -1,5 +1,5 @@
 import type { Reason } from '../causes/reason.ts';
-import { claimBase, claimName, parseOrdinal, podName } from '../objects/names.ts';
+import { claimBase, claimName, parseOrdinal, podName } from '../../domain/names.ts';
 import type { Claim, StatefulSet } from '../objects/objects.ts';
 import { explainPod, creationFailure } from '../causes/podReasons.ts';
 import { podsByOrdinal } from './member.ts';

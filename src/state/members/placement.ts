@@ -1,13 +1,13 @@
+import {
+  type Taint,
+  type Toleration,
+  DEFAULT_TOLERATIONS,
+  tolerates,
+  HOST_NETWORK_TOLERATION,
+} from '../../domain/tolerations.ts';
 import type { Reason } from '../causes/reason.ts';
 import { NETWORK_TAINTS } from '../objects/network.ts';
-import type {
-  Node,
-  NodeSelectorTerm,
-  PlacementSpec,
-  Taint,
-  Toleration,
-  SelectorRequirement,
-} from '../objects/objects.ts';
+import type { Node, NodeSelectorTerm, PlacementSpec, SelectorRequirement } from '../objects/objects.ts';
 
 // Follows k8s.io/component-helpers/scheduling/corev1/nodeaffinity and labels.Requirement in k8s.io/apimachinery.
 
@@ -121,33 +121,6 @@ interface Placement {
   readonly keep: boolean;
   /** Why the node is excluded, in this order: nodeName, nodeSelector, nodeAffinity, taints. */
   readonly reasons: readonly Reason[];
-}
-
-const exists = (key: string, effect: string): Toleration => ({ key, operator: 'Exists', effect });
-
-/** The controller adds these to all pods of DaemonSets (pkg/controller/daemon/util/daemonset_util.go). */
-export const DEFAULT_TOLERATIONS: readonly Toleration[] = [
-  exists('node.kubernetes.io/not-ready', 'NoExecute'),
-  exists('node.kubernetes.io/unreachable', 'NoExecute'),
-  exists('node.kubernetes.io/disk-pressure', 'NoSchedule'),
-  exists('node.kubernetes.io/memory-pressure', 'NoSchedule'),
-  exists('node.kubernetes.io/pid-pressure', 'NoSchedule'),
-  exists('node.kubernetes.io/unschedulable', 'NoSchedule'),
-];
-
-/** The controller adds this to pods with hostNetwork. */
-const HOST_NETWORK_TOLERATION: Toleration = exists('node.kubernetes.io/network-unavailable', 'NoSchedule');
-
-/**
- * Follows core/v1/toleration.go. The operators `Lt` and `Gt` match nothing, because the feature gate TaintTolerationComparisonOperators is off
- * by default.
- */
-export function tolerates(toleration: Toleration, taint: Taint): boolean {
-  if (toleration.effect && toleration.effect !== taint.effect) return false;
-  if (toleration.key && toleration.key !== taint.key) return false;
-  if (toleration.operator === 'Exists') return true;
-  if (toleration.operator && toleration.operator !== 'Equal') return false;
-  return (toleration.value ?? '') === taint.value;
 }
 
 const YES: Placement = { shouldRun: true, keep: true, reasons: [] };

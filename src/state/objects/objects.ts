@@ -1,5 +1,6 @@
 // Kubernetes objects, reduced to the fields that rows and commands need.
 
+import type { Taint, Toleration } from '../../domain/tolerations.ts';
 import type { Manager } from './managers.ts';
 
 /** The controller in `ownerReferences`. */
@@ -21,19 +22,6 @@ export interface Meta {
   readonly deleting?: number;
   readonly labels: Readonly<Record<string, string>>;
   readonly owner?: Owner;
-}
-
-export interface Taint {
-  readonly key: string;
-  readonly value: string;
-  readonly effect: string;
-}
-
-export interface Toleration {
-  readonly key?: string;
-  readonly operator?: string;
-  readonly value?: string;
-  readonly effect?: string;
 }
 
 export interface SelectorRequirement {

@@ -4,7 +4,7 @@ import type { Api } from '../../kube/api/api.ts';
 import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
-import { claimBase, parseOrdinal } from '../objects/names.ts';
+import { claimBase, parseOrdinal } from '../../domain/names.ts';
 
 /** A pod that uses volume claims, or a workload whose next pod will use them. */
 export interface ClaimUser {

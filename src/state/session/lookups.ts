@@ -4,7 +4,7 @@ import { ExpiringCache } from '../../base/cache.ts';
 import type { RequestRouter } from '../../rpc/requestRouter.ts';
 import { placementPreview, typedPlacement } from '../../state/members/placementPreview.ts';
 import type { KindRef, Listing, NodeLabel, ObjectKeys } from '../../state/objects/lookups.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { lookups, type Lookup } from '../../state/protocol.ts';
 import type { Session } from '../../state/session/session.ts';

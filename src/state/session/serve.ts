@@ -3,7 +3,7 @@ import { Coalescer } from '../../base/timers.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
-import { compareNames } from '../objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import { clusterRef, setResources } from '../objects/refs.ts';
 import { clusterIdAssigned, connectionChanged, stateRequests, type ConnectionState } from '../protocol.ts';
 import { allSets, type Session } from './session.ts';

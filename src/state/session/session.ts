@@ -20,7 +20,7 @@ import {
   type WatchedObject,
 } from '../store/resources.ts';
 import { Store } from '../store/store.ts';
-import { compareNames } from '../objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { SetObject } from '../objects/objects.ts';
 import { setRef, type SetRef, setKinds, setResources } from '../objects/refs.ts';
 

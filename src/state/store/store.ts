@@ -3,7 +3,7 @@ import { Emitter } from '../../base/emitter.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Delta } from '../../kube/api/types.ts';
 import { isNodeReady } from '../members/podState.ts';
-import { claimBase, compareNames, parsePodName } from '../objects/names.ts';
+import { claimBase, compareNames, parsePodName } from '../../domain/names.ts';
 import type { Findings, Vacancy } from '../objects/findings.ts';
 import { networkFault } from '../objects/network.ts';
 import type { Claim, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';

@@ -2,15 +2,15 @@ import type { Disposable } from '../../base/disposable.ts';
 import { toErrorData, hasCode } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
+import { parseQuantity } from '../../domain/quantity.ts';
 import type { Usage, Amount, NearLimit } from '../../state/objects/usage.ts';
 import type { Row } from '../rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { intern } from '../../state/objects/intern.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { ContainerFacts, Node, Pod } from '../../state/objects/objects.ts';
-import { parseQuantity } from '../../manifests/schema/formats/quantity.ts';
 import type { Client } from '../../kube/client.ts';
 
 /** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */

@@ -1,7 +1,7 @@
 import { isResolved } from '../../state/causes/podReasons.ts';
 import { newestWarnings } from '../../state/causes/sources.ts';
 import { containerFailure, containerStatus, isUnhealthy } from '../../state/members/podState.ts';
-import { claimName, compareNames } from '../../state/objects/names.ts';
+import { claimName, compareNames } from '../../domain/names.ts';
 import type { Claim, ClaimTemplate, Pod, StatefulSet, Warning } from '../../state/objects/objects.ts';
 import { clusterRef, podRef, setRef, type ClusterRef } from '../../state/objects/refs.ts';
 import { formatKey } from './keys.ts';

@@ -1,5 +1,5 @@
 import type { Failure } from '../../state/causes/failures.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { formatKey } from './keys.ts';
 import { nodeRow } from './nodeRows.ts';

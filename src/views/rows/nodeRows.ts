@@ -1,7 +1,7 @@
 import { memberOf } from '../../state/members/member.ts';
 import { problemRow } from './childRows.ts';
 import { formatKey } from './keys.ts';
-import { compareNames } from '../../state/objects/names.ts';
+import { compareNames } from '../../domain/names.ts';
 import type { Node, Pod, SetObject, Meta } from '../../state/objects/objects.ts';
 import { placementOn } from '../../state/members/placement.ts';
 import { isUpdated } from '../../state/members/rollout.ts';

@@ -9,7 +9,7 @@ import { nodeMembers, type NodeMembers } from '../../state/members/nodeMembers.t
 import { isInRange, ordinalMembers, type OrdinalMembers } from '../../state/members/ordinalMembers.ts';
 import { isNodeReady, type StateFacts } from '../../state/members/podState.ts';
 import { blockedRollout, firstFailedProbe, isUpdated } from '../../state/members/rollout.ts';
-import { compareNames, parseOrdinal } from '../../state/objects/names.ts';
+import { compareNames, parseOrdinal } from '../../domain/names.ts';
 import type { Claim, DaemonSet, Pod, SetObject, StatefulSet } from '../../state/objects/objects.ts';
 import { setRef, type SetRef, desiredPods } from '../../state/objects/refs.ts';
 import type { StoreView } from '../../state/store/storeView.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { changeText } from '../../../src/operations/plan/changeText.ts';
+import { changeText } from '../../../src/operations/model/changeText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';

@@ -4,7 +4,7 @@ import { Session } from 'node:inspector';
 import { join } from 'node:path';
 import { describe, it } from 'mocha';
 import * as vscode from 'vscode';
-import { root } from '../../../scripts/lib/paths.ts';
+import { root } from '../../../dev/lib/paths.ts';
 import { openText } from '../../support/openText.ts';
 import { extension, idle, until } from '../extension.ts';
 

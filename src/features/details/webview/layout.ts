@@ -1,5 +1,5 @@
 import type { Tile } from '../map.ts';
-import { compareNames } from '../../../state/objects/names.ts';
+import { compareNames } from '../../../domain/names.ts';
 
 /** The size of a tile in pixels, including the gap between tiles. */
 export interface Cell {

@@ -1,6 +1,7 @@
+import type { Nanos } from '../../../domain/quantity.ts';
 import { mapAt, scalarAt, type MapNode, type ScalarNode } from '../../yaml/nodes.ts';
 import { labelKeyFault } from '../../schema/formats/labels.ts';
-import { quantityOf, type Nanos } from '../../schema/formats/quantity.ts';
+import { quantityOf } from '../../schema/formats/quantity.ts';
 
 export interface Amount {
   readonly name: string;

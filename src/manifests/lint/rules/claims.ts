@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { nano } from '../../../domain/quantity.ts';
 import { removeDocument, removeItem, setScalar } from '../../yaml/edits.ts';
 import {
   formatPath,
@@ -11,7 +12,7 @@ import {
   tokenOf,
 } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
-import { nano, quantityOf } from '../../schema/formats/quantity.ts';
+import { quantityOf } from '../../schema/formats/quantity.ts';
 import { differences } from '../../schema/same.ts';
 import { templateOfClaim, type LocatedSet, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
 import type { ManifestFile } from '../../workspace/file.ts';

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { nano, type Nanos, parseQuantity } from '../../../domain/quantity.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { at, mapAt, type MapEntry, type MapNode, pathOf, scalarAt } from '../../yaml/nodes.ts';
 import { labelKeyFault } from '../../schema/formats/labels.ts';
-import { nano, type Nanos, parseQuantity, quantityOf } from '../../schema/formats/quantity.ts';
+import { quantityOf } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
 import { isInPod } from '../../schema/typed.ts';
 import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../objects/amounts.ts';

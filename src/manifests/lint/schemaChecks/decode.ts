@@ -1,8 +1,9 @@
 import { memo } from '../../../base/memo.ts';
+import { isQuantity } from '../../../domain/quantity.ts';
 import { type MapEntry, type MapNode, type ScalarNode, type YamlNode, isNull } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { fieldsOf, type Field } from '../../schema/fields.ts';
-import { isQuantity, jsonNumber } from '../../schema/formats/quantity.ts';
+import { jsonNumber } from '../../schema/formats/quantity.ts';
 import { typedOf, type Typed } from '../../schema/typed.ts';
 
 // Finds what the API server's strict decoder rejects (sigs.k8s.io/json with the types of k8s.io/api). Keys are case-sensitive, `null` is

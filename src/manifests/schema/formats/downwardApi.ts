@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { nano, parseQuantity } from '../../../domain/quantity.ts';
 import { labelKeyFault } from './labels.ts';
-import { nano, parseQuantity } from './quantity.ts';
 
 /** The pod fields that an environment variable can refer to. */
 export const variableFields: readonly string[] = [

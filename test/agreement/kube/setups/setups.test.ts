@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { root } from '../../../../scripts/lib/paths.ts';
+import { root } from '../../../../dev/lib/paths.ts';
 import { posix } from '../../../unit/kube/auth/plugins.ts';
 import { cases, type Case } from './cases.ts';
 import { whoAmI, type Outcome } from './tasks.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { build } from 'esbuild';
-import { root } from '../../../../scripts/lib/paths.ts';
+import { root } from '../../../../dev/lib/paths.ts';
 import { dryRun, STRATEGIC_MERGE_PATCH } from '../../../../src/kube/api/api.ts';
 import { allItems, ifExists, typedClients } from '../../../../src/kube/api/typedClients.ts';
 import { Client } from '../../../../src/kube/client.ts';

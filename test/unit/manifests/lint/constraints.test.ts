@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../../../scripts/lib/paths.ts';
+import { root } from '../../../../dev/lib/paths.ts';
 import { readSections } from '../../../../scripts/lib/ruleDocs.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import type { Finding } from '../../../../src/manifests/lint/rule.ts';

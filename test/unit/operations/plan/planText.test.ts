@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { visibleLine } from '../../../../src/base/visible.ts';
-import { namesText } from '../../../../src/operations/plan/changeText.ts';
+import { namesText } from '../../../../src/operations/model/changeText.ts';
 import { planText, summaryOf } from '../../../../src/operations/plan/planText.ts';
 import { item, patch, predicted, remove, statefulSet, templateWith } from '../prediction/support.ts';
 

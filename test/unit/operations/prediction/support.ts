@@ -1,7 +1,7 @@
 import type { Operation, Plan, Step } from '../../../../src/operations/plan/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../../src/operations/prediction/effects.ts';
-import { itemOf, stepObject, types, type Item } from '../../../../src/operations/prediction/item.ts';
-import type { ClusterState } from '../../../../src/operations/prediction/model.ts';
+import { itemOf, stepObject, types, type Item } from '../../../../src/operations/model/item.ts';
+import type { ClusterState } from '../../../../src/operations/model/model.ts';
 import { risksOf } from '../../../../src/operations/prediction/risks.ts';
 import { simulate } from '../../../../src/operations/prediction/simulate.ts';
 import { planWith } from '../support.ts';

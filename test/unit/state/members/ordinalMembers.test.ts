@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { claimName, parseOrdinal, podName } from '../../../../src/state/objects/names.ts';
+import { claimName, parseOrdinal, podName } from '../../../../src/domain/names.ts';
 import type { Claim, Pod, StatefulSet, Warning } from '../../../../src/state/objects/objects.ts';
 import { ordinalMembers, type OrdinalMembers } from '../../../../src/state/members/ordinalMembers.ts';
 import { causeOf, causeText } from '../../../../src/state/causes/cause.ts';

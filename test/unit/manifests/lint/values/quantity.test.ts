@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { meantQuantity, nano, parseQuantity } from '../../../../../src/manifests/schema/formats/quantity.ts';
+import { nano, parseQuantity } from '../../../../../src/domain/quantity.ts';
+import { meantQuantity } from '../../../../../src/manifests/schema/formats/quantity.ts';
 
 test('parses quantities like the API server', () => {
   const cases: readonly (readonly [string, bigint])[] = [

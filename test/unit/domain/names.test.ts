@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareNames } from '../../../../src/state/objects/names.ts';
-import { fc } from '../../../support/fastCheck.ts';
+import { compareNames } from '../../../src/domain/names.ts';
+import { fc } from '../../support/fastCheck.ts';
 
 const names = fc.stringMatching(/^[ab019.-]{0,6}$/);
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainChange } from '../../../../src/operations/plan/explainChange.ts';
+import { explainChange } from '../../../../src/operations/model/explainChange.ts';
 
 test('omits the values that can be credentials, and keeps the others', () => {
   const pod = (n: number) => ({

@@ -7,8 +7,15 @@ import { network } from './scripts/lib/network.mjs';
 const shown = {
   files: ['src/host/notify.ts', 'src/host/quickInput.ts', 'src/host/multiStep.ts'],
   calls: [
-    ...['showInformationMessage', 'showWarningMessage', 'showErrorMessage', 'withProgress'],
-    ...['setStatusBarMessage', 'showInputBox', 'createInputBox', 'showQuickPick', 'createQuickPick'],
+    'showInformationMessage',
+    'showWarningMessage',
+    'showErrorMessage',
+    'withProgress',
+    'setStatusBarMessage',
+    'showInputBox',
+    'createInputBox',
+    'showQuickPick',
+    'createQuickPick',
   ],
 };
 
@@ -17,6 +24,10 @@ const restrictedSyntax = [
   { selector: 'ExportAllDeclaration', message: 'No barrels.' },
   { selector: "PropertyDefinition[accessibility='private']", message: 'Use #private.' },
   { selector: "MethodDefinition[accessibility='private']", message: 'Use #private.' },
+  {
+    selector: 'SpreadElement > :matches(ObjectExpression, ArrayExpression)',
+    message: 'Write the items directly, and let Prettier wrap them.',
+  },
 ];
 
 const lateAwait = {

@@ -146,20 +146,30 @@ const cacheOf = (name: string): string => join(cache, 'checks', `${name.replaceA
 
 // ESLint's cache misses findings that result from a change in another file, such as circular imports, so CI doesn't use it.
 const eslint = (name: string, ...args: readonly string[]): readonly string[] => [
-  ...['eslint/bin/eslint.js', ...args],
+  'eslint/bin/eslint.js',
+  ...args,
   ...(env['CI'] === 'true'
     ? []
     : ['--cache', '--cache-strategy=content', `--cache-location=${cacheOf(name)}`]),
 ];
 
 const prettier = [
-  ...['prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'],
-  ...['--cache', '--cache-strategy=content', `--cache-location=${cacheOf('prettier')}`],
+  'prettier/bin/prettier.cjs',
+  '--check',
+  '--log-level=warn',
+  '.',
+  '--cache',
+  '--cache-strategy=content',
+  `--cache-location=${cacheOf('prettier')}`,
 ];
 
 const tsc = (project: string): readonly string[] => [
-  ...['typescript-7/bin/tsc', '-p', project],
-  ...['--incremental', '--tsBuildInfoFile', cacheOf(`types-${project}`)],
+  'typescript-7/bin/tsc',
+  '-p',
+  project,
+  '--incremental',
+  '--tsBuildInfoFile',
+  cacheOf(`types-${project}`),
 ];
 
 const isLong = (file: string): boolean => file.includes('.long.');

@@ -85,7 +85,16 @@ export function activate(context: vscode.ExtensionContext): void {
     register(worker.on(savedSetChanged, (change) => savedSets.update(change)));
     offerResume({ worker, settings, differences, savedSets, log });
     return {
-      ...{ worker, forwards, cluster, settings, choices, workspaceState, savedSets, log, views, differences },
+      worker,
+      forwards,
+      cluster,
+      settings,
+      choices,
+      workspaceState,
+      savedSets,
+      log,
+      views,
+      differences,
       yaml: new LiveDocuments(yamlScheme),
       podLogs: new PodLogs(worker, context.globalStorageUri),
       pages: register(new Pages({ worker, commands, log, extension: context.extension })),

@@ -103,9 +103,16 @@ function* workload(
     },
     // The status has the fields of both kinds. The API server ignores unknown fields.
     status: {
-      ...{ replicas: count, readyReplicas: count, currentReplicas: count, updatedReplicas: count },
-      ...{ desiredNumberScheduled: count, currentNumberScheduled: count, updatedNumberScheduled: count },
-      ...{ numberReady: count, numberAvailable: count, numberMisscheduled: 0 },
+      replicas: count,
+      readyReplicas: count,
+      currentReplicas: count,
+      updatedReplicas: count,
+      desiredNumberScheduled: count,
+      currentNumberScheduled: count,
+      updatedNumberScheduled: count,
+      numberReady: count,
+      numberAvailable: count,
+      numberMisscheduled: 0,
     },
   };
   yield [`/registry/${kind.toLowerCase()}s/${namespace}/${name}`, JSON.stringify(set)];

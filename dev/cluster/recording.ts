@@ -19,7 +19,15 @@ const folder = join(clusterSource, '..', '..', 'test', 'fixtures', 'kubernetes-t
 
 /** The API groups that the linter validates, by their folder names in Kubernetes' source. */
 const groups = [
-  ...['apps', 'autoscaling', 'batch', 'core', 'networking', 'policy', 'rbac', 'scheduling', 'storage'],
+  'apps',
+  'autoscaling',
+  'batch',
+  'core',
+  'networking',
+  'policy',
+  'rbac',
+  'scheduling',
+  'storage',
 ];
 
 /** Returns the recorded objects of a version such as `1.36`. Records them first if necessary. */

@@ -45,7 +45,9 @@ function workload([namespace, name, replicas, image]: (typeof WORKLOADS)[number]
   };
   const spec = { selector: { matchLabels: { app: name } }, template };
   const metadata = {
-    ...{ name, namespace, labels: { 'app.kubernetes.io/managed-by': 'Helm' } },
+    name,
+    namespace,
+    labels: { 'app.kubernetes.io/managed-by': 'Helm' },
     annotations: { 'meta.helm.sh/release-name': name, 'meta.helm.sh/release-namespace': namespace },
   };
   if (replicas === 0) return [{ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata, spec }];
@@ -123,13 +125,11 @@ async function report(
   ];
   await cluster.patch('pod', `${name}/status`, namespace, { status: { conditions, containerStatuses } });
   await cluster.apply({
-    ...{
-      apiVersion: 'v1',
-      kind: 'Event',
-      metadata: { name, namespace },
-      type: 'Warning',
-      lastTimestamp: now,
-    },
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name, namespace },
+    type: 'Warning',
+    lastTimestamp: now,
     involvedObject: { kind: 'Pod', namespace, name, uid: metadata?.uid },
     ...event,
   });

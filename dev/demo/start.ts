@@ -62,7 +62,10 @@ async function openWeb(folder: string, env: NodeJS.ProcessEnv, temp: string): Pr
     env,
     port: Number(values.port),
     args: [
-      ...['--user-data-dir', userDataDir, '--extensions-dir', join(temp, 'extensions')],
+      '--user-data-dir',
+      userDataDir,
+      '--extensions-dir',
+      join(temp, 'extensions'),
       '--disable-workspace-trust',
     ],
   });

@@ -112,17 +112,25 @@ export async function startServer(options: {
   await installHost((line) => console.error(line));
   const token = randomUUID();
   const args = [
-    ...['--require', join(folder, 'guard.cjs'), serverMain],
-    ...['--host', '127.0.0.1', '--port', String(options.port ?? 0), '--connection-token', token],
-    ...['--accept-server-license-terms', '--telemetry-level', 'off', '--disable-update-check'],
-    ...[
-      '--disable-getting-started-override',
-      '--server-data-dir',
-      join(options.temp, 'server'),
-      // The login shell would replace the PATH.
-      ...(options.env?.['PATH'] === undefined ? [] : ['--force-disable-user-env']),
-      ...options.args,
-    ],
+    '--require',
+    join(folder, 'guard.cjs'),
+    serverMain,
+    '--host',
+    '127.0.0.1',
+    '--port',
+    String(options.port ?? 0),
+    '--connection-token',
+    token,
+    '--accept-server-license-terms',
+    '--telemetry-level',
+    'off',
+    '--disable-update-check',
+    '--disable-getting-started-override',
+    '--server-data-dir',
+    join(options.temp, 'server'),
+    // The login shell would replace the PATH.
+    ...(options.env?.['PATH'] === undefined ? [] : ['--force-disable-user-env']),
+    ...options.args,
   ];
   // Keep the sockets in the temporary folder. `{}` disables the extension gallery and its requests.
   const own = { EXTENSIONS_GALLERY: '{}', TMPDIR: options.temp, XDG_RUNTIME_DIR: options.temp };

@@ -36,8 +36,13 @@ export interface Window {
 
 // Without the network flags, Chromium connects to Google's servers at each start.
 const chromiumFlags = [
-  ...['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking'],
-  ...['--disable-component-update', '--disable-sync', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
 ];
 
 const usedBuiltIns = [
@@ -101,7 +106,12 @@ async function prepare(options: WindowOptions, temp: string): Promise<string[]> 
   }
   if (options.vsix) await installExtension(options.vsix, userDataDir, extensionsDir);
   return [
-    ...['--user-data-dir', userDataDir, '--extensions-dir', extensionsDir, '--reconnection-grace-time', '5'],
+    '--user-data-dir',
+    userDataDir,
+    '--extensions-dir',
+    extensionsDir,
+    '--reconnection-grace-time',
+    '5',
     ...(options.restricted ? [] : ['--disable-workspace-trust']),
     ...(options.suite ? ['--enable-smoke-test-driver'] : []),
     ...(options.lean

@@ -63,7 +63,8 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
       `--test-timeout=${testLimit}`,
       // A failed test may leave sockets or timers open.
       '--test-force-exit',
-      ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
+      '--test-reporter=spec',
+      '--test-reporter-destination=stdout',
       `--test-reporter=${new URL('countReporter.ts', import.meta.url).href}`,
       `--test-reporter-destination=${counts}`,
       ...(options.grep ? [`--test-name-pattern=${options.grep}`] : []),

@@ -57,8 +57,14 @@ function parseOperation({ paths, replicas, format }: Options): (namespace: strin
 function toJson({ effects, risks }: Plan): object {
   return {
     effects: effects.map(({ action, kind, namespace = '', name, losesData, revision, node, isDelayed }) => ({
-      ...{ action, kind, namespace, name, losesData },
-      ...{ revision, node, delayed: isDelayed },
+      action,
+      kind,
+      namespace,
+      name,
+      losesData,
+      revision,
+      node,
+      delayed: isDelayed,
     })),
     risks: risks.map(({ code, message, level }) => ({
       code,

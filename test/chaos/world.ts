@@ -78,7 +78,16 @@ export async function makeWorld(): Promise<World> {
   const resources = new Resources(worker, sleepy);
   await resources.begin();
   return {
-    ...{ cluster, api, network, kubeconfig, worker, sleepy, screens, forward, log, resources },
+    cluster,
+    api,
+    network,
+    kubeconfig,
+    worker,
+    sleepy,
+    screens,
+    forward,
+    log,
+    resources,
     async [Symbol.asyncDispose]() {
       worker.dispose();
       server.close();

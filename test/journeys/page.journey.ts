@@ -68,17 +68,17 @@ journey(
     assert.deepEqual(
       stops.map((text) => text?.trim()),
       [
-        ...[
-          'Show Pod Logs',
-          'Scale',
-          'Restart',
-          'Show YAML',
-          'Copy as Markdown',
-          'Show Log of Previous Container',
-          'db-0',
-          'worker-1',
-        ],
-        ...['Show Pod Logs: db-0', 'Open Shell: db-0', 'Port Forward: db-0'],
+        'Show Pod Logs',
+        'Scale',
+        'Restart',
+        'Show YAML',
+        'Copy as Markdown',
+        'Show Log of Previous Container',
+        'db-0',
+        'worker-1',
+        'Show Pod Logs: db-0',
+        'Open Shell: db-0',
+        'Port Forward: db-0',
       ],
     );
     await keyboard.press('ArrowDown');
@@ -138,15 +138,24 @@ async function crash(cluster: Cluster): Promise<void> {
   await cluster.must(['-n', namespace, 'label', 'pod/db-1', `${unreadyLabel}=true`]);
   await cluster.must(['-n', namespace, 'wait', 'pod/db-1', '--for=condition=Ready=false']);
   const main = {
-    ...{ name: 'main', image: 'db', imageID: '', ready: false, restartCount: 3 },
+    name: 'main',
+    image: 'db',
+    imageID: '',
+    ready: false,
+    restartCount: 3,
     state: { waiting: { reason: 'CrashLoopBackOff' } },
     lastState: { terminated: { reason: 'Error', exitCode: 1 } },
   };
   await cluster.patch('pod', 'db-1/status', namespace, { status: { containerStatuses: [main] } });
   const uid = await cluster.must(['-n', namespace, 'get', 'pod/db-1', '-o', 'jsonpath={.metadata.uid}']);
   await cluster.create(namespace, {
-    ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'hostile' }, type: 'Warning', reason: HOSTILE },
-    ...{ involvedObject: { kind: 'Pod', ...pod, uid }, message: `Event ${HOSTILE} ${'y'.repeat(2_000)}` },
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name: 'hostile' },
+    type: 'Warning',
+    reason: HOSTILE,
+    involvedObject: { kind: 'Pod', ...pod, uid },
+    message: `Event ${HOSTILE} ${'y'.repeat(2_000)}`,
   });
 }
 

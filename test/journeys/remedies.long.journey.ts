@@ -47,7 +47,9 @@ const crashing = {
   containerStatuses: [
     { ...container, name: 'proxy', ready: true, state: { running: {} } },
     {
-      ...{ ...container, name: 'main', restartCount: 3 },
+      ...container,
+      name: 'main',
+      restartCount: 3,
       state: { waiting: { reason: 'CrashLoopBackOff' } },
       lastState: { terminated: { reason: 'Error', exitCode: 1 } },
     },

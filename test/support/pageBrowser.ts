@@ -69,15 +69,19 @@ export function daemonSetPage(nodes: readonly string[], total = nodes.length): P
     age: '3d',
   };
   return {
-    ...{
-      kind: 'DaemonSet',
-      name: 'agent',
-      icon: 'server-environment',
-      status: `${total}/${total} ready`,
-      origin: [],
-      facts: [],
-    },
+    kind: 'DaemonSet',
+    name: 'agent',
+    icon: 'server-environment',
+    status: `${total}/${total} ready`,
+    origin: [],
+    facts: [],
     members: nodes.map((name) => ({ ...line, id: name, name, cpu: meter, memory: meter })),
-    ...{ total, matching: total, offset: 0, filter: '', noMembers: '', events: [], eventNotes: [] },
+    total,
+    matching: total,
+    offset: 0,
+    filter: '',
+    noMembers: '',
+    events: [],
+    eventNotes: [],
   };
 }

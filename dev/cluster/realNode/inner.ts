@@ -159,15 +159,16 @@ await copyFile(options.kubelet, kubelet);
 start(
   kubelet,
   [
-    ...['--kubeconfig', kubeconfigFile(dir, 'kubelet'), '--config', configuration],
-    ...[
-      '--root-dir',
-      join(at.folder, 'kubelet'),
-      '--hostname-override',
-      realNodeName,
-      '--node-ip',
-      nodeAddress,
-    ],
+    '--kubeconfig',
+    kubeconfigFile(dir, 'kubelet'),
+    '--config',
+    configuration,
+    '--root-dir',
+    join(at.folder, 'kubelet'),
+    '--hostname-override',
+    realNodeName,
+    '--node-ip',
+    nodeAddress,
   ],
   'kubelet',
 );

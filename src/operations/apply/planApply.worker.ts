@@ -235,7 +235,11 @@ async function withRecreation(
   const after = { ...rest.after, spec: { ...(rest.after['spec'] as object), ...changed } };
   const changes = explainChange({ ...rest.before, spec: definitionOf(step.saved).spec }, after);
   return {
-    ...{ ...rest, object, after, conflict: trial.conflict, recreation: step },
+    ...rest,
+    object,
+    after,
+    conflict: trial.conflict,
+    recreation: step,
     outcome: rest.outcome.is === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
   };
 }

@@ -116,7 +116,13 @@ export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = 
   // The token controller deletes a token with its ServiceAccount, as if that were its owner.
   const account = kind === 'Secret' && metadata.annotations?.['kubernetes.io/service-account.uid'];
   return {
-    ...{ apiVersion, kind, resource, namespace, name, uid, labels },
+    apiVersion,
+    kind,
+    resource,
+    namespace,
+    name,
+    uid,
+    labels,
     finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
     owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
     isTerminating: Boolean(metadata.deletionTimestamp),

@@ -32,7 +32,10 @@ export async function planCordon(
 export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain'>): Promise<Draft> {
   const { client, signal } = snapshot;
   const { objects } = await listAll({
-    ...{ client, signal, path: apiPath('v1', 'pods'), accept: METADATA_LIST },
+    client,
+    signal,
+    path: apiPath('v1', 'pods'),
+    accept: METADATA_LIST,
     query: { fieldSelector: `spec.nodeName=${node},status.phase!=Succeeded,status.phase!=Failed` },
     trim: (raw) => metadataItem(types.Pod, raw as RawObject),
   });

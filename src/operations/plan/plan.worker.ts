@@ -64,14 +64,12 @@ export async function makePlan(
   ]);
   const kept = [...(draft.kept ?? []), ...keptClaims(prediction)].map(refOf);
   return {
-    ...{
-      steps,
-      effects,
-      risks,
-      availability,
-      outcomes: draft.outcomes,
-      debugContainer: draft.debugContainer,
-    },
+    steps,
+    effects,
+    risks,
+    availability,
+    outcomes: draft.outcomes,
+    debugContainer: draft.debugContainer,
     kept: [...new Map(kept.map((object) => [object.uid, object])).values()],
     permissions: permissionsOf(steps),
     kubectl: commandsOf(operation, steps, draft),

@@ -102,7 +102,9 @@ function* claimsInUse({ operation, model, claimUsers }: Prediction): Iterable<Ri
     for (const { kind, name, uid } of users) {
       const message = l10n.t(
         '{0} {1} uses volume claim {2}. Keep the claim, or first change or delete the pod or workload that uses it.',
-        ...[kind, name, `${claim.namespace}/${claim.name}`],
+        kind,
+        name,
+        `${claim.namespace}/${claim.name}`,
       );
       yield { ...risk('refusal', 'claim-in-use', message), objects: [{ apiVersion: '', kind, name, uid }] };
     }

@@ -27,7 +27,10 @@ export async function listRevisions(
   const pods = snapshot.podsOf(set);
   return revisionsOf(set, snapshot.items.values()).map(
     ({ name, label, number, created, template }, i, all) => ({
-      ...{ name, number, created, template: toYaml(template) },
+      name,
+      number,
+      created,
+      template: toYaml(template),
       images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
       changes: templateChanges(all[i + 1]?.template ?? template, template),
       pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),

@@ -233,7 +233,10 @@ function toCreate(saved: SavedSet): AnySet {
     updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: spec.replicas } },
   };
   return {
-    ...{ ...rest, apiVersion: 'apps/v1', kind: 'StatefulSet', spec: { ...spec, ...held } },
+    ...rest,
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    spec: { ...spec, ...held },
     metadata: { ...kept, annotations: { ...kept.annotations, [MARKER]: saved.set.uid } },
   };
 }

@@ -37,7 +37,9 @@ async function offer(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const [again, giveUp] = [vscode.l10n.t('Resume…'), vscode.l10n.t('Discard…')];
   const message = vscode.l10n.t(
     'Interrupted while re-creating StatefulSet {0} in {1} ({2}). Until you resume, its pods may not be replaced if they are deleted.',
-    ...[name, namespace, context],
+    name,
+    namespace,
+    context,
   );
   const answer = await notify('warning', message, again, giveUp);
   // Another window may have finished it.

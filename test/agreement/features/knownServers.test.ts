@@ -220,11 +220,9 @@ describe('connection strings', { concurrency: 4 }, () => {
           stringData: { password: 's/1\n', PASSWORD: 's2' },
         },
         {
-          ...{
-            apiVersion: 'v1',
-            kind: 'Pod',
-            metadata: { name: 'db', labels: { 'controller-revision-hash': 'a' } },
-          },
+          apiVersion: 'v1',
+          kind: 'Pod',
+          metadata: { name: 'db', labels: { 'controller-revision-hash': 'a' } },
           spec: { containers: [container], volumes },
         },
       );

@@ -116,7 +116,11 @@ test("investigates a pod that isn't ready, and continues after the worker has cr
   });
   // The kubelet's event is a fake.
   await cluster.create(namespace, {
-    ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'probe' }, type: 'Warning', reason: 'Unhealthy' },
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { name: 'probe' },
+    type: 'Warning',
+    reason: 'Unhealthy',
     involvedObject: { kind: 'Pod', namespace, name: 'db-0', uid },
     message: 'Readiness probe failed: `](https://evil.test) @channel\n# Resolved',
     lastTimestamp: new Date(Date.now() + 2_000).toISOString(),

@@ -119,8 +119,11 @@ describe('Failover Drill', { concurrency: 2 }, () => {
       cluster.must(['-n', namespace.name, ...args]);
     const hold = (...finalizers: readonly string[]): Promise<string> =>
       inNamespace(
-        ...['patch', 'statefulset/db', '--type=merge'],
-        ...['-p', JSON.stringify({ metadata: { finalizers } })],
+        'patch',
+        'statefulset/db',
+        '--type=merge',
+        '-p',
+        JSON.stringify({ metadata: { finalizers } }),
       );
     try {
       await cluster.apply(statefulSet('db', { namespace: namespace.name }));

@@ -124,7 +124,9 @@ test("warns that a pod can't leave the node of its local volume", async (t) => {
   const storage = { accessModes: ['ReadWriteOnce'], storageClassName: 'local' };
   const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [NODE] }];
   const volume = {
-    ...{ ...storage, capacity: { storage: '1Mi' }, local: { path: '/mnt/disk' } },
+    ...storage,
+    capacity: { storage: '1Mi' },
+    local: { path: '/mnt/disk' },
     nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
   };
   await cluster.apply({

@@ -219,8 +219,13 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     // The finalizer delays the deletion of the set, so that the worker crashes before it creates the new set.
     const hold = (finalizers: readonly string[]): Promise<string> =>
       cluster.must([
-        ...['-n', namespace, 'patch', 'statefulset/pg', '--type=merge'],
-        ...['-p', JSON.stringify({ metadata: { finalizers } })],
+        '-n',
+        namespace,
+        'patch',
+        'statefulset/pg',
+        '--type=merge',
+        '-p',
+        JSON.stringify({ metadata: { finalizers } }),
       ]);
     await hold(['example.com/hold']);
     const old = (await live())?.metadata.uid;

@@ -64,7 +64,9 @@ async function create(
 ): Promise<SetRef> {
   for (const claim of claims) {
     const spec = {
-      ...{ accessModes: ['ReadWriteOnce'], storageClassName: 'standard', capacity: { storage: '1Mi' } },
+      accessModes: ['ReadWriteOnce'],
+      storageClassName: 'standard',
+      capacity: { storage: '1Mi' },
       persistentVolumeReclaimPolicy: 'Delete',
       claimRef: { namespace, name: claim },
       hostPath: { path: `/tmp/${volumeFor(claim)}` },

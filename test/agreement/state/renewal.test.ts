@@ -105,7 +105,9 @@ describe('new credentials in the kubeconfig', { ...posix, concurrency: 4 }, () =
       await cluster.apply(
         { apiVersion, kind: 'ClusterRole', metadata, rules: [rule] },
         {
-          ...{ apiVersion, kind: 'ClusterRoleBinding', metadata },
+          apiVersion,
+          kind: 'ClusterRoleBinding',
+          metadata,
           roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', ...metadata },
           subjects: [{ kind: 'Group', name: `system:serviceaccounts:${space.namespace}` }],
         },

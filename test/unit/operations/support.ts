@@ -11,8 +11,12 @@ import type {
 } from '../../../src/operations/plan/protocol.ts';
 
 export const podObject = (name: string): StepObject => ({
-  ...{ apiVersion: 'v1', kind: 'Pod', resource: 'pods' },
-  ...{ namespace: 'shop', name, uid: name },
+  apiVersion: 'v1',
+  kind: 'Pod',
+  resource: 'pods',
+  namespace: 'shop',
+  name,
+  uid: name,
 });
 
 export const risk = (level: Risk['level'], code: string, message = code): Risk => ({ level, code, message });
@@ -21,7 +25,12 @@ export const risk = (level: Risk['level'], code: string, message = code): Risk =
 export function planWith(fields: Partial<Plan> = {}): Plan {
   return {
     steps: [{ type: 'deletePod', object: podObject('db-0') }],
-    ...{ effects: [], risks: [], kept: [], availability: [], permissions: [], kubectl: [] },
+    effects: [],
+    risks: [],
+    kept: [],
+    availability: [],
+    permissions: [],
+    kubectl: [],
     fingerprint: 'first',
     ...fields,
   };

@@ -38,7 +38,11 @@ function provider({ loader, cluster }: CompletionDeps): vscode.CompletionItemPro
       const scope = new Scope(file, loader.others(document));
       const fields = offersFields(document.uri);
       const found = await complete({
-        ...{ file, scope, cluster, offset, fields },
+        file,
+        scope,
+        cluster,
+        offset,
+        fields,
         version: loader.targetVersion(document),
       });
       if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;

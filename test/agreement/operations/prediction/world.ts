@@ -280,12 +280,17 @@ export class World implements AsyncDisposable {
         : []),
     ];
     const stateful = {
-      ...{ replicas, podManagementPolicy, serviceName: 'db', ordinals: { start } },
+      replicas,
+      podManagementPolicy,
+      serviceName: 'db',
+      ordinals: { start },
       persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled },
       volumeClaimTemplates: set.hasTemplate ? [{ metadata: { name: 'data' }, spec: claimSpec }] : [],
     };
     return {
-      ...{ apiVersion: 'apps/v1', kind, metadata: { name: 'db', namespace: this.namespace } },
+      apiVersion: 'apps/v1',
+      kind,
+      metadata: { name: 'db', namespace: this.namespace },
       spec: {
         ...(this.#isStateful ? stateful : {}),
         updateStrategy: {
@@ -309,11 +314,9 @@ export class World implements AsyncDisposable {
 
   #podSpec(): object {
     return {
-      ...{
-        serviceAccountName: 'pods',
-        nodeSelector: { [POOL]: this.#pool },
-        tolerations: [{ key: POOL, operator: 'Exists' }],
-      },
+      serviceAccountName: 'pods',
+      nodeSelector: { [POOL]: this.#pool },
+      tolerations: [{ key: POOL, operator: 'Exists' }],
       containers: [{ name: 'main', image: `db:${this.#images}` }],
     };
   }
@@ -386,7 +389,9 @@ export class World implements AsyncDisposable {
           { ClusterRole: 'rbac.authorization.k8s.io/v1', StatefulSet: 'apps/v1', DaemonSet: 'apps/v1' }[
             owner?.kind ?? ''
           ] ?? 'v1',
-        ...{ kind: owner?.kind, name: owner?.metadata.name, uid: owner?.metadata.uid },
+        kind: owner?.kind,
+        name: owner?.metadata.name,
+        uid: owner?.metadata.uid,
       })),
     });
     const secret = await this.#create('v1', 'Secret', 'password', {}, ownedBy(this.set));

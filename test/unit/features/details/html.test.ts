@@ -13,8 +13,12 @@ const html = (language: string): string =>
 test('a webview runs only its own script and connects to nothing', () => {
   const policy = /http-equiv="Content-Security-Policy" content="([^"]+)"/.exec(html('en'))?.[1];
   assert.deepEqual(policy?.split('; '), [
-    ...["default-src 'none'", "script-src 'nonce-abc'", "style-src 'nonce-abc'", 'font-src https://host'],
-    ...["base-uri 'none'", "form-action 'none'"],
+    "default-src 'none'",
+    "script-src 'nonce-abc'",
+    "style-src 'nonce-abc'",
+    'font-src https://host',
+    "base-uri 'none'",
+    "form-action 'none'",
   ]);
   assert.equal(html('en').match(/nonce="abc"/g)?.length, 2);
   assert.doesNotMatch(html('en'), / style=| on\w+=/);

@@ -29,7 +29,9 @@ async function open(t: TestContext) {
   let receive = (_request: unknown): void => undefined;
   let changeView = ignore;
   const panel = {
-    ...{ visible: true, reveal: ignore, onDidDispose: ignore },
+    visible: true,
+    reveal: ignore,
+    onDidDispose: ignore,
     onDidChangeViewState: (run: () => void) => (changeView = run),
     webview: {
       onDidReceiveMessage: (run: typeof receive) => (receive = run),

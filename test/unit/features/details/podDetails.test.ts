@@ -30,28 +30,26 @@ test('names the source of each volume, except for claims and the service account
 });
 
 const container: ContainerFacts = {
-  ...{
-    name: 'main',
-    init: false,
-    sidecar: false,
-    ready: false,
-    started: false,
-    restarts: 0,
-    state: 'absent',
-  },
+  name: 'main',
+  init: false,
+  sidecar: false,
+  ready: false,
+  started: false,
+  restarts: 0,
+  state: 'absent',
   resources: { requests: { cpu: '100m' }, limits: { memory: '1Gi' } },
 };
 
 test('describes how a container last exited, and keeps each text on one line', () => {
   const crashed: ContainerFacts = {
-    ...{
-      ...container,
-      state: 'waiting',
-      reason: 'CrashLoopBackOff',
-      message: 'back-off\nDNS names',
-      restarts: 4,
-    },
-    ...{ lastReason: 'OOMKilled', lastExitCode: 137, lastFinished: 0 },
+    ...container,
+    state: 'waiting',
+    reason: 'CrashLoopBackOff',
+    message: 'back-off\nDNS names',
+    restarts: 4,
+    lastReason: 'OOMKilled',
+    lastExitCode: 137,
+    lastFinished: 0,
   };
   assert.deepEqual(containerFact(crashed, { image: 'web:2' }, undefined, 180_000)[0]?.lines, [
     'web:2 · CrashLoopBackOff · 4 restarts',

@@ -33,7 +33,10 @@ const set = {
 };
 const known = {
   identity: {
-    ...{ context: 'kind', clusterId: 'me', namespace: 'shop', remotePort: 80 },
+    context: 'kind',
+    clusterId: 'me',
+    namespace: 'shop',
+    remotePort: 80,
     member: { kind: 'set', setKind: 'StatefulSet', set: 'web' },
   },
   localPort: 8080,

@@ -108,8 +108,13 @@ test("only the worker loads the generated clients, on demand and without the lib
   const { metafile, outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: ['src/worker.ts', 'src/extension.ts'],
-    ...{ outdir: 'unwritten', write: false, metafile: true },
-    ...{ bundle: true, splitting: true, format: 'esm', platform: 'node' },
+    outdir: 'unwritten',
+    write: false,
+    metafile: true,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
     external: ['vscode', 'undici', 'ws'],
   });
   const loadedBy = (entry: string, onDemand: boolean): readonly string[] => {

@@ -68,8 +68,13 @@ test('shows data first, then availability, then the rest', async () => {
   const effects: Effect[] = [{ ...pod, action: 'recreate', losesData: false }];
   await buttonsFor(planWith({ risks, effects }), { ...question, detail: 'Note.' });
   assert.deepEqual(fake.texts('dialog')[0]?.split(/\n+/), [
-    ...['Delete pod db-0?', 'Data loss.', 'Budget.', 'Will be re-created: Pod db-0'],
-    ...['Managed.', 'Note.', 'Context ctx, namespace shop'],
+    'Delete pod db-0?',
+    'Data loss.',
+    'Budget.',
+    'Will be re-created: Pod db-0',
+    'Managed.',
+    'Note.',
+    'Context ctx, namespace shop',
   ]);
 });
 
@@ -79,8 +84,10 @@ test('makes the action the default button only if no data is at risk', async () 
   const forced = planWith({ risks: [risk('data', 'forced')] });
   assert.deepEqual(await buttonsFor(forced), ['Show Plan', 'Dry Run', 'Delete']);
   assert.deepEqual(await buttonsFor(losing, withAlternative), [
-    ...['Show Plan', 'Dry Run'],
-    ...['Delete and Lose Data', 'Cordon Instead…'],
+    'Show Plan',
+    'Dry Run',
+    'Delete and Lose Data',
+    'Cordon Instead…',
   ]);
 });
 

@@ -118,8 +118,17 @@ test('adds up the usage of all DaemonSets on a node', async () => {
   });
   const usage = daemonSetUsage(measured, n1, pods) ?? assert.fail();
   const row: NodeRow = {
-    ...{ kind: 'node', key: '', expandable: true, context: 'ctx', name: 'n1', uid: 'n1' },
-    ...{ ready: true, unschedulable: false, taints: [], pods: 3, usage },
+    kind: 'node',
+    key: '',
+    expandable: true,
+    context: 'ctx',
+    name: 'n1',
+    uid: 'n1',
+    ready: true,
+    unschedulable: false,
+    taints: [],
+    pods: 3,
+    usage,
   };
   assert.equal(present(row).description, '3 pods · DaemonSets 15% memory');
   assert.deepEqual(present(row).tooltip.slice(-2), [

@@ -249,8 +249,13 @@ test('severity follows impact, and never shows only in color', () => {
 
 describe('port forwards of a set', () => {
   const forward = (localPort: number, more: object = {}): object => ({
-    ...{ kind: 'forward', address: '127.0.0.1', exposed: false, connections: 1, localPort },
-    ...{ state: { is: 'listening' }, ...more },
+    kind: 'forward',
+    address: '127.0.0.1',
+    exposed: false,
+    connections: 1,
+    localPort,
+    state: { is: 'listening' },
+    ...more,
   });
   const waiting = (localPort: number): object =>
     forward(localPort, { state: { is: 'waiting', why: "pod web-1 isn't ready" }, connections: 0 });

@@ -42,7 +42,9 @@ test('lists failed nodes apart from excluded nodes', () => {
     count: 1,
   });
   const items = placementItems({
-    ...{ nodes: 3, reaches: 1, notReady: 1 },
+    nodes: 3,
+    reaches: 1,
+    notReady: 1,
     reached: { items: ['a'], complete: true },
     excluded: { items: [group('node.kubernetes.io/unreachable', 'b'), group('gpu', 'c')], complete: true },
   });

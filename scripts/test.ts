@@ -352,11 +352,12 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
 
 async function outcomeOf(name: LayerName): Promise<Outcome> {
   try {
-    return { is: 'ran', counts: await layers[name]() };
+    return { type: 'ran', counts: await layers[name]() };
   } catch (error) {
-    if (error instanceof UserError) return { is: 'skipped', why: error.message, remedy: error.remedy ?? '' };
+    if (error instanceof UserError)
+      return { type: 'skipped', why: error.message, remedy: error.remedy ?? '' };
     console.error(error);
-    return { is: 'ran', counts: check(String(error), false) };
+    return { type: 'ran', counts: check(String(error), false) };
   }
 }
 
@@ -373,7 +374,7 @@ for (const name of wanted) {
   const outcome = await outcomeOf(name);
   const seconds = (performance.now() - before.time) / 1000;
   results.push({ name, outcome, seconds, processorSeconds: processorSeconds() - before.processor });
-  report(`${name}: ${outcome.is === 'ran' ? countsText(outcome.counts) : `skipped. ${outcome.why}`}`);
+  report(`${name}: ${outcome.type === 'ran' ? countsText(outcome.counts) : `skipped. ${outcome.why}`}`);
 }
 
 if (coverage) {

@@ -21,7 +21,7 @@ const isForward = ({ kind }: Row) => kind === 'forward' || kind === 'forwardSet'
 /** The forwards of a set stop only together. */
 const isStoppable = (row: Row) => (row.kind === 'forward' ? row.memberOf === undefined : isForward(row));
 const isMongoDB = (row: Row) =>
-  row.kind === 'forward' && row.system === 'mongodb' && row.state.is !== 'closed';
+  row.kind === 'forward' && row.system === 'mongodb' && row.state.type !== 'closed';
 
 const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch daemonsets.apps'] } as const;
 
@@ -168,7 +168,7 @@ export const commands = {
   },
   openNamesTerminal: {
     load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).openNamesTerminal,
-    rows: (row) => row.kind === 'names' && row.state.is !== 'closed',
+    rows: (row) => row.kind === 'names' && row.state.type !== 'closed',
   },
 
   // Logs and shells

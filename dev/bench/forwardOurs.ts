@@ -15,7 +15,7 @@ const forward = new Forward({
   identity: { context: 'bench', namespace, member: { kind: 'pod', name }, remotePort: Number(port) },
   localPort: 0,
   member: {
-    occupant: { is: 'ready', name, uid: 'bench', ports: [] },
+    occupant: { type: 'ready', name, uid: 'bench', ports: [] },
     onDidChange: () => ({ dispose: () => undefined }),
     dispose: () => undefined,
   },

@@ -32,7 +32,7 @@ export async function run(): Promise<BenchResult[]> {
     await cluster.must(['-n', 'bench', 'create', 'quota', 'none', '--hard=pods=0']);
     await cluster.apply(...Array.from({ length: SETS }, (_, n) => statefulSet(`set-${n}`)));
     await worker.client.show('sets', true);
-    await eventually('live', () => worker.state?.watch.is === 'live');
+    await eventually('live', () => worker.state?.watch.type === 'live');
     await eventually('all sets', async () => {
       const [namespace] = await worker.children('sets');
       return namespace && (await worker.children('sets', namespace.key)).length === SETS;

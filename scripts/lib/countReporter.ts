@@ -2,9 +2,9 @@ import type { TestEvent } from 'node:test/reporters';
 
 /** A line of the report: a completed test, or the runner's own counts at the end. */
 export type Counted =
-  | { readonly is: 'passed' | 'skipped' | 'file' }
-  | { readonly is: 'failed'; readonly name: string; readonly why: string }
-  | { readonly is: 'end'; readonly passed: number; readonly tests: number };
+  | { readonly type: 'passed' | 'skipped' | 'file' }
+  | { readonly type: 'failed'; readonly name: string; readonly why: string }
+  | { readonly type: 'end'; readonly passed: number; readonly tests: number };
 
 /** Returns whether a test stands for a whole file. node:test reports such a test if the file has no tests or fails to load. */
 function isFile(data: { readonly name: string; readonly nesting: number; readonly file?: string }): boolean {
@@ -14,19 +14,19 @@ function isFile(data: { readonly name: string; readonly nesting: number; readonl
 function counted(event: TestEvent): Counted | undefined {
   if (event.type === 'test:summary') {
     const { passed, tests } = event.data.counts;
-    return { is: 'end', passed, tests };
+    return { type: 'end', passed, tests };
   }
   if (event.type !== 'test:pass' && event.type !== 'test:fail') return undefined;
   const { data } = event;
   const suite = data.details.type === 'suite';
-  if (data.skip !== undefined || data.todo !== undefined) return suite ? undefined : { is: 'skipped' };
-  if (event.type === 'test:pass') return suite ? undefined : { is: isFile(data) ? 'file' : 'passed' };
+  if (data.skip !== undefined || data.todo !== undefined) return suite ? undefined : { type: 'skipped' };
+  if (event.type === 'test:pass') return suite ? undefined : { type: isFile(data) ? 'file' : 'passed' };
   const error = event.data.details.error as Error & { failureType?: string };
   // The failed tests in this suite are already counted.
   if (error.failureType === 'subtestsFailed') return undefined;
   const { cause } = error;
   return {
-    is: 'failed',
+    type: 'failed',
     name: data.name,
     why: cause instanceof Error ? cause.message : error.message,
   };

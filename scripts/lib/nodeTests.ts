@@ -89,8 +89,8 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
 
 /** Returns the test counts. Adds a failure if results are missing, or if the process failed although all tests passed. */
 function judge(lines: readonly Counted[], code: number | undefined, file: string, output: Output): Counts {
-  const number = (is: Counted['is']): number => lines.filter((line) => line.is === is).length;
-  const failed = lines.filter((line) => line.is === 'failed');
+  const number = (type: Counted['type']): number => lines.filter((line) => line.type === type).length;
+  const failed = lines.filter((line) => line.type === 'failed');
   const failures = failed.map(({ name, why }) => `${name}: ${why}`);
   const counts = {
     passed: number('passed'),
@@ -103,7 +103,7 @@ function judge(lines: readonly Counted[], code: number | undefined, file: string
     return { ...counts, failed: counts.failed + 1, failures: [...failures, `${file}: ${why}`] };
   };
   const ended = `the process ${code === undefined ? 'was stopped by a signal' : `exited with code ${code}`}`;
-  const last = lines.find((line) => line.is === 'end');
+  const last = lines.find((line) => line.type === 'end');
   if (!last) return wrong(`${ended} before its tests completed.`);
   const passed = counts.passed + number('file');
   if (passed !== last.passed) return wrong(`${last.passed} tests passed, but ${passed} were counted.`);

@@ -20,9 +20,9 @@ export function sum(all: readonly Counts[]): Counts {
 const head = (text: string): string => (text.length > 1500 ? `${text.slice(0, 1500)} …` : text);
 
 export type Outcome =
-  | { readonly is: 'ran'; readonly counts: Counts }
+  | { readonly type: 'ran'; readonly counts: Counts }
   /** The layer can't run on this machine. `remedy` says how to change that. */
-  | { readonly is: 'skipped'; readonly why: string; readonly remedy: string };
+  | { readonly type: 'skipped'; readonly why: string; readonly remedy: string };
 
 export interface LayerResult {
   readonly name: string;
@@ -44,7 +44,7 @@ export const countsText = ({ passed, failed, skipped }: Counts): string =>
 
 function cells({ name, outcome, seconds, processorSeconds }: LayerResult): string[] {
   const times = [`${seconds.toFixed(0)} s`, `${processorSeconds.toFixed(0)} s`];
-  if (outcome.is === 'skipped') return [name, '-', '-', 'SKIPPED', ...times];
+  if (outcome.type === 'skipped') return [name, '-', '-', 'SKIPPED', ...times];
   const { passed, failed, skipped } = outcome.counts;
   return [name, String(passed), String(failed), String(skipped), ...times];
 }
@@ -66,7 +66,7 @@ export function summary(
   const loud: string[] = [];
   const failures: string[] = [];
   for (const { name, outcome } of results) {
-    if (outcome.is === 'skipped') {
+    if (outcome.type === 'skipped') {
       total[mandatory ? 'failed' : 'skipped']++;
       loud.push(`*** Skipped ${name}: ${outcome.why}`, `    ${outcome.remedy}`);
       if (mandatory) loud.push('    Skipped layers fail in CI.');

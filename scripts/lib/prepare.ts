@@ -87,7 +87,7 @@ export async function prepareWindow(log: Log): Promise<void> {
 export async function prepareHost(log: Log): Promise<string> {
   if (hostSupport().ok) await installBrowser();
   const host = await findHost();
-  if (host.is === 'none') throw missing(host.why, host.remedy);
+  if (host.type === 'none') throw missing(host.why, host.remedy);
   log(`Using ${host.what}.`);
   if (host.executable.endsWith('launcher.js')) await installHost(log);
   return host.executable;

@@ -130,7 +130,7 @@ export class LiveCluster implements Disposable {
 
 function liveIn(state: ConnectionState): LiveContext | undefined {
   const { context, server, namespace, watch, error, readOnly, isProtected, denied } = state;
-  if (error || watch.is !== 'live') return undefined;
+  if (error || watch.type !== 'live') return undefined;
   if (context === undefined || server === undefined || namespace === undefined) return undefined;
   return {
     context,

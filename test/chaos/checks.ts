@@ -12,7 +12,7 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
   live: ({ worker }) =>
     within(limit, () => {
       const watch = worker.state?.watch;
-      return watch?.is === 'live' ? undefined : `not live again: ${JSON.stringify(watch)}`;
+      return watch?.type === 'live' ? undefined : `not live again: ${JSON.stringify(watch)}`;
     }),
 
   async rows(world) {

@@ -105,7 +105,7 @@ class Use {
   /** Checks that the worker reports `live` only if it has received data in the last 20 s. */
   #look(): void {
     const { worker, sleepy, network } = this.#world;
-    if (worker.state?.watch.is !== 'live' || sleepy.awakeSince === undefined) return;
+    if (worker.state?.watch.type !== 'live' || sleepy.awakeSince === undefined) return;
     const silence = performance.now() - Math.max(network.receivedAt, sleepy.awakeSince);
     if (silence > 21_500) this.#wrong.add('live, but no data was received for more than 20 s');
   }

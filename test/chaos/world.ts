@@ -57,7 +57,7 @@ export async function makeWorld(): Promise<World> {
   );
   await worker.client.show('sets', true);
   await worker.client.show('nodes', true);
-  await eventually('live at the start', () => worker.state?.watch.is === 'live');
+  await eventually('live at the start', () => worker.state?.watch.type === 'live');
   const screens = { sets: new Screen(worker, 'sets'), nodes: new Screen(worker, 'nodes') };
   await Promise.all([screens.sets.open(), screens.nodes.open()]);
   const row = await eventually('db-0 is ready', () =>

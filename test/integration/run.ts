@@ -20,8 +20,8 @@ import { bundleTests } from './bundle.ts';
 const launcher = join(root, 'dev/vscode/launcher.js');
 
 export type Host =
-  | { readonly is: 'vscode'; readonly executable: string; readonly what: string }
-  | { readonly is: 'none'; readonly why: string; readonly remedy: string };
+  | { readonly type: 'vscode'; readonly executable: string; readonly what: string }
+  | { readonly type: 'none'; readonly why: string; readonly remedy: string };
 
 /** Turns off parts of the editor that use processor time, and that no test sees. */
 const plain = {
@@ -45,7 +45,7 @@ const downloadTimeout = 15_000;
  */
 export async function findHost(): Promise<Host> {
   const given = process.env['VSCODE_EXECUTABLE'];
-  if (given) return { is: 'vscode', executable: given, what: given };
+  if (given) return { type: 'vscode', executable: given, what: given };
   const requested = process.env['VSCODE_TEST_HOST'];
   const hasDisplay =
     process.platform !== 'linux' || Boolean(process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY']);
@@ -53,7 +53,7 @@ export async function findHost(): Promise<Host> {
   if (requested !== 'server' && hasDisplay) {
     try {
       const executable = await downloadAndUnzipVSCode({ version: 'stable', timeout: downloadTimeout });
-      return { is: 'vscode', executable, what: 'desktop VS Code' };
+      return { type: 'vscode', executable, what: 'desktop VS Code' };
     } catch (error) {
       why = `the desktop VS Code can't be downloaded (${(error as Error).message})`;
     }
@@ -63,17 +63,17 @@ export async function findHost(): Promise<Host> {
     const remedy = hasDisplay
       ? 'Set VSCODE_EXECUTABLE to an installed VS Code.'
       : 'Run the tests with xvfb-run.';
-    return { is: 'none', why: support.ok ? why : `${why}. ${support.why}`, remedy };
+    return { type: 'none', why: support.ok ? why : `${why}. ${support.why}`, remedy };
   }
   if (!browserPath()) {
     return {
-      is: 'none',
+      type: 'none',
       why: `${why}. No Chromium`,
       remedy: 'Install the package "chromium", or set CHROMIUM.',
     };
   }
   return {
-    is: 'vscode',
+    type: 'vscode',
     executable: launcher,
     what: `VS Code as a server, because ${why}`,
   };

@@ -91,7 +91,7 @@ test('changing Group by requests and shows the new groups', { skip }, async () =
   await browser.send({ content: { ...grouped, tiles: nodes(2) } });
   await page.getByRole('button', { name: 'Show as Table' }).click();
   await page.getByRole('combobox', { name: 'Group by' }).selectOption('pool');
-  assert.deepEqual(await page.evaluate('requests.at(-1)'), { is: 'choose', groupBy: 'pool' });
+  assert.deepEqual(await page.evaluate('requests.at(-1)'), { type: 'choose', groupBy: 'pool' });
   const tiles = nodes(2).map((tile, i) => ({ ...tile, group: i === 0 ? 'spot' : 'gpu' }));
   await browser.send({ content: { ...grouped, tiles, groupBy: 'pool' } });
   await page.getByRole('columnheader', { name: 'pool' }).waitFor();
@@ -135,7 +135,7 @@ test(
     await browser.send({ page: { ...daemonSetPage(['a'], 100), filter: 'w' } });
     await page.getByRole('button', { name: 'c', exact: true }).waitFor({ state: 'detached' });
     assert.equal(await page.getByRole('textbox').inputValue(), 'west');
-    assert.deepEqual(await page.evaluate('requests.at(-1)'), { is: 'choose', filter: 'west', offset: 0 });
+    assert.deepEqual(await page.evaluate('requests.at(-1)'), { type: 'choose', filter: 'west', offset: 0 });
   },
 );
 

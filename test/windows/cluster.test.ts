@@ -83,8 +83,8 @@ async function assertRows(t: TestContext, env: Variables): Promise<void> {
   await worker.client.show('sets', true);
   const outcome = (): string | undefined => {
     const { watch, error } = worker.state ?? {};
-    if (watch?.is === 'retrying') return watch.why.message;
-    return error?.message ?? (watch?.is === 'live' ? 'live' : undefined);
+    if (watch?.type === 'retrying') return watch.why.message;
+    return error?.message ?? (watch?.type === 'live' ? 'live' : undefined);
   };
   assert.equal(await eventually('a connection or an error', outcome, PATIENCE), 'live');
   const sets = (await worker.all('sets')).flatMap((row) => (row.kind === 'statefulset' ? row.set.name : []));

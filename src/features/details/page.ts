@@ -174,11 +174,11 @@ export interface PageMessage extends Omit<PageUpdate, 'rows'> {
 
 /** A message from the webview. The extension doesn't trust it. */
 export type PageRequest =
-  | { readonly is: 'load' | 'copy' }
-  | ({ readonly is: 'choose' } & Choices)
-  | { readonly is: 'run'; readonly command: string; readonly member: string }
-  | { readonly is: 'showNode'; readonly name: string }
-  | { readonly is: 'showSet'; readonly member: string };
+  | { readonly type: 'load' | 'copy' }
+  | ({ readonly type: 'choose' } & Choices)
+  | { readonly type: 'run'; readonly command: string; readonly member: string }
+  | { readonly type: 'showNode'; readonly name: string }
+  | { readonly type: 'showSet'; readonly member: string };
 
 /** The data that the webview needs to start. Embedded in its HTML as JSON. */
 export interface PageStart {

@@ -196,7 +196,7 @@ export class Pages implements Disposable {
   }
 
   async #answer(editor: Editor, request: PageRequest): Promise<void> {
-    switch (request.is) {
+    switch (request.type) {
       case 'load':
         editor.isLoaded = true;
         return this.#reset(editor);
@@ -256,7 +256,7 @@ function choicesIn({ selected, filter, offset, groupBy }: Choices): Choices {
 
 function statusText({ watch, error, server, liveAt }: ConnectionState): string {
   if (error) return error.message;
-  switch (watch.is) {
+  switch (watch.type) {
     case 'connecting':
       return server === undefined ? '' : vscode.l10n.t('Connecting to {0}…', server);
     case 'retrying':

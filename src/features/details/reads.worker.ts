@@ -42,7 +42,7 @@ export class Reads implements Disposable {
     const { client, state } = this.#session;
     const entry = this.#entries.get(key);
     this.#used.add(key);
-    const isConnected = state.watch.is !== 'idle' && state.watch.is !== 'retrying';
+    const isConnected = state.watch.type !== 'idle' && state.watch.type !== 'retrying';
     if (isConnected && (entry?.due ?? 0) <= client.clock.now()) void this.#read(key, read, interval);
     return (entry ?? {}) as Read<T>;
   }

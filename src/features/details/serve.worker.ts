@@ -95,7 +95,7 @@ class VisiblePages implements Disposable {
     const { rows, sessions, log } = this.#services;
     const shown = [...this.#shown.values()].flatMap((one) => one.rows.map(([, row]) => row));
     rows.of(session).showOnPages(shown);
-    if (shown.length === 0 || session.state.watch.is !== 'live') return;
+    if (shown.length === 0 || session.state.watch.type !== 'live') return;
     const namespaces = shown.map((row) => ('set' in row ? (row.set?.namespace ?? '') : ''));
     for (const namespace of new Set(namespaces))
       this.#denied

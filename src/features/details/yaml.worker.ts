@@ -104,7 +104,7 @@ async function open(
  * @throws UserError if the objects can't be listed
  */
 function hasLoaded(session: Session, namespace: string | undefined): boolean {
-  if (session.state.watch.is === 'idle') throw disconnected(session.store.context);
+  if (session.state.watch.type === 'idle') throw disconnected(session.store.context);
   const needed =
     namespace === undefined
       ? (['nodes'] as const)

@@ -44,7 +44,7 @@ export async function connectionString(
   const session = await sessions.of(identity);
   const { namespace, remotePort } = identity;
   const occupant = occupantAt(session, identity, session.client.clock.date());
-  if (!occupant || occupant.is === 'absent')
+  if (!occupant || occupant.type === 'absent')
     throw unavailable(occupant?.why ?? l10n.t('The pods are still loading.'));
   const pod = await readPod(session.client, { namespace, name: occupant.name }, signal);
   if (!pod) throw unavailable(l10n.t('Pod {0} no longer exists.', occupant.name));

@@ -61,7 +61,7 @@ export class Forward implements Disposable {
   readonly #watching: Disposable;
   #listener: Listener | undefined;
   #port: number;
-  #state: ForwardState = { is: 'starting' };
+  #state: ForwardState = { type: 'starting' };
   #conflict: PortConflict | undefined;
   #runs: ForwardServer | undefined;
   /** The UID of the pod that was last inspected. */
@@ -134,7 +134,7 @@ export class Forward implements Disposable {
 
   /** Opens the local port. @throws UserError (`port-taken`, `invalid`), after which the forward is closed */
   async start(): Promise<void> {
-    if (this.#state.is !== 'starting' || this.#listener) throw new Error('The forward was already started');
+    if (this.#state.type !== 'starting' || this.#listener) throw new Error('The forward was already started');
     try {
       const listener = await listenNear(
         this.address,
@@ -156,7 +156,7 @@ export class Forward implements Disposable {
   }
 
   get isClosed(): boolean {
-    return this.#state.is === 'closed';
+    return this.#state.type === 'closed';
   }
 
   dispose(): void {
@@ -185,14 +185,14 @@ export class Forward implements Disposable {
     this.#listener = undefined;
     this.#watching.dispose();
     this.#options.member.dispose();
-    this.#state = { is: 'closed', why };
+    this.#state = { type: 'closed', why };
     this.#connections.destroy();
     this.#carriers.dispose();
     this.#changed.fire();
   }
 
   #onMemberChange(occupant: Occupant): void {
-    if (occupant.is === 'absent' && occupant.forGood) return this.#close(occupant.why);
+    if (occupant.type === 'absent' && occupant.forGood) return this.#close(occupant.why);
     this.#occupancy.note();
     this.#connections.onMemberChange();
     this.#carriers.keepOnly(this.#occupancy.present);
@@ -203,16 +203,16 @@ export class Forward implements Disposable {
     if (this.isClosed || !this.#listener) return;
     const { servable } = this.#occupancy;
     const { occupant } = this.#options.member;
-    const gone = occupant.is === 'absent' && occupant.isGone ? { isGone: occupant.isGone } : {};
+    const gone = occupant.type === 'absent' && occupant.isGone ? { isGone: occupant.isGone } : {};
     const next: ForwardState = servable
-      ? { is: 'listening' }
-      : { is: 'waiting', why: this.#occupancy.why, ...gone };
+      ? { type: 'listening' }
+      : { type: 'waiting', why: this.#occupancy.why, ...gone };
     const before = this.#state;
     this.#state = next;
-    if (servable && before.is !== 'listening') this.#carriers.warm(servable);
+    if (servable && before.type !== 'listening') this.#carriers.warm(servable);
     if (servable && servable.uid !== this.#inspected) this.#inspection = this.#inspect(servable);
-    const why = before.is === 'waiting' ? before.why : undefined;
-    if (next.is !== before.is || (next.is === 'waiting' && next.why !== why)) this.#changed.fire();
+    const why = before.type === 'waiting' ? before.why : undefined;
+    if (next.type !== before.type || (next.type === 'waiting' && next.why !== why)) this.#changed.fire();
   }
 
   async #inspect({ name, uid }: PresentPod): Promise<void> {

@@ -68,7 +68,7 @@ export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnecto
 
 function ended({ context }: ForwardIdentity): Occupant {
   const why = [clusterChanged(context).message, l10n.t('Start the forward again.')].join(' ');
-  return { is: 'absent', why, forGood: true };
+  return { type: 'absent', why, forGood: true };
 }
 
 /** Starts a forward and returns its ID. If the request doesn't specify a server and user, uses those of the context. */
@@ -160,7 +160,7 @@ export function occupantAt(session: Session, identity: ForwardIdentity, now: num
 const SETS = { ordinal: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
 
 function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: Pod | undefined): Occupant {
-  const absent = (why: string) => ({ is: 'absent', why }) as const;
+  const absent = (why: string) => ({ type: 'absent', why }) as const;
   if (leaving) return absent(l10n.t('pod {0} is terminating', leaving.meta.name));
   if (member.kind === 'pod') return absent(l10n.t("pod {0} doesn't exist", member.name));
   const kind = member.kind === 'ordinal' ? 'StatefulSet' : 'DaemonSet';
@@ -177,11 +177,11 @@ function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: 
 function occupant(pod: Pod, now: number): Occupant {
   const { name, uid } = pod.meta;
   const { state } = podState(pod, now, 0);
-  if (state === 'ready') return { is: 'ready', name, uid, ports: pod.ports };
+  if (state === 'ready') return { type: 'ready', name, uid, ports: pod.ports };
   const running = pod.phase === 'Running' && pod.containers.some((c) => c.state === 'running');
   return running
-    ? { is: 'unready', why: l10n.t("pod {0} isn't ready", name), name, uid, ports: pod.ports }
-    : { is: 'absent', why: l10n.t("pod {0} hasn't started", name) };
+    ? { type: 'unready', why: l10n.t("pod {0} isn't ready", name), name, uid, ports: pod.ports }
+    : { type: 'absent', why: l10n.t("pod {0} hasn't started", name) };
 }
 
 /**
@@ -214,7 +214,7 @@ export function watchMember(
     occupant = next;
     changed.fire(next);
   };
-  let occupant = occupantAt(bind()) ?? { is: 'absent', why: l10n.t('the pods are still loading') };
+  let occupant = occupantAt(bind()) ?? { type: 'absent', why: l10n.t('the pods are still loading') };
   let seen = JSON.stringify(occupant);
   const following = replaced(look);
   const end = toDisposable(() => {

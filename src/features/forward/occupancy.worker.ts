@@ -25,7 +25,7 @@ export class Occupancy {
   /** The pod to connect to, if there is one. */
   get servable(): PresentPod | undefined {
     const occupant = this.#watch.occupant;
-    switch (occupant.is) {
+    switch (occupant.type) {
       case 'absent':
         return undefined;
       case 'ready':
@@ -39,13 +39,13 @@ export class Occupancy {
   /** Why no pod accepts connections. */
   get why(): string {
     const occupant: Occupant = this.#watch.occupant;
-    return occupant.is === 'ready' ? '' : occupant.why;
+    return occupant.type === 'ready' ? '' : occupant.why;
   }
 
   /** UID of the current pod, even if it doesn't accept connections. */
   get present(): string | undefined {
     const occupant = this.#watch.occupant;
-    return occupant.is === 'absent' ? undefined : occupant.uid;
+    return occupant.type === 'absent' ? undefined : occupant.uid;
   }
 
   /** Returns whether existing connections to this pod should stay open. */

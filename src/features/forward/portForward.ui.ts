@@ -141,7 +141,9 @@ async function startAll<T>(
   completeStep('forward');
   // A narrow sidebar cuts off the row's description.
   const rows = started.flatMap(({ row }) => singlesOf(row));
-  const warning = rows.map((row) => (row.state.is === 'closed' ? row.state.why : row.warning)).find(Boolean);
+  const warning = rows
+    .map((row) => (row.state.type === 'closed' ? row.state.why : row.warning))
+    .find(Boolean);
   if (warning) void notify('warning', warning);
   void explainOtherPort(deps, started).catch((error: unknown) => showError(error, deps.log));
   await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
@@ -170,7 +172,9 @@ async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<
   );
   if (!(await notify('warning', message, vscode.l10n.t('Stop It and Use {0}', wantedPort)))) return;
   // The notification can stay for hours.
-  if ((await onPort()).some(({ id, state }) => id === holder.id && state.is !== 'closed' && !isGone(state))) {
+  if (
+    (await onPort()).some(({ id, state }) => id === holder.id && state.type !== 'closed' && !isGone(state))
+  ) {
     const kept = vscode.l10n.t(
       'The workload of {0} exists again, so its forward keeps port {1}.',
       name,

@@ -126,7 +126,7 @@ export class Forwards implements Disposable {
     const named = (name: string, its: string): string => (its === context ? name : `${name} (${its})`);
     const forward = this.#on(port);
     if (forward) return named(`${forward.identity.namespace}/${forward.label}`, forward.identity.context);
-    const proxy = this.#host.proxies?.().find((one) => one.state.is !== 'closed' && one.localPort === port);
+    const proxy = this.#host.proxies?.().find((one) => one.state.type !== 'closed' && one.localPort === port);
     return proxy && named(l10n.t('names in {0}', proxy.namespaces.join(', ')), proxy.context);
   }
 

@@ -42,9 +42,9 @@ export interface PresentPod {
  * - `leaving`: the UIDs of terminating pods. They accept no new connections, but keep their open connections until they exit.
  */
 export type Occupant = (
-  | ({ readonly is: 'ready' } & PresentPod)
-  | ({ readonly is: 'unready'; readonly why: string } & PresentPod)
-  | { readonly is: 'absent'; readonly why: string; readonly forGood?: true; readonly isGone?: true }
+  | ({ readonly type: 'ready' } & PresentPod)
+  | ({ readonly type: 'unready'; readonly why: string } & PresentPod)
+  | { readonly type: 'absent'; readonly why: string; readonly forGood?: true; readonly isGone?: true }
 ) & { readonly leaving?: readonly string[] };
 
 /** Watches the worker's store for changes to a forward's pod. */

@@ -25,7 +25,7 @@ export function connectionText(state: ConnectionState, hasRows: boolean, now: nu
     return { description, message: promptText(state.signIn), problem: 'none' };
   }
   if (state.error) return failed(state.error, where, hasRows);
-  switch (state.watch.is) {
+  switch (state.watch.type) {
     case 'idle':
       return { description: where, message: undefined, problem: 'none' };
     case 'connecting':

@@ -19,7 +19,7 @@ export class StatusItem implements Disposable {
 
   #update(state: ConnectionState): void {
     const { context, namespace, namespaces, watch, readOnly, isProtected, isOutdated, error } = state;
-    if (context === undefined || error || watch.is === 'idle') {
+    if (context === undefined || error || watch.type === 'idle') {
       this.#item.hide();
       return;
     }

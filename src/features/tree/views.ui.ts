@@ -209,7 +209,7 @@ export class Views implements Disposable {
   #setConnection(state: ConnectionState): void {
     clearTimeout(this.#connecting);
     // Most connections succeed quickly. An immediate message would only flicker and delay the first rows (see `setMessage`).
-    const isBrief = state.watch.is === 'connecting' && state.watch.plugin === undefined && !state.signIn;
+    const isBrief = state.watch.type === 'connecting' && state.watch.plugin === undefined && !state.signIn;
     if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), CONNECTING_DELAY_MS);
     else this.#showConnection(state);
   }
@@ -217,14 +217,14 @@ export class Views implements Disposable {
   #showConnection(state: ConnectionState): void {
     const { watch, retryIn = 0 } = state;
     this.#connection =
-      watch.is === 'retrying' ? { ...state, watch: { ...watch, at: systemClock.now() + retryIn } } : state;
+      watch.type === 'retrying' ? { ...state, watch: { ...watch, at: systemClock.now() + retryIn } } : state;
     for (const { tree } of this.#trees.values()) tree.setAccess(state);
     void vscode.commands.executeCommand('setContext', 'kubesets.readOnly', state.readOnly === true);
     void vscode.commands.executeCommand('setContext', 'kubesets.protected', state.isProtected === true);
     this.#update();
     // The message contains a countdown, so update it regularly.
     clearInterval(this.#ticker);
-    if (state.watch.is === 'retrying') this.#ticker = setInterval(() => this.#update(), 1000);
+    if (state.watch.type === 'retrying') this.#ticker = setInterval(() => this.#update(), 1000);
   }
 
   #update(): void {
@@ -254,7 +254,7 @@ export class Views implements Disposable {
     const entry = this.#trees.get('sets');
     if (!entry) return;
     const { tree, view } = entry;
-    const isLive = this.#connection?.watch.is === 'live' && !this.#connection.error;
+    const isLive = this.#connection?.watch.type === 'live' && !this.#connection.error;
     view.badge = isLive
       ? badge(tree.count('notReady'), tree.count('errors'), tree.count('atRisk'))
       : undefined;

@@ -15,13 +15,13 @@ export type RawObject = Json<KubernetesObject> & Readonly<Record<string, unknown
 
 /** The state of a watch. The watched data is current only in the `live` state. */
 export type WatchState =
-  | { readonly is: 'idle' }
+  | { readonly type: 'idle' }
   /** `plugin`: the credential plugin that the watch is waiting for. */
-  | { readonly is: 'connecting'; readonly plugin?: string }
+  | { readonly type: 'connecting'; readonly plugin?: string }
   /** `polled`: why the resource can't be watched. It is listed every few seconds instead. */
-  | { readonly is: 'live'; readonly polled?: ErrorData }
-  | { readonly is: 'retrying'; readonly at: number; readonly why: ErrorData }
-  | { readonly is: 'denied'; readonly what: ErrorData };
+  | { readonly type: 'live'; readonly polled?: ErrorData }
+  | { readonly type: 'retrying'; readonly at: number; readonly why: ErrorData }
+  | { readonly type: 'denied'; readonly what: ErrorData };
 
 /** A change from a watch. After `replace`, the store has exactly these objects. */
 export type Delta<T> =

@@ -65,7 +65,7 @@ class ResourceWatch<T> implements Watched<T> {
   readonly onState = this.#onState.event;
   readonly onDelta = this.#onDelta.event;
   readonly onPage = this.#onPage.event;
-  #state: WatchState = { is: 'idle' };
+  #state: WatchState = { type: 'idle' };
   #run: AbortController | undefined;
   #supervised: Supervised<T> | undefined;
 
@@ -81,7 +81,7 @@ class ResourceWatch<T> implements Watched<T> {
     if (this.#run) return;
     const run = new AbortController();
     this.#run = run;
-    this.#set({ is: 'connecting' });
+    this.#set({ type: 'connecting' });
     const supervised = new Supervised(this.#options, run.signal, {
       state: (state) => this.#run === run && this.#set(state),
       delta: (delta) => this.#run === run && this.#onDelta.fire(delta),
@@ -92,7 +92,7 @@ class ResourceWatch<T> implements Watched<T> {
   }
 
   hurry(): void {
-    const why = this.#state.is === 'retrying' ? this.#state.why.code : undefined;
+    const why = this.#state.type === 'retrying' ? this.#state.why.code : undefined;
     if (why && ['unreachable', 'timeout', 'credentials', 'unauthorized'].includes(why))
       this.#supervised?.hurry();
   }
@@ -104,7 +104,7 @@ class ResourceWatch<T> implements Watched<T> {
     this.#run = undefined;
     this.#supervised = undefined;
     run.abort(cancelled());
-    this.#set({ is: 'idle' });
+    this.#set({ type: 'idle' });
   }
 
   #set(state: WatchState): void {
@@ -316,7 +316,7 @@ class Supervised<T> {
     if (this.#signal.aborted || (this.#live && polled?.message === this.#polled?.message)) return;
     this.#live = true;
     this.#polled = polled;
-    this.#sink.state({ is: 'live', ...(polled && { polled }) });
+    this.#sink.state({ type: 'live', ...(polled && { polled }) });
   }
 
   /** Reports a failure and waits before the next attempt. Rejects when stopped. */
@@ -337,13 +337,13 @@ class Supervised<T> {
       this.#version = undefined;
       if (wasWatch) return;
       this.#wasAllowed = false;
-      this.#sink.state({ is: 'denied', what });
+      this.#sink.state({ type: 'denied', what });
       return delay(clock, this.#denied.next(), this.#signal);
     }
     const retryAfter = error instanceof ApiError ? (error.retryAfter ?? 0) : 0;
     const ms = Math.max(this.#backoff.next(), Math.min(retryAfter, 60_000));
     this.#waiting = new AbortController();
-    this.#sink.state({ is: 'retrying', at: clock.now() + ms, why: what });
+    this.#sink.state({ type: 'retrying', at: clock.now() + ms, why: what });
     try {
       await delay(clock, ms, AbortSignal.any([this.#signal, this.#waiting.signal]));
     } catch (stopped) {

@@ -115,7 +115,7 @@ const SCHEMA_TIMEOUT = 3_000;
 /** The result of a dry run. If the object has a `conflict`, the rest describes the result of taking over the fields. */
 export interface Trial extends Attempt {
   readonly object: ManifestObject;
-  readonly conflict?: (ApplyOutcome & { readonly is: 'conflict' }) | undefined;
+  readonly conflict?: (ApplyOutcome & { readonly type: 'conflict' }) | undefined;
 }
 
 /**
@@ -138,7 +138,7 @@ export async function tryAll(
     provided.settle(object, outcome);
     trials.set(
       object,
-      outcome.is === 'conflict'
+      outcome.type === 'conflict'
         ? { ...(await dryRun(true)), object, conflict: outcome }
         : { ...tried, object },
     );
@@ -161,7 +161,7 @@ export async function applyStep(
   const began = clock.now();
   const check = async (): Promise<ApplyOutcome | false> => {
     const { outcome } = await attempt(client, manifest, options);
-    if (outcome.is !== 'failed' || !isKindNew) return outcome;
+    if (outcome.type !== 'failed' || !isKindNew) return outcome;
     const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
     return clock.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT) && outcome;
   };
@@ -190,8 +190,8 @@ export async function attempt(
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
     const outcome = failure(error);
     // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
-    const premature = options.dryRun && outcome.is === 'failed' && outcome.error.code !== 'forbidden';
-    return { outcome: premature && provided.hasKindOf(object) ? { is: 'deferred' } : outcome };
+    const premature = options.dryRun && outcome.type === 'failed' && outcome.error.code !== 'forbidden';
+    return { outcome: premature && provided.hasKindOf(object) ? { type: 'deferred' } : outcome };
   }
 }
 
@@ -206,7 +206,7 @@ async function send(
   const before = await getObject(client, path, signal);
   if (dryRun && !before && namespace !== undefined && provided.hasNamespace(namespace)) {
     const { core } = await typedClients(client, { signal });
-    if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { is: 'deferred' } };
+    if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { type: 'deferred' } };
   }
   const patch: Patch = (contentType, body, query) =>
     client.request<RawObject>({
@@ -255,7 +255,7 @@ async function tryWithMigration(
     const causes = applyCauses(error).filter(({ message }) => !message.includes(`"${CLIENT_SIDE_MANAGER}"`));
     return causes.length > 0 ? conflict(causes) : apply(patch, object, { force: true });
   });
-  if ('is' in tried) return { outcome: tried };
+  if ('type' in tried) return { outcome: tried };
   // The server stores the `stringData` of a Secret in `data`, where it looks like a leftover.
   const { stringData } = written(object);
   const { body: after } = await patch(MERGE_PATCH, { ...equivalentPatch(before, tried.body), stringData });
@@ -263,9 +263,9 @@ async function tryWithMigration(
 }
 
 function resultOf(before: RawObject | undefined, after: RawObject, warnings: readonly string[]): Attempt {
-  if (!before) return { outcome: { is: 'created', warnings }, after };
-  if (sameContent(before, after)) return { outcome: { is: 'unchanged', warnings }, before, after };
-  return { outcome: { is: 'configured', warnings, changes: explainChange(before, after) }, before, after };
+  if (!before) return { outcome: { type: 'created', warnings }, after };
+  if (sameContent(before, after)) return { outcome: { type: 'unchanged', warnings }, before, after };
+  return { outcome: { type: 'configured', warnings, changes: explainChange(before, after) }, before, after };
 }
 
 function isConflict(error: UserError): boolean {
@@ -279,9 +279,9 @@ function failure(error: UserError): ApplyOutcome {
   // The server returns 500 for a document that it can't decode.
   if (error instanceof ApiError && isDecodingFailure(error)) {
     const message = causes.map((c) => (c.field === '' ? c.message : `${c.field}: ${c.message}`)).join('; ');
-    return { is: 'failed', error: { ...data, code: 'invalid', message }, causes };
+    return { type: 'failed', error: { ...data, code: 'invalid', message }, causes };
   }
-  return { is: 'failed', error: data, causes };
+  return { type: 'failed', error: data, causes };
 }
 
 /**
@@ -302,7 +302,7 @@ function conflict(causes: readonly FieldCause[]): ApplyOutcome {
       ? l10n.t('Another tool manages a field that this manifest sets.')
       : l10n.t('Other tools manage {0} fields that this manifest sets.', causes.length);
   const remedy = l10n.t('Remove these fields from the manifest, or take them over when you apply it.');
-  return { is: 'conflict', error: { code: 'conflict', reason: 'Conflict', message, remedy }, causes };
+  return { type: 'conflict', error: { code: 'conflict', reason: 'Conflict', message, remedy }, causes };
 }
 
 function nameless(): UserError {

@@ -12,7 +12,7 @@ export function failureOf(
 ): ErrorData | undefined {
   const [first, ...rest] = objects.flatMap((object, i) => {
     const outcome = outcomes[i];
-    return outcome?.is === 'failed' ? [{ object, error: outcome.error }] : [];
+    return outcome?.type === 'failed' ? [{ object, error: outcome.error }] : [];
   });
   if (!first) return undefined;
   const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
@@ -26,7 +26,7 @@ export function conflictLines(
 ): readonly string[] {
   return objects.flatMap((object, i) => {
     const outcome = outcomes[i];
-    return outcome?.is === 'conflict'
+    return outcome?.type === 'conflict'
       ? [objectLabel(object), ...outcome.causes.map((cause) => `  ${cause.field}: ${cause.message}`)]
       : [];
   });

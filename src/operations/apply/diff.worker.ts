@@ -21,7 +21,7 @@ export async function diffAll(
 ): Promise<readonly Comparison[]> {
   const mask = secretMask();
   return (await tryAll(client, objects, options)).map(({ object, conflict, ...tried }) =>
-    tried.outcome.is === 'deferred'
+    tried.outcome.type === 'deferred'
       ? unvalidated(object, mask)
       : { ...compared(tried, mask), ...(conflict && tried.after ? { outcome: conflict } : {}) },
   );
@@ -40,11 +40,11 @@ function unvalidated(object: ManifestObject, mask: Mask): Comparison {
   try {
     const written = load(object.text, { schema: YAML11_SCHEMA, json: true });
     const after = diffText(JSON.parse(JSON.stringify(written)) as RawObject, mask);
-    return { outcome: { is: 'deferred' }, after };
+    return { outcome: { type: 'deferred' }, after };
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     const outcome: ApplyOutcome = {
-      is: 'failed',
+      type: 'failed',
       error: { code: 'invalid', message: error.reason },
       causes: [],
     };

@@ -43,7 +43,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const failure = failureOf(objects, outcomes);
   if (failure) {
     const missing = all.flatMap(({ object, outcome }) =>
-      outcome.is === 'failed' && outcome.error.reason === 'NotFound'
+      outcome.type === 'failed' && outcome.error.reason === 'NotFound'
         ? { ...types.Namespace, name: object.namespace ?? namespace }
         : [],
     );
@@ -51,7 +51,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     const code = failure.code === 'forbidden' ? 'forbidden' : 'rejected';
     return { steps: [], outcomes, risks: [{ code, level: 'refusal', message, objects: missing }] };
   }
-  if (all.every(({ outcome, recreation }) => outcome.is === 'unchanged' && !recreation))
+  if (all.every(({ outcome, recreation }) => outcome.type === 'unchanged' && !recreation))
     return { steps: [], outcomes };
   const provided = new Provided(objects);
   for (const { object, outcome } of all) provided.settle(object, outcome);
@@ -96,7 +96,7 @@ async function stepsOf(
   const live = before && stepObject(snapshot.include(named, before));
   const { data: _data, stringData: _strings, ...rest } = planned.after ?? written(manifest);
   const after = { ...rest, metadata: { ...rest.metadata, namespace, name } };
-  const changes = outcome.is === 'configured' ? (outcome.changes ?? []) : [];
+  const changes = outcome.type === 'configured' ? (outcome.changes ?? []) : [];
   const group = objectLabel(named);
   const object = live && !recreation ? live : named;
   return [
@@ -180,7 +180,7 @@ async function withRecreation(
 ): Promise<Planned | undefined> {
   const { client, signal } = snapshot;
   const { object, outcome } = trial;
-  const causes = outcome.is === 'failed' ? outcome.causes : [];
+  const causes = outcome.type === 'failed' ? outcome.causes : [];
   const isImmutable =
     causes.length > 0 &&
     causes.every(({ message }) => /updates to statefulset spec|immutable/i.test(message));
@@ -240,7 +240,7 @@ async function withRecreation(
     after,
     conflict: trial.conflict,
     recreation: step,
-    outcome: rest.outcome.is === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
+    outcome: rest.outcome.type === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
   };
 }
 

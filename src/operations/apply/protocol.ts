@@ -6,15 +6,15 @@ import type { FieldChange } from '../model/explainChange.ts';
 
 export type ApplyOutcome =
   | {
-      readonly is: 'created' | 'configured' | 'unchanged';
+      readonly type: 'created' | 'configured' | 'unchanged';
       readonly warnings: readonly string[];
       /** The changes to the object, if the outcome is `configured`. */
       readonly changes?: readonly FieldChange[];
     }
-  | { readonly is: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
-  | { readonly is: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
+  | { readonly type: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
+  | { readonly type: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   /** The document can't be validated, because it needs an object that doesn't exist yet, such as its namespace. */
-  | { readonly is: 'deferred' };
+  | { readonly type: 'deferred' };
 
 /**
  * An object before and after a document is applied, as YAML.

@@ -34,7 +34,7 @@ export class Provided {
 
   /** Records an outcome. If a definition is unchanged, the server already serves its kinds, so they are no longer tracked. */
   settle(object: ManifestObject, outcome: ApplyOutcome): void {
-    if (outcome.is !== 'unchanged') return;
+    if (outcome.type !== 'unchanged') return;
     for (const [kind, definition] of this.#kinds) if (definition === object) this.#kinds.delete(kind);
   }
 }

@@ -167,7 +167,7 @@ async function watchEndpoints(
       look();
       resolve();
     });
-    watched.onState(({ is }) => is === 'denied' && resolve());
+    watched.onState(({ type }) => type === 'denied' && resolve());
     onAbort(signal, () => resolve());
   });
   watched.start();
@@ -175,7 +175,7 @@ async function watchEndpoints(
   return {
     total: (now) =>
       // Lists would miss short interruptions.
-      watched.state.is === 'denied' || (watched.state.is === 'live' && watched.state.polled)
+      watched.state.type === 'denied' || (watched.state.type === 'live' && watched.state.polled)
         ? null
         : Object.fromEntries([...services].map(([name, one]) => [name, one.total(now)])),
     dispose: () => watched.stop(),
@@ -201,7 +201,7 @@ class Waits {
     const rows = this.#rows();
     this.#connections = rows.length === 0 ? undefined : rows.reduce((sum, row) => sum + row.connections, 0);
     this.#subscription = forwards.onDidChange(() => {
-      const isWaiting = this.#rows().some(({ state }) => state.is === 'waiting');
+      const isWaiting = this.#rows().some(({ state }) => state.type === 'waiting');
       this.#interruption.set(isWaiting, client.clock.now());
     });
   }

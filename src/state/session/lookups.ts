@@ -76,7 +76,7 @@ export function serveLookups(router: RequestRouter, { sessions, log }: Deps): vo
 
 /** Returns the window's session while it is connected. */
 export function liveSession({ current }: Pick<Sessions, 'current'>): Session | undefined {
-  return current?.state.watch.is === 'live' ? current : undefined;
+  return current?.state.watch.type === 'live' ? current : undefined;
 }
 
 /** Returns the namespaces that come from the kubeconfig, the settings or the watched sets. Naming one reveals nothing about a file. */

@@ -155,13 +155,13 @@ export class Session implements Disposable {
   unlisted(resource: ResourceName, namespace?: string): 'loading' | 'unknown' | undefined {
     const sources = this.#sourcesOf(resource, namespace);
     if (sources.length > 0 && sources.every((s) => s.listed)) return undefined;
-    return sources.some((s) => !s.listed && s.watched.state.is === 'denied') ? 'unknown' : 'loading';
+    return sources.some((s) => !s.listed && s.watched.state.type === 'denied') ? 'unknown' : 'loading';
   }
 
   /** Returns the error if the user has no permission to list a resource. */
   denied(resource: ResourceName, namespace: string | undefined): ErrorData | undefined {
     for (const { watched } of this.#sourcesOf(resource, namespace)) {
-      if (watched.state.is === 'denied') return watched.state.what;
+      if (watched.state.type === 'denied') return watched.state.what;
     }
     return undefined;
   }
@@ -169,7 +169,9 @@ export class Session implements Disposable {
   /** The resources that are listed regularly because the user can't watch them: their plural names, and the first denial. */
   get polled(): { readonly what: readonly string[]; readonly error: ErrorData } | undefined {
     const all = [...this.#sources.values()].flatMap(({ resource, watched: { state } }) =>
-      state.is === 'live' && state.polled ? { plural: resources[resource].plural, error: state.polled } : [],
+      state.type === 'live' && state.polled
+        ? { plural: resources[resource].plural, error: state.polled }
+        : [],
     );
     return all[0] && { what: [...new Set(all.map(({ plural }) => plural))], error: all[0].error };
   }
@@ -177,7 +179,7 @@ export class Session implements Disposable {
   /** Returns why a resource can't be read: no permission, or no connection. */
   failure(resource: ResourceName, namespace?: string): ErrorData | undefined {
     for (const { watched } of this.#sourcesOf(resource, namespace)) {
-      if (watched.state.is === 'retrying') return watched.state.why;
+      if (watched.state.type === 'retrying') return watched.state.why;
     }
     return this.denied(resource, namespace);
   }
@@ -197,8 +199,8 @@ export class Session implements Disposable {
       server: this.target.cluster.server,
       namespaces: this.namespaces,
       watch,
-      ...(watch.is === 'retrying' ? { retryIn: Math.max(0, watch.at - this.#deps.clock.now()) } : {}),
-      empty: watch.is === 'live' && this.store.isEmpty(this.namespaces),
+      ...(watch.type === 'retrying' ? { retryIn: Math.max(0, watch.at - this.#deps.clock.now()) } : {}),
+      empty: watch.type === 'live' && this.store.isEmpty(this.namespaces),
       liveAt: this.#liveAt,
     };
   }
@@ -248,15 +250,15 @@ export class Session implements Disposable {
       }),
     );
     subscriptions.add(
-      watched.onState(({ is }) => {
+      watched.onState(({ type }) => {
         // Objects must disappear if the user is no longer allowed to read them.
-        if (is === 'denied') {
+        if (type === 'denied') {
           source.listed = false;
           this.hasAnswered = true;
           this.store.forget(key, resource);
         }
         // The server is responding again, so the other watches can retry immediately.
-        if (is === 'live') for (const other of this.#sources.values()) other.watched.hurry();
+        if (type === 'live') for (const other of this.#sources.values()) other.watched.hurry();
         this.#stateChanged();
       }),
     );
@@ -282,7 +284,7 @@ export class Session implements Disposable {
       this.#align();
       return;
     }
-    const live = this.#worst().is === 'live';
+    const live = this.#worst().type === 'live';
     // Also update `liveAt` at the moment the connection is lost.
     if (live || this.#wasLive) this.#liveAt = this.#deps.clock.date();
     this.#wasLive = live;
@@ -293,7 +295,7 @@ export class Session implements Disposable {
   #deniedEverywhere(): ResourceName | undefined {
     if (this.#confinedBy || this.#chosen) return undefined;
     return [...this.#sources.values()].find(
-      ({ resource, watched }) => resources[resource].essential && watched.state.is === 'denied',
+      ({ resource, watched }) => resources[resource].essential && watched.state.type === 'denied',
     )?.resource;
   }
 
@@ -324,21 +326,21 @@ export class Session implements Disposable {
   }
 
   #worst(): WatchState {
-    if (!this.#running) return { is: 'idle' };
+    if (!this.#running) return { type: 'idle' };
     const sources = [...this.#sources.values()];
     // Report any resource that can't be updated. Rows can be wrong even if only the nodes are outdated.
-    const retrying = sources.map((s) => s.watched.state).filter((s) => s.is === 'retrying');
+    const retrying = sources.map((s) => s.watched.state).filter((s) => s.type === 'retrying');
     const [next] = retrying.sort((a, b) => a.at - b.at);
     if (next) return next;
     const essential = sources.filter((s) => resources[s.resource].essential);
     const states = essential.map((s) => s.watched.state);
-    const denied = states.find((s) => s.is === 'denied');
-    if (denied && states.every((s) => s.is === 'denied')) return denied;
-    const waiting = states.find((s) => s.is === 'connecting' || s.is === 'idle');
+    const denied = states.find((s) => s.type === 'denied');
+    if (denied && states.every((s) => s.type === 'denied')) return denied;
+    const waiting = states.find((s) => s.type === 'connecting' || s.type === 'idle');
     const { plugin } = this.client;
-    if (waiting && plugin !== undefined) return { is: 'connecting', plugin };
+    if (waiting && plugin !== undefined) return { type: 'connecting', plugin };
     const { polled } = this;
-    return waiting ?? { is: 'live', ...(polled && { polled: polled.error }) };
+    return waiting ?? { type: 'live', ...(polled && { polled: polled.error }) };
   }
 
   dispose(): void {

@@ -95,7 +95,7 @@ export class Sessions implements Disposable {
       server: undefined,
       namespaces: this.settings.namespaces,
       namespace: undefined,
-      watch: { is: 'idle' },
+      watch: { type: 'idle' },
       error: this.#error,
       empty: false,
       liveAt: undefined,
@@ -253,7 +253,7 @@ export class Sessions implements Disposable {
     this.#recheck?.dispose();
     const haveChanged = await this.#files.haveChanged();
     this.#recheck?.dispose();
-    if (!this.#visible && this.state.watch.is === 'idle') return;
+    if (!this.#visible && this.state.watch.type === 'idle') return;
     this.#recheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#followFiles());
     if (!haveChanged) return;
     if (this.#current?.hasAnswered) return this.#compareFiles();

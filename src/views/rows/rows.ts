@@ -239,11 +239,11 @@ export interface ProblemRow extends RowBase {
 }
 
 export type ForwardState =
-  | { readonly is: 'starting' }
-  | { readonly is: 'listening' }
+  | { readonly type: 'starting' }
+  | { readonly type: 'listening' }
   /** `isGone` is set if the pod's StatefulSet or DaemonSet doesn't exist. */
-  | { readonly is: 'waiting'; readonly why: string; readonly isGone?: true }
-  | { readonly is: 'closed'; readonly why: string };
+  | { readonly type: 'waiting'; readonly why: string; readonly isGone?: true }
+  | { readonly type: 'closed'; readonly why: string };
 
 /** A well-known server behind a port forward. */
 export interface ForwardServer {

@@ -36,12 +36,13 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   const ports = first ? portsText(forwards.map((forward) => forward.localPort)) : String(localPort);
   const label = labelOf(row, ports);
   const worst = (['closed', 'waiting', 'starting'] as const)
-    .map((is) => forwards.filter(({ state }) => state.is === is))
+    .map((type) => forwards.filter(({ state }) => state.type === type))
     .find((some) => some.length > 0);
-  const state: ForwardState = worst?.[0]?.state ?? first?.state ?? { is: 'waiting', why: l10n.t('no pods') };
+  const state: ForwardState = worst?.[0]?.state ??
+    first?.state ?? { type: 'waiting', why: l10n.t('no pods') };
   const connections = forwards.reduce((sum, forward) => sum + forward.connections, 0);
   const status =
-    state.is === 'waiting' && worst && worst.length < forwards.length
+    state.type === 'waiting' && worst && worst.length < forwards.length
       ? l10n.t('{0} of {1} waiting: {2}', worst.length, forwards.length, state.why)
       : statusText(state, connections);
   const all: Facts = {
@@ -86,8 +87,8 @@ export function conflictText({ wantedPort: port, conflict }: ForwardRow): string
 
 export function isGone(
   state: ForwardState,
-): state is ForwardState & { readonly is: 'waiting'; readonly isGone: true } {
-  return state.is === 'waiting' && state.isGone === true;
+): state is ForwardState & { readonly type: 'waiting'; readonly isGone: true } {
+  return state.type === 'waiting' && state.isGone === true;
 }
 
 function goneLines(state: ForwardState): readonly string[] {
@@ -123,7 +124,7 @@ function descriptionOf(
 }
 
 function statusText(state: ForwardState, connections: number): string {
-  switch (state.is) {
+  switch (state.type) {
     case 'starting':
       return l10n.t('Starting');
     case 'listening':
@@ -143,9 +144,9 @@ function connectionsText(count: number): string {
 }
 
 function iconOf({ state, lastError, warning, exposed }: Facts): Pick<RowText, 'icon' | 'color'> {
-  if (state.is === 'closed') return { icon: 'circle-slash' };
+  if (state.type === 'closed') return { icon: 'circle-slash' };
   if (isGone(state) || lastError !== undefined || warning !== undefined) return warningIcon;
-  const icon = state.is === 'listening' ? 'arrow-swap' : 'loading~spin';
+  const icon = state.type === 'listening' ? 'arrow-swap' : 'loading~spin';
   return { ...(exposed ? warningIcon : {}), icon };
 }
 
@@ -154,12 +155,12 @@ export function namesText(row: NamesRow): RowText {
   const status = statusText(state, row.connections);
   const label = l10n.t('{0} → names in {1}', row.localPort, row.namespaces.join(', '));
   const description = join(lastError, rejected, status);
-  const icon = state.is === 'closed' ? 'circle-slash' : 'globe';
+  const icon = state.type === 'closed' ? 'circle-slash' : 'globe';
   return {
     noun: l10n.t('Connect by Name'),
     label,
     description,
-    ...(lastError !== undefined && state.is !== 'closed' ? warningIcon : { icon }),
+    ...(lastError !== undefined && state.type !== 'closed' ? warningIcon : { icon }),
     tooltip: [
       label,
       ...[lastError, rejected].filter((text) => text !== undefined),

@@ -104,7 +104,7 @@ export class Window implements Disposable {
     client.on(shellData, ({ text }) => void (this.shell += text));
     client.on(streamEnded, ({ id }) => this.ended.push(id));
     client.on(connectionChanged, ({ watch }) => {
-      if (watch.is === 'retrying') this.outages.push(watch.why.message);
+      if (watch.type === 'retrying') this.outages.push(watch.why.message);
     });
   }
 

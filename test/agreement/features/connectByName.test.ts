@@ -306,7 +306,7 @@ describe('Connect by Name', { concurrency: false }, () => {
     await worker.client.request(stateRequests.refresh);
     assert.equal((await reset).code, 'ECONNRESET');
     const { state } = await rowOf(row.id);
-    assert.ok(state.is === 'closed');
+    assert.ok(state.type === 'closed');
     assert.match(state.why, /now points to another server or user.* Run Connect by Name again\.$/);
     await assert.rejects(connected(row, credentials, 'cache-0.cache', 8080), /ECONNREFUSED/);
     const next = await start();

@@ -137,7 +137,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       await forward.start();
       const port = forward.localPort;
       const times: number[] = [];
-      await until('mongodb-0 to be ready', 30_000, () => member.occupant.is === 'ready');
+      await until('mongodb-0 to be ready', 30_000, () => member.occupant.type === 'ready');
 
       for (let round = 0; round < count; round++) {
         const open = [1, 2, 3].map(() => new Caller(port));
@@ -145,7 +145,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         await until('the open connections', 30_000, () =>
           open.every((one) => one.text === `hello round ${round}`),
         );
-        assert.ok(member.occupant.is === 'ready');
+        assert.ok(member.occupant.type === 'ready');
         const old = member.occupant;
 
         // End one connection. The others must continue.
@@ -157,13 +157,13 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         await until(
           'the old pod to end',
           30_000,
-          () => member.occupant.is !== 'ready' || member.occupant.uid !== old.uid,
+          () => member.occupant.type !== 'ready' || member.occupant.uid !== old.uid,
         );
         const caller = new Caller(port); // the new pod doesn't exist yet
         caller.socket.write('again');
         await until('an answer', 30_000, () => caller.text === 'hello again' || caller.over);
         assert.equal(caller.text, 'hello again', forward.lastError);
-        assert.ok(member.occupant.is === 'ready' && member.occupant.uid !== old.uid);
+        assert.ok(member.occupant.type === 'ready' && member.occupant.uid !== old.uid);
         times.push(caller.receivedAt - (member.readyAt.get(member.occupant.uid) as number));
         await until('the old connections to end', 30_000, () => open.every((one) => one.over));
         caller.socket.destroy();
@@ -209,7 +209,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       openChannel: () => assert.fail('opened a channel'),
     });
     try {
-      await until('mongodb-1 to be ready', 30_000, () => member.occupant.is === 'ready');
+      await until('mongodb-1 to be ready', 30_000, () => member.occupant.type === 'ready');
       await forward.start();
       for (let round = 0; round < 50; round++) {
         const caller = new Caller(forward.localPort);
@@ -230,11 +230,11 @@ describe('port forwards through a real API server', { concurrency: false }, () =
     const { forward, member } = forwardTo(1, 9);
     await forward.start();
     try {
-      await until('mongodb-1 to be ready', 30_000, () => member.occupant.is === 'ready');
+      await until('mongodb-1 to be ready', 30_000, () => member.occupant.type === 'ready');
       const caller = new Caller(forward.localPort);
       await until('the connection to end', 30_000, () => caller.over);
       assert.match(forward.lastError ?? '', /mongodb-1.*port.*9|port 9.*mongodb-1/);
-      assert.deepEqual(forward.state, { is: 'listening' });
+      assert.deepEqual(forward.state, { type: 'listening' });
     } finally {
       forward.dispose();
     }

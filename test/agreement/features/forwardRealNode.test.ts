@@ -103,7 +103,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       remotePort,
     } as const;
     const forward = new Forward({ identity, localPort: 0, member, connector, clock: systemClock });
-    await until('peer-0 to be ready', 30_000, () => member.occupant.is === 'ready');
+    await until('peer-0 to be ready', 30_000, () => member.occupant.type === 'ready');
     await forward.start();
     return {
       forward,
@@ -217,6 +217,6 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
 
     // The server ignores SIGTERM, so don't wait for the rest of its grace period.
     await cluster.api.delete('/api/v1/namespaces/default/pods/peer-0', { gracePeriodSeconds: 1 });
-    await until('the successor', 60_000, () => forwards.every(({ state }) => state.is === 'listening'));
+    await until('the successor', 60_000, () => forwards.every(({ state }) => state.type === 'listening'));
   });
 });

@@ -26,7 +26,7 @@ export class WatchedPod implements MemberWatch {
   readonly #watch: Watched<Pod>;
   readonly onDidChange = this.#changed.event;
   readonly readyAt = new Map<string, number>();
-  occupant: Occupant = { is: 'absent', why: 'not seen yet' };
+  occupant: Occupant = { type: 'absent', why: 'not seen yet' };
 
   constructor(client: Client, namespace: string, name: string) {
     this.#watch = watchResource<Pod>({
@@ -43,7 +43,7 @@ export class WatchedPod implements MemberWatch {
       if (delta.type === 'replace') this.#see(delta.objects.find(is));
       else if (delta.type === 'put') {
         if (is(delta.object)) this.#see(delta.object);
-      } else if (this.occupant.is !== 'absent' && this.occupant.uid === delta.uid) {
+      } else if (this.occupant.type !== 'absent' && this.occupant.uid === delta.uid) {
         this.#see(undefined);
       }
     });
@@ -53,7 +53,7 @@ export class WatchedPod implements MemberWatch {
   #see(pod: Pod | undefined): void {
     const before = JSON.stringify(this.occupant);
     this.occupant = occupantOf(pod);
-    if (this.occupant.is === 'ready' && !this.readyAt.has(this.occupant.uid)) {
+    if (this.occupant.type === 'ready' && !this.readyAt.has(this.occupant.uid)) {
       this.readyAt.set(this.occupant.uid, performance.now());
     }
     if (JSON.stringify(this.occupant) !== before) this.#changed.fire(this.occupant);
@@ -66,13 +66,13 @@ export class WatchedPod implements MemberWatch {
 }
 
 function occupantOf(pod: Pod | undefined): Occupant {
-  if (!pod) return { is: 'absent', why: 'no pod' };
-  if (pod.meta.deleting !== undefined) return { is: 'absent', why: 'Terminating', leaving: [pod.meta.uid] };
+  if (!pod) return { type: 'absent', why: 'no pod' };
+  if (pod.meta.deleting !== undefined) return { type: 'absent', why: 'Terminating', leaving: [pod.meta.uid] };
   const present = { name: pod.meta.name, uid: pod.meta.uid, ports: pod.ports };
-  if (isTrue(pod, 'Ready')) return { is: 'ready', ...present };
+  if (isTrue(pod, 'Ready')) return { type: 'ready', ...present };
   return pod.phase === 'Running'
-    ? { is: 'unready', why: 'not Ready', ...present }
-    : { is: 'absent', why: pod.phase };
+    ? { type: 'unready', why: 'not Ready', ...present }
+    : { type: 'absent', why: pod.phase };
 }
 
 /** A local client that stores the received data. */

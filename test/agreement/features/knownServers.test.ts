@@ -53,7 +53,7 @@ test('Port Forward All uses the ports that Kafka advertises, and no others', asy
   const { identity } = kafka.worker.forwards.started.get(id) ?? assert.fail();
   const moved = await kafka.worker.forwards.start({ identity, localPort: 0 });
   const closed = await kafka.forward(moved.id, 'to close', (rows) =>
-    rows.every(({ state }) => state.is === 'closed'),
+    rows.every(({ state }) => state.type === 'closed'),
   );
   assert.match(
     present(closed).description ?? '',
@@ -237,7 +237,7 @@ describe('connection strings', { concurrency: 4 }, () => {
       const { id } = await worker.forwards.start({ identity, localPort: 0 });
       await eventually('the pod runs', async () =>
         (await worker.client.request(forwardRequests.forwards)).some(
-          (row) => row.kind === 'forward' && row.state.is === 'listening',
+          (row) => row.kind === 'forward' && row.state.type === 'listening',
         ),
       );
       const copied = await worker.client.request(forwardRequests.connectionString, { id, address: 'host:1' });

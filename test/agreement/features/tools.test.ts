@@ -83,7 +83,7 @@ test('tools for language models give short answers, change nothing and read no S
   worker.settings = { ...worker.settings, namespaces: [namespace] };
   await worker.client.configure();
   await worker.client.show('sets', true);
-  await eventually('the view is live', () => worker.state?.watch.is === 'live');
+  await eventually('the view is live', () => worker.state?.watch.type === 'live');
   const podLists = () =>
     proxy.reads.filter((path) => /\/pods\?(?!.*watch=).*labelSelector/.test(path)).length;
   await eventually('the view has pods', async () =>
@@ -125,7 +125,7 @@ test('tools use the credential of a plugin only after the user has run it', asyn
   await assert.rejects(preview(), /Sign-in required/);
   assert.equal(await exec.runs(), 0);
   await worker.client.request(stateRequests.refresh);
-  await eventually('the user is signed in', () => worker.state?.watch.is === 'live');
+  await eventually('the user is signed in', () => worker.state?.watch.type === 'live');
   assert.match(await preview(), /Will be re-created: Pod db-0/);
   assert.equal(await exec.runs(), 1);
 });

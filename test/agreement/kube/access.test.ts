@@ -165,10 +165,10 @@ test('works with permissions for one namespace, and reports missing permissions 
     random: seeded(seed),
   });
   watched.start();
-  await eventually('the watch is denied', () => watched.state.is === 'denied');
+  await eventually('the watch is denied', () => watched.state.type === 'denied');
   const state = watched.state;
   assert.ok(
-    state.is === 'denied' && state.what.code === 'forbidden' && state.what.message.includes(name),
+    state.type === 'denied' && state.what.code === 'forbidden' && state.what.message.includes(name),
     JSON.stringify(state),
   );
   watched.stop();

@@ -19,15 +19,15 @@ test('detects a silent network failure, and reconnects afterwards', async () => 
   const worker = new TestWorker({ kubeconfig: [kubeconfig] });
   try {
     await worker.client.show('sets', true);
-    await eventually('it is live', () => worker.state?.watch.is === 'live');
+    await eventually('it is live', () => worker.state?.watch.type === 'live');
     network.lose('all');
     const silentSince = performance.now();
-    await eventually('it is no longer live', () => worker.state?.watch.is === 'retrying', 30_000);
+    await eventually('it is no longer live', () => worker.state?.watch.type === 'retrying', 30_000);
     const noticed = (performance.now() - silentSince) / 1000;
     console.log(`Noticed after ${noticed.toFixed(1)} s`);
     assert.ok(noticed < 20, `noticed after ${noticed} s`);
     network.release();
-    await eventually('it is live again', () => worker.state?.watch.is === 'live', 30_000);
+    await eventually('it is live again', () => worker.state?.watch.type === 'live', 30_000);
   } finally {
     worker.dispose();
   }
@@ -46,10 +46,10 @@ test('stays connected to an idle cluster, and sends few requests', async () => {
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
   try {
     await worker.client.show('sets', true);
-    await eventually('it is live', () => worker.state?.watch.is === 'live');
+    await eventually('it is live', () => worker.state?.watch.type === 'live');
     await sleep(2_000);
     const states: string[] = [];
-    worker.client.on(connectionChanged, ({ watch }) => states.push(watch.is));
+    worker.client.on(connectionChanged, ({ watch }) => states.push(watch.type));
     const before = await requestsIn(audit);
     assert.ok(before > 10, 'the audit log names the product');
     await sleep(QUIET);

@@ -28,7 +28,7 @@ class Store {
   readonly states: string[] = [];
 
   constructor(watched: Watched<Kept>) {
-    watched.onState((s) => this.states.push(s.is));
+    watched.onState((s) => this.states.push(s.type));
     watched.onDelta((delta) => {
       this.deltas.push(delta.type);
       if (delta.type === 'replace') {
@@ -147,7 +147,7 @@ test('reconnects after the API server restarts, without missing changes', async 
   t.after(() => workers.forEach((worker) => worker.dispose()));
   const showsBoth = async (worker: TestWorker): Promise<boolean> => {
     const names = (await worker.children('sets')).map((row) => row.kind === 'namespace' && row.name);
-    return worker.state?.watch.is === 'live' && names.includes(ns.name) && names.includes(other.name);
+    return worker.state?.watch.type === 'live' && names.includes(ns.name) && names.includes(other.name);
   };
   for (const worker of workers) {
     await worker.client.show('sets', true);
@@ -156,15 +156,17 @@ test('reconnects after the API server restarts, without missing changes', async 
 
   await cluster.killApiServer();
   try {
-    await eventually('the watch reports the outage', () => watch.watched.state.is === 'retrying');
-    await eventually('the workers report it', () => workers.every(({ state }) => state?.watch.is !== 'live'));
+    await eventually('the watch reports the outage', () => watch.watched.state.type === 'retrying');
+    await eventually('the workers report it', () =>
+      workers.every(({ state }) => state?.watch.type !== 'live'),
+    );
   } finally {
     await cluster.startApiServer();
   }
   // Change the cluster immediately, possibly before the watch has reconnected.
   await cluster.delete('pod', 'db-0', ns.name);
   await cluster.patch('statefulset', 'db', ns.name, { spec: { replicas: 4 } });
-  await eventually('the watch is live', () => watch.watched.state.is === 'live', 60_000);
+  await eventually('the watch is live', () => watch.watched.state.type === 'live', 60_000);
   for (const worker of workers) await eventually('both namespaces again', () => showsBoth(worker), 60_000);
   await eventually(
     'the controllers work again',

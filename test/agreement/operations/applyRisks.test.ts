@@ -50,7 +50,7 @@ async function applyAsShown(manifest: Manifest): Promise<Plan> {
   await plan(manifest);
   assert.deepEqual(await read(), before);
   const done = await apply(manifest);
-  assert.equal(diff?.outcome.is, 'configured');
+  assert.equal(diff?.outcome.type, 'configured');
   const shown = diff.after?.replace(/\d+ bytes, hash \w+/g, 'masked');
   assert.equal(
     shown,

@@ -55,5 +55,5 @@ export function applying(namespace: string, ...objects: readonly ManifestObject[
 
 /** Returns the server's verdict on each object of a manifest: its error message, or a word such as `created`. */
 export function verdicts({ outcomes = [] }: Pick<Plan, 'outcomes'>): readonly string[] {
-  return outcomes.map((outcome) => ('error' in outcome ? outcome.error.message : outcome.is));
+  return outcomes.map((outcome) => ('error' in outcome ? outcome.error.message : outcome.type));
 }

@@ -103,5 +103,5 @@ test('a dry run reports custom resources without a CustomResourceDefinition', as
   await performWith(client, applying(ns.name, backup.definition('')));
   const other = { ...backup.resource(''), kind: 'Restore' };
   const { outcomes } = await planWith(client, applying(ns.name, other, backup.definition('')));
-  assert.equal(outcomes?.[0]?.is, 'failed');
+  assert.equal(outcomes?.[0]?.type, 'failed');
 });

@@ -67,14 +67,14 @@ describe('operations on manifests', { concurrency: 4 }, () => {
       apply(set(text), { dryRun, force: false, defaultNamespace: ns.name });
     const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
     const yaml = `# a comment\n---\n${statefulSet('db', 1)}`;
-    assert.equal((await run(yaml, true)).is, 'created');
+    assert.equal((await run(yaml, true)).type, 'created');
     assert.equal(await getObject(client, path), undefined);
-    assert.equal((await run(yaml)).is, 'created');
-    assert.equal((await run(yaml, true)).is, 'unchanged');
-    assert.equal((await run(yaml)).is, 'unchanged');
-    assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'), true)).is, 'configured');
+    assert.equal((await run(yaml)).type, 'created');
+    assert.equal((await run(yaml, true)).type, 'unchanged');
+    assert.equal((await run(yaml)).type, 'unchanged');
+    assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'), true)).type, 'configured');
     assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 1);
-    assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'))).is, 'configured');
+    assert.equal((await run(yaml.replace('replicas: 1', 'replicas: 2'))).type, 'configured');
     assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 2);
   });
 
@@ -83,7 +83,7 @@ describe('operations on manifests', { concurrency: 4 }, () => {
     const good = statefulSet('db', 1);
     const run = async (text: string, object = set(text)) => {
       const outcome = await apply(object, { dryRun: true, force: false, defaultNamespace: ns.name });
-      assert.equal(outcome.is, 'failed', JSON.stringify(outcome));
+      assert.equal(outcome.type, 'failed', JSON.stringify(outcome));
       assert.ok('error' in outcome && outcome.error.code !== 'server', JSON.stringify(outcome));
       return causes(outcome);
     };
@@ -131,7 +131,7 @@ describe('operations on manifests', { concurrency: 4 }, () => {
       });
     for (const dryRun of [true, false]) {
       const outcome = await run(dryRun);
-      assert.equal(outcome.is, 'conflict');
+      assert.equal(outcome.type, 'conflict');
       assert.deepEqual(causes(outcome), ['spec.replicas: conflict with "someone"']);
     }
     const plan = await performWith(
@@ -139,7 +139,7 @@ describe('operations on manifests', { concurrency: 4 }, () => {
       applying(ns.name, set(yaml.replace('replicas: 1', 'replicas: 2'))),
     );
     assert.match(plan.risks.find(({ code }) => code === 'conflict')?.message ?? '', /someone: spec.replicas/);
-    assert.equal((await run(true)).is, 'unchanged');
+    assert.equal((await run(true)).type, 'unchanged');
   });
 
   test("creates a manifest's namespace before its objects, and returns warnings", async () => {
@@ -249,7 +249,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     const diff = (...objects: ManifestObject[]) => diffAll(client, objects, { defaultNamespace: ns.name });
     const yaml = statefulSet('db', 1);
     const [fresh] = await diff(set(yaml));
-    assert.equal(fresh?.outcome.is, 'created');
+    assert.equal(fresh?.outcome.type, 'created');
     assert.equal(fresh.live, undefined);
     assert.match(
       fresh.after ?? '',
@@ -263,7 +263,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     assert.ok(same?.live);
     assert.equal(same.after, same.live);
     const [changed] = await diff(set(yaml.replace('replicas: 1', 'replicas: 2')));
-    assert.equal(changed?.outcome.is, 'configured');
+    assert.equal(changed?.outcome.type, 'configured');
     assert.equal(changed.after, changed.live?.replace('replicas: 1', 'replicas: 2'));
     assert.notEqual(changed.after, changed.live);
     assert.doesNotMatch(
@@ -273,9 +273,9 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     assert.equal(((await getObject(client, path))?.spec as { replicas: number }).replicas, 1);
 
     const [refused, other] = await diff(set(yaml.replace('replicas: 1', 'replicas: -1')), set(yaml));
-    assert.equal(refused?.outcome.is, 'failed');
+    assert.equal(refused?.outcome.type, 'failed');
     assert.equal(refused.after, undefined);
-    assert.equal(other?.outcome.is, 'unchanged');
+    assert.equal(other?.outcome.type, 'unchanged');
   });
 
   test('hides the values of a Secret in a comparison, but shows which ones differ', async () => {
@@ -286,7 +286,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     };
     await cluster.must(['apply', '-n', ns.name, '-f', '-'], { input: secret('first-one').text });
     const [taken] = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
-    assert.equal(taken?.outcome.is, 'configured');
+    assert.equal(taken?.outcome.type, 'configured');
     const lines = (text: string | undefined, key: string) =>
       new RegExp(`^ {2}${key}: .*$`, 'm').exec(text ?? '')?.[0];
     assert.match(lines(taken.live, 'password') ?? '', /^ {2}password: 9 bytes, hash [0-9a-f]{8}$/);
@@ -325,7 +325,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       defaultNamespace: 'default',
     });
     assert.deepEqual(
-      both.map(({ outcome, live }) => [outcome.is, live]),
+      both.map(({ outcome, live }) => [outcome.type, live]),
       [
         ['deferred', undefined],
         ['created', undefined],

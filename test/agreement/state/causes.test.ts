@@ -52,7 +52,7 @@ describe('rows start with the cause', () => {
     await create(...cases.map(([, broken], index) => objects(index, broken)));
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
     await worker.client.show('sets', true);
-    await eventually('live', () => worker.state?.watch.is === 'live');
+    await eventually('live', () => worker.state?.watch.type === 'live');
   });
 
   after(async () => {

@@ -129,7 +129,7 @@ describe('a context that now points to another server or user', { concurrency: f
         await assert.rejects(ask(localPort, 'hello'), 'nothing listens on the old port');
         const row = (await worker.client.request(forwardRequests.forwards)).find((r) => r.id === id);
         assert.deepEqual(row?.kind === 'forward' && row.state, {
-          is: 'closed',
+          type: 'closed',
           why: 'Context kube-sets now points to another server or user. Start the forward again.',
         });
         await forward(worker, { ...start, localPort });

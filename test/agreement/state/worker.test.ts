@@ -62,7 +62,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
   async function live(worker: TestWorker): Promise<void> {
     await worker.client.show('sets', true);
     await worker.client.show('nodes', true);
-    await eventually('live', () => worker.state?.watch.is === 'live');
+    await eventually('live', () => worker.state?.watch.type === 'live');
   }
 
   /** Returns the pods, claims and nodes that the server lists. All of them must have rows. */
@@ -302,7 +302,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       proxy.disconnect();
       const outage = await eventually('the view shows the outage', () => {
         const state = worker.state?.watch;
-        return state?.is === 'retrying' && state.why.code === 'unreachable' ? state : undefined;
+        return state?.type === 'retrying' && state.why.code === 'unreachable' ? state : undefined;
       });
       assert.match(outage.why.message, /127\.0\.0\.1/);
       const stale = await worker.children('sets');
@@ -311,7 +311,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       await cluster.delete('pod', 'web-1', namespace.name);
       await delay(rounds(0, 20_000));
       await proxy.network.listen();
-      await eventually('live again', () => worker.state?.watch.is === 'live', 60_000);
+      await eventually('live again', () => worker.state?.watch.type === 'live', 60_000);
       await eventually(
         'the rows match the server',
         async () => {

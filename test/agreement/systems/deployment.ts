@@ -125,7 +125,7 @@ export class Deployment implements AsyncDisposable {
     const [question] = fake.texts('pick');
     if (question !== undefined && isFirst) assert.equal(question.split('\n')[1], String(port));
     return this.forward(started?.id ?? '', 'to listen', (rows) =>
-      rows.every(({ state }) => state.is === 'listening'),
+      rows.every(({ state }) => state.type === 'listening'),
     );
   }
 

@@ -64,7 +64,7 @@ describe('code lenses', () => {
 describe('comparisons', () => {
   const object = (name: string) => ({ text: '', apiVersion: 'v1', kind: 'Service', name, namespace: 'db' });
   const comparison = {
-    outcome: { is: 'configured', warnings: [] },
+    outcome: { type: 'configured', warnings: [] },
     live: 'a: 1\n',
     after: 'a: 2\n',
   } as const;

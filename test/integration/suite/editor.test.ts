@@ -223,7 +223,7 @@ spec:
       const { document } = await openText(broken);
       const manifest = parse(document.getText());
       const causes = [{ field: 'spec.template.spec.containers[0].image', message: 'no such thing' }];
-      const outcome = { is: 'failed', error: { code: 'invalid', message: 'refused' }, causes } as const;
+      const outcome = { type: 'failed', error: { code: 'invalid', message: 'refused' }, causes } as const;
       const marked = (): readonly string[] =>
         vscode.languages
           .getDiagnostics(document.uri)

@@ -12,13 +12,13 @@ const state = (some: Partial<ConnectionState> = {}): ConnectionState => ({
   server: 's',
   namespaces: undefined,
   namespace: 'data',
-  watch: { is: 'live' },
+  watch: { type: 'live' },
   error: undefined,
   empty: false,
   liveAt: 0,
   ...some,
 });
-const retrying = { is: 'retrying', at: 0, why: { code: 'unreachable', message: 'gone' } } as const;
+const retrying = { type: 'retrying', at: 0, why: { code: 'unreachable', message: 'gone' } } as const;
 
 /** A fake worker client whose requests wait until the test settles them. */
 class FakeWorker {
@@ -56,7 +56,7 @@ const names = { items: ['a'], complete: true };
 test('returns undefined while no cluster is connected, and sends no request to the worker', async () => {
   for (const first of [
     undefined,
-    state({ watch: { is: 'connecting' } }),
+    state({ watch: { type: 'connecting' } }),
     state({ watch: retrying }),
     state({ error: { code: 'no-kubeconfig', message: '' } }),
   ]) {

@@ -36,7 +36,7 @@ function ordinalRow(ordinal: number, withPod = true): { row: Row } {
 
 function forward(id: string, localPort: number): { row: Row } {
   const row = { kind: 'forward', id, key: id, address: '127.0.0.1', localPort, member: id, remotePort: 80 };
-  return { row: { ...row, state: { is: 'listening' }, connections: 0 } as never };
+  return { row: { ...row, state: { type: 'listening' }, connections: 0 } as never };
 }
 
 const setRow = { row: { kind: 'statefulset', key: 'web', set } as never };
@@ -110,7 +110,7 @@ test('Port Forward starts a forward for each selected pod, each on its own port'
     key: '',
     id: '',
     localPort,
-    state: { is: 'listening' },
+    state: { type: 'listening' },
   }));
   await portForward(all, ordinalRow(0), [ordinalRow(0), ordinalRow(1), ordinalRow(2, false)]);
   assert.deepEqual(

@@ -63,4 +63,4 @@ const observer = new MutationObserver(() => {
 for (const element of [document.documentElement, document.body])
   observer.observe(element, { attributes: true });
 window.addEventListener('resize', show);
-send({ is: 'load' });
+send({ type: 'load' });

@@ -124,13 +124,13 @@ function Search({ page: { kind, filter, offset, matching } }: { page: Page }) {
         placeholder={label}
         aria-label={label}
         defaultValue={initial}
-        onInput={({ currentTarget }) => send({ is: 'choose', filter: currentTarget.value, offset: 0 })}
+        onInput={({ currentTarget }) => send({ type: 'choose', filter: currentTarget.value, offset: 0 })}
       />
       <Pager
         offset={offset}
         size={PAGE_SIZE}
         count={matching}
-        onMove={(to) => send({ is: 'choose', offset: to })}
+        onMove={(to) => send({ type: 'choose', offset: to })}
       />
     </>
   );
@@ -168,7 +168,7 @@ function Member({ member, kind, columns, buttons, details }: MemberProps) {
   useLayoutEffect(() => {
     if (isSelected) body.current?.scrollIntoView({ block: 'nearest' });
   }, [isSelected]);
-  const toggle = (): void => send({ is: 'choose', selected: isSelected ? '' : id });
+  const toggle = (): void => send({ type: 'choose', selected: isSelected ? '' : id });
   const onClick = ({ target }: MouseEvent): void => {
     if (!(target as Element).closest('button') && getSelection()?.isCollapsed) toggle();
   };
@@ -239,7 +239,7 @@ function Details({
       <Facts facts={facts} />
       {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', member.name)} />}
       {kind === 'Node' && (
-        <button class="link" onClick={() => send({ is: 'showSet', member: id })}>
+        <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
           {l10n.t('Show Workload')}
         </button>
       )}

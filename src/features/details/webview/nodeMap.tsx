@@ -33,7 +33,7 @@ export function ClusterMap({ tiles }: { tiles: Tiles }) {
         {...{ tiles, isTable }}
         title={l10n.t('Nodes')}
         height={innerHeight - HEADER_HEIGHT}
-        onOpen={(name) => send({ is: 'showNode', name })}
+        onOpen={(name) => send({ type: 'showNode', name })}
       >
         <button onClick={toggle}>{isTable ? l10n.t('Show as Map') : l10n.t('Show as Table')}</button>
       </NodeMap>
@@ -79,7 +79,7 @@ export function NodeMap({ title, tiles, height, isTable, onOpen, children }: Pro
           {l10n.t('Group by')}
           <select
             value={tiles.groupBy}
-            onChange={({ currentTarget }) => send({ is: 'choose', groupBy: currentTarget.value })}
+            onChange={({ currentTarget }) => send({ type: 'choose', groupBy: currentTarget.value })}
           >
             {['', ...tiles.labels].map((value) => (
               <option value={value}>{labelText(value)}</option>

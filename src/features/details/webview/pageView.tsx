@@ -31,7 +31,7 @@ export function PageView({ page, buttons, tiles }: Props) {
           title={l10n.t('Map')}
           tiles={tiles}
           height={MAP_HEIGHT}
-          onOpen={(selected) => send({ is: 'choose', selected })}
+          onOpen={(selected) => send({ type: 'choose', selected })}
         />
       )}
       <Events page={page} />
@@ -60,7 +60,7 @@ function Header({ page, buttons }: { page: Page; buttons: readonly Button[] }) {
               <Codicon icon={button.icon} />
             </button>
           ))}
-          <button class="tool" onClick={() => send({ is: 'copy' })}>
+          <button class="tool" onClick={() => send({ type: 'copy' })}>
             <Codicon icon="copy" /> {l10n.t('Copy as Markdown')}
           </button>
         </div>

@@ -22,7 +22,7 @@ export function Codicon({ icon, color }: Icon) {
 }
 
 export function run({ command }: Button, member: string): void {
-  send({ is: 'run', command, member });
+  send({ type: 'run', command, member });
 }
 
 /** The number of characters at the end of a name that are never cut off. They contain the ordinal. */
@@ -42,7 +42,11 @@ export function Name({ name }: { name: string }) {
 
 export function NodeLink({ name, text }: { name: string; text?: string }) {
   return (
-    <button class="link" title={l10n.t('Show Node {0}', name)} onClick={() => send({ is: 'showNode', name })}>
+    <button
+      class="link"
+      title={l10n.t('Show Node {0}', name)}
+      onClick={() => send({ type: 'showNode', name })}
+    >
       {text ?? <Name name={name} />}
     </button>
   );
@@ -75,7 +79,7 @@ export function ProblemBox({ problem, buttons, member, color = '' }: ProblemProp
         {node !== undefined && (
           <button
             class={remedies.length > 0 ? '' : 'primary'}
-            onClick={() => send({ is: 'showNode', name: node })}
+            onClick={() => send({ type: 'showNode', name: node })}
           >
             {l10n.t('Show Node {0}', node)}
           </button>

@@ -60,7 +60,7 @@ class FollowedSets implements Disposable {
 
   #find(wanted: NamedSet, session: Session | undefined): FollowedSet {
     // Don't show outdated rows.
-    if (session?.state.watch.is !== 'live') return { set: wanted };
+    if (session?.state.watch.type !== 'live') return { set: wanted };
     const namespace = wanted.namespace ?? this.#deps.sessions.defaultNamespace(session);
     if (session.namespaces && !session.namespaces.includes(namespace)) return { set: wanted };
     const set = session.store.setNamed(wanted.kind, namespace, wanted.name);

@@ -34,7 +34,7 @@ function findingsOf(object: KubeObject, outcome: ApplyOutcome): readonly ServerF
     message,
     field,
   });
-  switch (outcome.is) {
+  switch (outcome.type) {
     case 'deferred':
       return [];
     case 'created':

@@ -213,7 +213,7 @@ class EndpointMember implements MemberWatch {
 
   #update(): void {
     const { occupant } = this;
-    const next = this.#choose(occupant.is === 'absent' ? undefined : occupant.uid);
+    const next = this.#choose(occupant.type === 'absent' ? undefined : occupant.uid);
     if (JSON.stringify(next) === JSON.stringify(occupant)) return;
     this.occupant = next;
     this.#changed.fire(next);
@@ -227,13 +227,13 @@ class EndpointMember implements MemberWatch {
     const leaving = [...this.#chosen.keys()].filter((uid) => uid !== chosen?.uid);
     if (chosen) {
       this.#chosen.set(chosen.uid, { name: chosen.pod, isEndpoint: true });
-      return { is: 'ready', name: chosen.pod, uid: chosen.uid, ports: chosen.ports, leaving };
+      return { type: 'ready', name: chosen.pod, uid: chosen.uid, ports: chosen.ports, leaving };
     }
     const [first] = staying;
     const why = first
       ? l10n.t("pod {0} isn't ready", first.pod)
       : l10n.t('{0} has no running pod', this.#name);
-    return { is: 'absent', why, leaving };
+    return { type: 'absent', why, leaving };
   }
 
   dispose(): void {

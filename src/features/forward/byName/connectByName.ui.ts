@@ -89,7 +89,7 @@ async function chooseProxy(deps: Deps): Promise<NamesRow> {
   const rows = await deps.worker.request(forwardRequests.forwards);
   const open = rows
     .filter((row) => row.kind === 'names')
-    .filter((row) => row.context === context && row.state.is !== 'closed');
+    .filter((row) => row.context === context && row.state.type !== 'closed');
   const [only, ...others] = open;
   if (!only) return start(deps, []);
   if (others.length === 0) return only;

@@ -128,7 +128,7 @@ export class NameProxies implements Disposable {
       );
       await proxy.start();
       const follow = (): void => {
-        if (proxy.state.is === 'closed') return;
+        if (proxy.state.type === 'closed') return;
         const now = sessions.get(target);
         if (!now) {
           names.dispose();
@@ -146,7 +146,7 @@ export class NameProxies implements Disposable {
       }
       // Remove a closed proxy on the same port, even if it was connected to a different server.
       for (const [old, { proxy: closed }] of this.#running)
-        if (closed.state.is === 'closed' && closed.localPort === proxy.localPort) this.stop(old);
+        if (closed.state.type === 'closed' && closed.localPort === proxy.localPort) this.stop(old);
       const { localPort } = proxy;
       const again = { ...target, namespaces, namespace: wanted.namespace, domain, localPort, password };
       this.#running.set(id, { proxy, again, dispose: () => own.dispose() });
@@ -200,7 +200,7 @@ export class NameProxies implements Disposable {
 
   #open(id: string): StartedByName | undefined {
     const running = this.#running.get(id);
-    if (!running || running.proxy.state.is === 'closed') return undefined;
+    if (!running || running.proxy.state.type === 'closed') return undefined;
     return { row: toRow(id, running), again: running.again };
   }
 }

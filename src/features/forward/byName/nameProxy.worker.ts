@@ -46,7 +46,7 @@ export class NameProxy implements Disposable {
   readonly #handshakes = new Set<Socket>();
   readonly #changed = new Emitter<void>();
   #listener: Listener | undefined;
-  #state: ForwardState = { is: 'starting' };
+  #state: ForwardState = { type: 'starting' };
   #rejected: { readonly host: string | undefined; readonly why: string } | undefined;
 
   /** Fires when the state, the number of connections, the last error or the last rejected name has changed. */
@@ -93,17 +93,17 @@ export class NameProxy implements Disposable {
       (socket) => void this.#accept(socket),
       (error) => this.close(l10n.t('Error on the local port: {0}', error.message)),
     );
-    if (this.#state.is === 'closed') return listener.close();
+    if (this.#state.type === 'closed') return listener.close();
     this.#listener = listener;
-    this.#state = { is: 'listening' };
+    this.#state = { type: 'listening' };
     this.#changed.fire();
   }
 
   /** Closes the listener, and resets all connections. */
   close(why: string): void {
-    if (this.#state.is === 'closed') return;
+    if (this.#state.type === 'closed') return;
     this.#listener?.close();
-    this.#state = { is: 'closed', why };
+    this.#state = { type: 'closed', why };
     for (const socket of this.#handshakes) socket.resetAndDestroy();
     this.#connections.destroy();
     for (const carriers of this.#carriers.values()) carriers.dispose();
@@ -118,7 +118,7 @@ export class NameProxy implements Disposable {
   counts(): ForwardCounts {
     const open = [...this.#carriers.values()].map((carriers) => carriers.open);
     return {
-      listeners: this.#state.is === 'closed' ? 0 : (this.#listener?.addresses.length ?? 0),
+      listeners: this.#state.type === 'closed' ? 0 : (this.#listener?.addresses.length ?? 0),
       connections: this.#connections.size + this.#handshakes.size,
       websockets: open.reduce((sum, count) => sum + count, 0),
       timers: this.#clock.pending,

@@ -198,8 +198,8 @@ class Collection<T extends { readonly uid: string }> implements Disposable {
 
   get failure(): ErrorData | undefined {
     const state = this.#watched?.state;
-    if (state?.is === 'denied') return state.what;
-    return state?.is === 'retrying' && !this.isListed ? state.why : undefined;
+    if (state?.type === 'denied') return state.what;
+    return state?.type === 'retrying' && !this.isListed ? state.why : undefined;
   }
 
   watch(client: Client): void {
@@ -216,7 +216,7 @@ class Collection<T extends { readonly uid: string }> implements Disposable {
       for (const object of changed) this.#objects.set(object.uid, object);
       onChange(changed);
     });
-    watched.onState(({ is }) => is !== 'idle' && onChange([]));
+    watched.onState(({ type }) => type !== 'idle' && onChange([]));
     this.#watched = watched;
     watched.start();
   }

@@ -114,7 +114,7 @@ export const listSets: Task = {
       const shown = async (): Promise<Outcome | undefined> => {
         if (await shows(worker, 'web')) return { result: 'web' };
         const watch = worker.state?.watch;
-        const error = watch?.is === 'denied' ? watch.what : worker.state?.error;
+        const error = watch?.type === 'denied' ? watch.what : worker.state?.error;
         return error && { error: error.message };
       };
       return eventually('a set or an error', shown, PATIENCE);
@@ -137,7 +137,7 @@ export const seeChange: Task = {
   ours: (env) =>
     withWorker(env, async (worker) => {
       await worker.client.show('sets', true);
-      await eventually('the first lists', () => worker.state?.watch.is === 'live', PATIENCE);
+      await eventually('the first lists', () => worker.state?.watch.type === 'live', PATIENCE);
       const name = await createSet();
       await eventually('the new set', () => shows(worker, name), PATIENCE);
       return { result: 'changed' };

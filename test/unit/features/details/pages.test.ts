@@ -63,7 +63,7 @@ async function open(t: TestContext) {
     await new Promise(setImmediate);
   };
   await pages.show({ subject: row.set }, true);
-  await send({ is: 'load' });
+  await send({ type: 'load' });
   const id = state.queries[0]?.id;
   const push = (shown: object = row, page?: object): void =>
     listeners.get(pageChanged)?.({ id, rows: [['web-0', shown]], page });
@@ -86,39 +86,46 @@ async function open(t: TestContext) {
 test('a webview can run only the commands of its buttons, on the rows that the extension knows', async (t) => {
   const { state, send, connect } = await open(t);
   for (const command of ['deletePod', 'rollBack', 'constructor', '../workbench.action.terminal.new'])
-    await send({ is: 'run', command, member: 'web-0' });
-  await send({ is: 'run', command: 'openShell', member: 'web-1' });
+    await send({ type: 'run', command, member: 'web-0' });
+  await send({ type: 'run', command: 'openShell', member: 'web-1' });
   assert.deepEqual(state.ran, []);
-  await send({ is: 'run', command: 'openShell', member: 'web-0', row: { kind: 'forged' } });
+  await send({ type: 'run', command: 'openShell', member: 'web-0', row: { kind: 'forged' } });
   assert.deepEqual(state.ran.splice(0), [['kubesets.openShell', { row }]]);
 
-  connect({ watch: { is: 'live' }, readOnly: true });
+  connect({ watch: { type: 'live' }, readOnly: true });
   assert.deepEqual(
     state.posted.at(-1)?.buttons?.[0]?.[1].map(({ command }) => command),
     ['showLogs', 'portForward'],
   );
-  await send({ is: 'run', command: 'openShell', member: 'web-0' });
+  await send({ type: 'run', command: 'openShell', member: 'web-0' });
   assert.deepEqual(state.ran, []);
 });
 
 test("a webview can't choose another subject, or send values of the wrong type", async (t) => {
   const { state, send } = await open(t);
-  await send({ is: 'choose', subject: { name: 'other' }, id: 7, filter: {}, offset: 'x', selected: 'web-0' });
+  await send({
+    type: 'choose',
+    subject: { name: 'other' },
+    id: 7,
+    filter: {},
+    offset: 'x',
+    selected: 'web-0',
+  });
   assert.deepEqual(state.queries, [{ id: 2, subject: row.set, selected: 'web-0' }]);
 });
 
 test('reuses the editor for another set, and ignores late updates of the first one', async (t) => {
   const { state, pages, send, push } = await open(t);
-  await send({ is: 'choose', filter: 'web' });
+  await send({ type: 'choose', filter: 'web' });
   await pages.show({ subject: { ...row.set, name: 'other' } }, true);
   push();
-  await send({ is: 'run', command: 'openShell', member: 'web-0' });
+  await send({ type: 'run', command: 'openShell', member: 'web-0' });
   assert.deepEqual([state.panels, state.ran, state.queries[0]?.filter], [1, [], undefined]);
 });
 
 test('shows a lost connection, and asks for nothing while it is hidden', async (t) => {
   const { state, connect, hide } = await open(t);
-  connect({ watch: { is: 'retrying', why: { message: 'No route to host' } } });
+  connect({ watch: { type: 'retrying', why: { message: 'No route to host' } } });
   assert.equal(state.posted.at(-1)?.status, 'Disconnected: No route to host');
   hide();
   assert.deepEqual(state.queries, []);
@@ -126,7 +133,7 @@ test('shows a lost connection, and asks for nothing while it is hidden', async (
 
 test("a choice on the page doesn't allow another sign-in", async (t) => {
   const { state, send, hide } = await open(t);
-  await send({ is: 'choose', filter: 'w' });
+  await send({ type: 'choose', filter: 'w' });
   hide();
   assert.deepEqual(state.shown, [true, false]);
 });
@@ -136,7 +143,7 @@ test('marks the page and its Markdown as outdated after the worker has crashed',
   push(row, { kind: 'StatefulSet', name: 'web', status: '1/1 ready', origin: [], members: [], total: 0 });
   die();
   assert.match(state.posted.at(-1)?.status ?? '', /^Not updated since /);
-  await send({ is: 'copy' });
+  await send({ type: 'copy' });
   assert.match(vscode.fake.clipboard, /Outdated:\*\* `Not updated since /);
 });
 

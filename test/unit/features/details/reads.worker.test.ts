@@ -7,7 +7,7 @@ import { FakeClock } from '../forward/fakeClock.ts';
 /** `answer` gets the number of the request. `after` asks for the value after some time, and returns it once a new request has ended. */
 function reading(answer: (count: number) => number) {
   const clock = new FakeClock();
-  const session = { client: { clock }, state: { watch: { is: 'live' } } };
+  const session = { client: { clock }, state: { watch: { type: 'live' } } };
   const reads = new Reads(
     session as never,
     () => undefined,
@@ -29,7 +29,7 @@ function reading(answer: (count: number) => number) {
 test('reads again after five seconds, but not while the cluster is unreachable', async () => {
   const { after, session } = reading((count) => count);
   assert.deepEqual([await after(0), await after(4_999), await after(1)], [1, 1, 2]);
-  session.state.watch.is = 'retrying';
+  session.state.watch.type = 'retrying';
   assert.equal(await after(5_000), 2);
 });
 

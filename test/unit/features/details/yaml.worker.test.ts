@@ -105,7 +105,7 @@ test('shows a node while the sidebar is hidden and during Refresh, then stops wa
   served.session.refresh();
   assert.match(await served.yaml(NODE), /name: n1/);
   served.clock.advance(21_000);
-  assert.equal(served.session.state.watch.is, 'idle');
+  assert.equal(served.session.state.watch.type, 'idle');
 });
 
 test('fails if the cluster is down after Refresh', async () => {

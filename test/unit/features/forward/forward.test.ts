@@ -71,7 +71,7 @@ async function start(
 
 test('listens on the same port of both loopback addresses, and reaches the pod through either', async () => {
   const f = await start();
-  assert.deepEqual(f.state, { is: 'listening' });
+  assert.deepEqual(f.state, { type: 'listening' });
   assert.equal(f.exposed, false);
   for (const host of f.counts().listeners === 2 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
     const client = new Client(f.localPort, host);
@@ -94,7 +94,7 @@ test("connects a waiting client to the pod's successor", async () => {
   assert.equal(f.connections, 1);
 
   member.set(absent('mongodb-0 is terminating'));
-  assert.deepEqual(f.state, { is: 'waiting', why: 'mongodb-0 is terminating' });
+  assert.deepEqual(f.state, { type: 'waiting', why: 'mongodb-0 is terminating' });
   await clock.advanceUntil('the old connection ends', () => first.closed);
   assert.equal(first.error, 'ECONNRESET');
 
@@ -106,7 +106,7 @@ test("connects a waiting client to the pod's successor", async () => {
     'served by the successor, including early data',
     () => second.text === '<mongodb-0.b>sent early',
   );
-  assert.deepEqual(f.state, { is: 'listening' });
+  assert.deepEqual(f.state, { type: 'listening' });
   assert.equal(f.localPort, port);
   assert.equal(f.lastError, undefined);
   second.socket.destroy();
@@ -126,7 +126,7 @@ test('keeps the connections of a terminating pod, and sends new ones to its succ
   const old = new Client(f.localPort);
   await until('banner', () => old.bytes > 0);
   member.set(leaving('a'));
-  assert.equal(f.state.is, 'waiting');
+  assert.equal(f.state.type, 'waiting');
   const next = new Client(f.localPort);
   await until('waiting', () => f.connections === 2);
   member.set(leaving('a', ready('b')));
@@ -168,7 +168,7 @@ test('closes its port and resets open and waiting connections when stopped', asy
   f.dispose();
   await until('closed', () => served.closed && waiting.closed);
   assert.deepEqual([served.error, waiting.error], ['ECONNRESET', 'ECONNRESET']);
-  assert.deepEqual(f.state, { is: 'closed', why: 'Stopped' });
+  assert.deepEqual(f.state, { type: 'closed', why: 'Stopped' });
   assert.equal(member.disposed, true);
   const late = new Client(port);
   await until('refused', () => late.closed);
@@ -179,8 +179,8 @@ test('ends with a reason when its context points to another server', async () =>
   const f = await start();
   const client = new Client(f.localPort);
   await until('banner', () => client.bytes > 0);
-  member.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
-  assert.deepEqual(f.state, { is: 'closed', why: 'Context kind now points to another server.' });
+  member.set({ type: 'absent', why: 'Context kind now points to another server.', forGood: true });
+  assert.deepEqual(f.state, { type: 'closed', why: 'Context kind now points to another server.' });
   await until('closed', () => client.closed);
   assert.equal(client.error, 'ECONNRESET');
   const late = new Client(f.localPort);
@@ -192,13 +192,13 @@ test('keeps connections when readiness changes, and waits until a successor is r
   const f = await start();
   const client = new Client(f.localPort);
   await until('banner', () => client.bytes > 0);
-  const unready = (uid: string): Occupant => ({ is: 'unready', why: 'not Ready', ...pod(uid) });
+  const unready = (uid: string): Occupant => ({ type: 'unready', why: 'not Ready', ...pod(uid) });
   member.set(unready('a'));
-  assert.deepEqual(f.state, { is: 'listening' });
+  assert.deepEqual(f.state, { type: 'listening' });
   client.socket.write('on');
   await until('still connected', () => client.text.endsWith('on'));
   member.set(unready('b'));
-  assert.deepEqual(f.state, { is: 'waiting', why: 'not Ready' });
+  assert.deepEqual(f.state, { type: 'waiting', why: 'not Ready' });
   await clock.advanceUntil('ended with its pod', () => client.closed);
   const next = new Client(f.localPort);
   await until('waiting', () => f.connections === 1);
@@ -213,7 +213,7 @@ test('reports why waiting for a pod timed out', async () => {
   const client = new Client(f.localPort);
   await clock.advanceUntil('closed', () => client.closed);
   assert.match(f.lastError ?? '', /Connection timed out.*0\/5 nodes/);
-  assert.deepEqual(f.state, { is: 'waiting', why: '0/5 nodes available' });
+  assert.deepEqual(f.state, { type: 'waiting', why: '0/5 nodes available' });
 });
 
 test('limits the number of waiting clients, and removes those that give up', async () => {
@@ -269,7 +269,7 @@ test("shows the kubelet's error if nothing listens in the pod", async () => {
   );
 
   assert.doesNotMatch(f.lastError ?? '', /[\u0000-\u001f]/, 'no control characters');
-  assert.deepEqual(f.state, { is: 'listening' });
+  assert.deepEqual(f.state, { type: 'listening' });
 });
 
 test("looks up a port name in the current pod, and lists the pod's ports if the name is unknown", async () => {
@@ -279,7 +279,7 @@ test("looks up a port name in the current pod, and lists the pod's ports if the 
   assert.equal(kubelet.streams[0]?.port, 27017);
   client.socket.destroy();
   const ports = [{ container: 'db', name: 'mongo', port: 27018, protocol: 'TCP' }];
-  member.set({ is: 'ready', name: 'mongodb-0', uid: 'b', ports });
+  member.set({ type: 'ready', name: 'mongodb-0', uid: 'b', ports });
   const lost = new Client(f.localPort);
   await until('closed', () => lost.closed);
   assert.match(f.lastError ?? '', /no port named db.*mongo \(27018\)/);
@@ -302,7 +302,7 @@ test('uses the next free port if the requested port is in use, or fails if `isEx
   await until('taken', () => other.listening);
   const taken = (other.address() as { port: number }).port;
   await assert.rejects(start({ localPort: taken, isExact: true }), { code: 'port-taken' });
-  assert.equal(forward?.state.is, 'closed');
+  assert.equal(forward?.state.type, 'closed');
   forward = undefined;
   member = new FakeMemberWatch();
   const { localPort, wantedPort } = await start({ localPort: taken });

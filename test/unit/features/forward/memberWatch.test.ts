@@ -5,7 +5,7 @@ import type { Occupant } from '../../../../src/features/forward/types.ts';
 import { watchMember } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 
-const ready = (uid: string): Occupant => ({ is: 'ready', name: 'mongodb-0', uid, ports: [] });
+const ready = (uid: string): Occupant => ({ type: 'ready', name: 'mongodb-0', uid, ports: [] });
 
 /** Returns a fake session with the events that the watch uses. */
 function fakeSession(changed = new Emitter<void>()): Session {
@@ -26,7 +26,7 @@ test('keeps the last pod while the lists are read again', () => {
   );
   const changes: Occupant[] = [];
   watch.onDidChange((occupant) => changes.push(occupant));
-  assert.equal(watch.occupant.is, 'absent');
+  assert.equal(watch.occupant.type, 'absent');
   const update = (now: Occupant | undefined): void => {
     known = now;
     changed.fire();

@@ -31,7 +31,7 @@ const node = { kind: 'node', set: 'web', node: 'n1' } as const;
 test('keeps the connections of a terminating pod, even if its set was deleted', () => {
   const set = statefulSet();
   const pods = [pod('web-0', set, { uid: 'old', deleting: true })];
-  const expected = { is: 'absent', why: 'pod web-0 is terminating', leaving: ['old'] };
+  const expected = { type: 'absent', why: 'pod web-0 is terminating', leaving: ['old'] };
   assert.deepEqual(at(ordinal, pods, set), expected);
   assert.deepEqual(at(ordinal, pods), expected);
 });
@@ -42,7 +42,7 @@ test("uses a DaemonSet's next pod while the previous one is terminating", () => 
   const next = pod('web-b', set, { uid: 'next', created: 10 });
   const found = at(node, [next, old], set);
   assert.deepEqual(
-    [found?.is, found?.is === 'ready' && found.uid, found?.leaving],
+    [found?.type, found?.type === 'ready' && found.uid, found?.leaving],
     ['ready', 'next', ['old']],
   );
 });
@@ -52,20 +52,20 @@ test('with maxSurge, uses the old pod until it is deleted', () => {
   const old = pod('web-a', set, { uid: 'old', created: 100 });
   const next = pod('web-b', set, { uid: 'next', created: 10 });
   const found = at(node, [next, old], set);
-  assert.equal(found?.is === 'ready' && found.uid, 'old');
+  assert.equal(found?.type === 'ready' && found.uid, 'old');
 });
 
 test("doesn't read all pods of the set", () => {
   const store = new Store('c');
   store.podsOf = () => assert.fail('reads all pods');
   const [sts, ds] = [statefulSet(), daemonSet()];
-  assert.equal(at(ordinal, [pod('web-0', sts)], sts, store)?.is, 'ready');
-  assert.equal(at(node, [pod('web-x', ds)], ds, store)?.is, 'ready');
+  assert.equal(at(ordinal, [pod('web-0', sts)], sts, store)?.type, 'ready');
+  assert.equal(at(node, [pod('web-x', ds)], ds, store)?.type, 'ready');
 });
 
 test('ignores a pod with the same name but another owner', () => {
   const found = at(ordinal, [pod('web-0', statefulSet({ name: 'other' }))], statefulSet());
-  assert.deepEqual(found, { is: 'absent', why: "pod web-0 doesn't exist" });
+  assert.deepEqual(found, { type: 'absent', why: "pod web-0 doesn't exist" });
 });
 
 test('keeps the pod while its StatefulSet is re-created', () => {
@@ -74,8 +74,8 @@ test('keeps the pod while its StatefulSet is re-created', () => {
     orphaned(pod('web-0', set, { uid: 'kept', labels: { 'controller-revision-hash': revision } }));
   for (const now of [set, undefined]) {
     const found = at(ordinal, [orphan('web-5d8f')], now);
-    assert.equal(found?.is === 'ready' && found.uid, 'kept');
+    assert.equal(found?.type === 'ready' && found.uid, 'kept');
   }
-  assert.equal(at(ordinal, [orphan('other-5d8f')])?.is, 'absent');
-  assert.equal(at(node, [orphan('5d8f')])?.is, 'absent');
+  assert.equal(at(ordinal, [orphan('other-5d8f')])?.type, 'absent');
+  assert.equal(at(node, [orphan('5d8f')])?.type, 'absent');
 });

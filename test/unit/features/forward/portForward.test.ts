@@ -149,7 +149,7 @@ test('reports a taken port in the status bar, and the warning of a forward in a 
   };
   const moved = {
     kind: 'forward',
-    state: { is: 'listening' },
+    state: { type: 'listening' },
     localPort: 8081,
     wantedPort: 8080,
     conflict: { with: 'program' },
@@ -267,9 +267,9 @@ test("forwards to a pod by its name if the pod's set can't be listed", async () 
 });
 
 test('stops the forward that has the port only if its workload is still gone when the user agrees', async () => {
-  const forward = { kind: 'forward', namespace: 'shop', member: 'db-0', state: { is: 'listening' } };
+  const forward = { kind: 'forward', namespace: 'shop', member: 'db-0', state: { type: 'listening' } };
   const moved = { ...forward, id: 'new', localPort: 8081, wantedPort: 8080, conflict: { with: 'program' } };
-  const gone = { ...forward, id: 'old', localPort: 8080, state: { is: 'waiting', why: '', isGone: true } };
+  const gone = { ...forward, id: 'old', localPort: 8080, state: { type: 'waiting', why: '', isGone: true } };
   const row = {
     kind: 'ordinal',
     set,

@@ -72,11 +72,11 @@ test('reports each change of a row, and its removal', async () => {
     localPort: forwards.get(id)?.localPort,
     address: '127.0.0.1',
     exposed: false,
-    state: { is: 'listening' },
+    state: { type: 'listening' },
     connections: 0,
   });
   members[0]?.set(absent('no node'));
-  assert.deepEqual(changes.at(-1)?.row?.state, { is: 'waiting', why: 'no node' });
+  assert.deepEqual(changes.at(-1)?.row?.state, { type: 'waiting', why: 'no node' });
   const client = new Client(row?.localPort ?? 0);
   await until('one connection', () => changes.at(-1)?.row?.connections === 1);
   client.socket.destroy();
@@ -91,12 +91,12 @@ test('reports each change of a row, and its removal', async () => {
 test('keeps the row of an ended forward until its port is used again', async () => {
   const id = await started({ ...forwardTo(0), clusterId: 'old' });
   const port = forwards.get(id)?.localPort ?? 0;
-  members[0]?.set({ is: 'absent', why: 'Context kind now points to another server.', forGood: true });
+  members[0]?.set({ type: 'absent', why: 'Context kind now points to another server.', forGood: true });
   const [ended] = forwards.list();
-  assert.deepEqual([ended?.state.is, ended?.localPort], ['closed', port]);
+  assert.deepEqual([ended?.state.type, ended?.localPort], ['closed', port]);
   const next = await started({ ...forwardTo(0), clusterId: 'new' }, port);
   assert.deepEqual(
-    forwards.list().map((row) => [row.id, row.state.is]),
+    forwards.list().map((row) => [row.id, row.state.type]),
     [[next, 'listening']],
   );
 });

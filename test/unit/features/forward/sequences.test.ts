@@ -69,7 +69,7 @@ async function take(what: Step, model: Model, real: Real): Promise<void> {
     case 'unready':
       if (model.uid === undefined) return;
       model.leaving = undefined;
-      member.set({ is: 'unready', why: 'probe', ...pod(model.uid) });
+      member.set({ type: 'unready', why: 'probe', ...pod(model.uid) });
       return;
     case 'refuse':
       kubelet.refuse = { status: 404, message: 'pod not found' };
@@ -137,7 +137,7 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
               () => !model.clients.some(({ client }) => isWaiting(client)),
             );
           assert.equal(forward.localPort, real.port);
-          assert.equal(forward.state.is, model.uid === undefined ? 'waiting' : 'listening');
+          assert.equal(forward.state.type, model.uid === undefined ? 'waiting' : 'listening');
           for (const { client, pods } of model.clients) {
             const uid = servedBy(client);
             if (uid !== undefined) assert.ok(pods.has(uid), `served by ${uid}, which was already deleted`);

@@ -35,11 +35,11 @@ export function pod(uid: string): PresentPod {
 }
 
 export function ready(uid: string): Occupant {
-  return { is: 'ready', ...pod(uid) };
+  return { type: 'ready', ...pod(uid) };
 }
 
 export function absent(why = 'Terminating'): Occupant {
-  return { is: 'absent', why };
+  return { type: 'absent', why };
 }
 
 /** Returns `next` as the occupant of a member. The previous pod, `uid`, is still terminating and keeps its connections. */

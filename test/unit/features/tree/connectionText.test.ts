@@ -11,7 +11,7 @@ const state = (some: Partial<ConnectionState>): ConnectionState => ({
   server: 'https://api:6443',
   namespaces: undefined,
   namespace: 'default',
-  watch: { is: 'live' },
+  watch: { type: 'live' },
   error: undefined,
   empty: false,
   liveAt: undefined,
@@ -25,7 +25,7 @@ const unreachable: ErrorData = {
 };
 
 test('shows cause, fix and actions if there are no rows', () => {
-  const retrying = { is: 'retrying', at: now + 5000, why: unreachable } as const;
+  const retrying = { type: 'retrying', at: now + 5000, why: unreachable } as const;
   assert.deepEqual(connectionText(state({ watch: retrying }), false, now), {
     description: 'prod · disconnected',
     message: "https://api:6443 can't be reached: nothing listens there. Is it running? Retrying in 5 s.",
@@ -33,12 +33,15 @@ test('shows cause, fix and actions if there are no rows', () => {
     remedies: 'connection',
   });
   const error: ErrorData = { code: 'bad-kubeconfig', message: "The file /x can't be used: line 4." };
-  assert.deepEqual(connectionText(state({ context: undefined, watch: { is: 'idle' }, error }), false, now), {
-    description: '',
-    message: error.message,
-    problem: 'none',
-    remedies: 'kubeconfig',
-  });
+  assert.deepEqual(
+    connectionText(state({ context: undefined, watch: { type: 'idle' }, error }), false, now),
+    {
+      description: '',
+      message: error.message,
+      problem: 'none',
+      remedies: 'kubeconfig',
+    },
+  );
 });
 
 test('shows first that sign-in is required, without a countdown', () => {
@@ -48,7 +51,7 @@ test('shows first that sign-in is required, without a countdown', () => {
     message: 'The credential plugin aws failed: it ended with 1.',
     remedy: 'Run `aws sso login`.',
   };
-  const watch = { is: 'retrying', at: now + 5000, why } as const;
+  const watch = { type: 'retrying', at: now + 5000, why } as const;
   assert.deepEqual(connectionText(state({ watch }), false, now), {
     description: 'prod · sign-in required',
     message: 'Sign-in required. The credential plugin aws failed: it ended with 1. Run aws sso login.',
@@ -63,29 +66,33 @@ test('shows first that sign-in is required, without a countdown', () => {
 
 test('while rows are stale, shows the time of the disconnection and a countdown', () => {
   const at = (ms: number): string | undefined => {
-    const watch = { is: 'retrying', at: now + ms, why: unreachable } as const;
+    const watch = { type: 'retrying', at: now + ms, why: unreachable } as const;
     return connectionText(state({ watch, liveAt: now - 1000 }), true, now).message;
   };
   assert.match(at(4200) ?? '', /^Disconnected since .*: .*nothing listens there\. Retrying in 5 s\.$/);
   assert.match(at(-1) ?? '', /Retrying…$/);
-  const watch = { is: 'retrying', at: now, why: unreachable } as const;
+  const watch = { type: 'retrying', at: now, why: unreachable } as const;
   const text = connectionText(state({ watch }), true, now);
   assert.equal(text.description, 'prod · disconnected');
   assert.equal(text.problem, 'none', 'no welcome view if there are rows');
 });
 
 test('shows what a new connection is waiting for', () => {
-  const connecting = state({ watch: { is: 'connecting' } });
+  const connecting = state({ watch: { type: 'connecting' } });
   assert.equal(connectionText(connecting, false, now).message, 'Connecting to https://api:6443…');
   assert.equal(connectionText(connecting, true, now).message, undefined);
-  const plugin = state({ watch: { is: 'connecting', plugin: '/bin/login-tool' } });
+  const plugin = state({ watch: { type: 'connecting', plugin: '/bin/login-tool' } });
   assert.match(connectionText(plugin, true, now).message ?? '', /^Waiting for .* \/bin\/login-tool\./);
 });
 
 test("shows a plugin's question in every state, but only for the window's context", () => {
   const signIn = { context: 'prod', text: 'Open https://idp/device\nand enter ABC' };
   const why: ErrorData = { code: 'unauthorized', message: 'Expired.' };
-  for (const watch of [{ is: 'live' }, { is: 'connecting' }, { is: 'retrying', at: now, why }] as const) {
+  for (const watch of [
+    { type: 'live' },
+    { type: 'connecting' },
+    { type: 'retrying', at: now, why },
+  ] as const) {
     assert.equal(
       connectionText(state({ watch, signIn }), true, now).message,
       'Signing in to prod: Open https://idp/device and enter ABC',

@@ -182,7 +182,7 @@ const podFields = {
   set: [{ kind: 'StatefulSet' }],
   pod: [undefined, { claims: ['data'] }],
 };
-const mongoDB = { kind: 'forward', system: 'mongodb', state: { is: 'listening' } };
+const mongoDB = { kind: 'forward', system: 'mongodb', state: { type: 'listening' } };
 
 /** The fields that decide which commands each kind of row offers. */
 const variants: Readonly<Record<Row['kind'], Parameters<typeof combinations>[0]>> = {

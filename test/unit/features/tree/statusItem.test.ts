@@ -12,7 +12,7 @@ test('shows the context, and offers to refresh after the kubeconfig has changed'
     on: (_, listener) => changed.event(listener as () => void),
     onDidDie: new Emitter<never>().event,
   });
-  const state = { context: 'kind', namespace: 'shop', watch: { is: 'live' } } as ConnectionState;
+  const state = { context: 'kind', namespace: 'shop', watch: { type: 'live' } } as ConnectionState;
   const shown = (more: Partial<ConnectionState>): readonly string[] => {
     changed.fire({ ...state, ...more });
     return [fake.statusItem.text, fake.statusItem.command];
@@ -26,7 +26,7 @@ test('shows the context, and offers to refresh after the kubeconfig has changed'
     'kubesets.refresh',
   ]);
   assert.deepEqual(shown({ readOnly: true }), ['$(lock) kind · shop (read-only)', 'kubesets.selectContext']);
-  const watch = { is: 'retrying' } as ConnectionState['watch'];
+  const watch = { type: 'retrying' } as ConnectionState['watch'];
   assert.deepEqual(shown({ watch, isOutdated: true, isProtected: true }), [
     '$(refresh) kind · shop (kubeconfig changed) (protected)',
     'kubesets.refresh',

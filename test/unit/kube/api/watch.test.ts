@@ -96,8 +96,8 @@ class Bench implements AsyncDisposable {
     assert.equal(this.clock.pending, 1, 'the watch still waits');
   }
 
-  is(state: WatchState['is']): boolean {
-    return this.watched.state.is === state;
+  is(state: WatchState['type']): boolean {
+    return this.watched.state.type === state;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -128,7 +128,7 @@ test('starts the watch at the resource version of the list, and treats a re-crea
   await until('the events arrive', () => bench.deltas.length === 3);
   assert.deepEqual(bench.deltas, ['= a/1', '- 1', '+ a/2']);
   assert.deepEqual(
-    bench.states.map((s) => s.is),
+    bench.states.map((s) => s.type),
     ['connecting', 'live'],
   );
 });
@@ -202,7 +202,7 @@ test('waits for Retry-After after a 429, and retries after a 500', async () => {
   await until('it waits', () => bench.is('retrying'));
   const state = bench.watched.state;
   assert.ok(
-    state.is === 'retrying' && state.at >= 9000 && state.why.code === 'server',
+    state.type === 'retrying' && state.at >= 9000 && state.why.code === 'server',
     JSON.stringify(state),
   );
   bench.clock.advance(8999);
@@ -252,7 +252,7 @@ test('waits up to 10 s between attempts', async () => {
   for (let i = 0; i < 10; i++) {
     await until('it waits', () => bench.lists === i + 1 && bench.is('retrying') && bench.clock.pending > 0);
     const state = bench.watched.state;
-    assert.ok(state.is === 'retrying');
+    assert.ok(state.type === 'retrying');
     waits.push(state.at - bench.clock.now());
     bench.clock.advance(state.at - bench.clock.now());
     await until('it tried again', () => bench.lists === i + 2);
@@ -297,7 +297,7 @@ test('keeps its objects while a starting API server denies all requests', async 
     () => bench.streams.length === 2 && bench.is('live'),
     500,
   );
-  assert.ok(!bench.states.some((s) => s.is === 'denied'));
+  assert.ok(!bench.states.some((s) => s.type === 'denied'));
   assert.deepEqual(bench.deltas, ['= a/1']);
 });
 
@@ -319,14 +319,14 @@ test('lists regularly after only "watch" was revoked, and watches again after it
   await until('it is live', () => bench.is('live'));
   bench.failures = Array.from({ length: 5 }, () => ({ code: 403, reason: 'Forbidden' }));
   bench.streams[0]?.destroy();
-  const isPolled = (): boolean => bench.watched.state.is === 'live' && !!bench.watched.state.polled;
+  const isPolled = (): boolean => bench.watched.state.type === 'live' && !!bench.watched.state.polled;
   const after = (what: string, is: () => boolean) => bench.clock.advanceUntil(what, is, 5_000);
   await after('it polls', isPolled);
   bench.list = [thing('a', '1', '5')];
   await after('the change arrives', () => bench.deltas.includes('= a/1'));
   assert.ok(isPolled());
   await after('it watches again', () => bench.is('live') && !isPolled());
-  assert.ok(!bench.states.some((s) => s.is === 'denied'));
+  assert.ok(!bench.states.some((s) => s.type === 'denied'));
 });
 
 for (const cut of [502, 504, 'reset'] as const) {
@@ -341,7 +341,7 @@ for (const cut of [502, 504, 'reset'] as const) {
     await until('it watches again', () => bench.streams.length === 2);
     bench.send('ADDED', thing('a', '1', '11'));
     await until('the event arrives', () => bench.deltas.length === 2);
-    assert.deepEqual([bench.states.map((s) => s.is), bench.lists], [['connecting', 'live'], 1]);
+    assert.deepEqual([bench.states.map((s) => s.type), bench.lists], [['connecting', 'live'], 1]);
 
     bench.cuts = [...once, ...once];
     bench.clock.advance(60_000);
@@ -361,7 +361,7 @@ test('lists again if a gateway cuts even short watches before their headers, and
     ['360', '3'],
   );
   assert.deepEqual(
-    bench.states.map((s) => s.is),
+    bench.states.map((s) => s.type),
     ['connecting', 'live'],
   );
   bench.list = 504;
@@ -374,7 +374,7 @@ test('switches to short watches silently when another watch finds that a gateway
   bench.client.isBuffered = true;
   await until('it watches again', () => bench.streams.length === 2);
   assert.deepEqual(
-    [bench.watches[1]?.get('timeoutSeconds'), bench.states.map((s) => s.is), bench.lists],
+    [bench.watches[1]?.get('timeoutSeconds'), bench.states.map((s) => s.type), bench.lists],
     ['3', ['connecting', 'live'], 1],
   );
 });
@@ -431,7 +431,7 @@ for (const when of ['list', 'wait', 'stream'] as const) {
     await until('the server sees no connection', () => bench.server.open === 0);
     assert.equal(bench.deltas.length, deltas);
     for (const { mock } of requests) assert.equal(mock.callCount(), 0);
-    assert.equal(bench.watched.state.is, 'idle');
+    assert.equal(bench.watched.state.type, 'idle');
   });
 }
 

@@ -31,7 +31,7 @@ function deps(more: Partial<Plan> = {}) {
               object: { ...object, namespace: object.namespace ?? 'shop', resource: '' },
             }) as unknown as Step,
         ),
-        outcomes: objects.map(() => ({ is: 'created', warnings: [] })),
+        outcomes: objects.map(() => ({ type: 'created', warnings: [] })),
         ...more,
       });
     },

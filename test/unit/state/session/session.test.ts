@@ -197,6 +197,6 @@ test('shows all namespaces again after a starting server denied access to them',
     () => bench.session.namespaces === undefined,
     500,
   );
-  await until('everything is listed', () => bench.session.state.watch.is === 'live');
+  await until('everything is listed', () => bench.session.state.watch.type === 'live');
   assert.equal(bench.pods().length, 2);
 });

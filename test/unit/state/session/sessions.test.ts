@@ -73,7 +73,7 @@ for (const visible of [false, true]) {
       const pin = pinned ? sessions.pin(first, 'data') : undefined;
       await sessions.configure(await write('b', B));
       assert.deepEqual(await serverOf(), [B, B]);
-      assert.equal(first.state.watch.is, 'idle', 'no connection to the old server');
+      assert.equal(first.state.watch.type, 'idle', 'no connection to the old server');
       assert.equal(sessions.all.length, 1);
       pin?.dispose();
       assert.deepEqual(await serverOf(), [B, B]);
@@ -172,7 +172,7 @@ test("doesn't keep a pinned session if its context points to another server", as
   await sessions.refresh();
   assert.equal(sessions.get(first.store), undefined);
   const second = await sessions.of({ context: 'default' });
-  assert.deepEqual([second.client.server, second.state.watch.is], [B, 'idle']);
+  assert.deepEqual([second.client.server, second.state.watch.type], [B, 'idle']);
   pin.dispose();
 });
 

@@ -73,7 +73,7 @@ test('reruns a failed credential plugin only after user actions', posix, async (
     await until(`${expected} runs`, async () => (await exec.runs()) >= expected);
     const { why } = await clock.advanceUntil('the view reports it', () => {
       const watch = worker.state?.watch;
-      return watch?.is === 'retrying' && watch.why.code === 'credentials' && watch;
+      return watch?.type === 'retrying' && watch.why.code === 'credentials' && watch;
     });
     assert.match(why.message, /please log in/);
     assert.equal(await exec.runs(), expected);

@@ -254,11 +254,11 @@ describe('port forwards of a set', () => {
     exposed: false,
     connections: 1,
     localPort,
-    state: { is: 'listening' },
+    state: { type: 'listening' },
     ...more,
   });
   const waiting = (localPort: number): object =>
-    forward(localPort, { state: { is: 'waiting', why: "pod web-1 isn't ready" }, connections: 0 });
+    forward(localPort, { state: { type: 'waiting', why: "pod web-1 isn't ready" }, connections: 0 });
   const text = (...forwards: object[]): string => {
     const row = { kind: 'forwardSet', member: 'web', remotePort: 80, localPort: 8080, forwards };
     const { label, description } = present(row as never);
@@ -281,7 +281,7 @@ describe('port forwards of a set', () => {
       '8080 → web:80 Nothing listens on port 80 · Listening · 1 connection',
       forward(8080, { lastError: 'Nothing listens on port 80' }),
     ],
-    ['8080 → web:80 Workload is gone', forward(8080, { state: { is: 'waiting', why: '', isGone: true } })],
+    ['8080 → web:80 Workload is gone', forward(8080, { state: { type: 'waiting', why: '', isGone: true } })],
     ['8080 → web:80 Waiting: no pods'],
   ] as const)
     test(expected, () => assert.equal(text(...forwards), expected));

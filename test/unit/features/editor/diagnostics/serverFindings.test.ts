@@ -36,10 +36,10 @@ function shown(manifest: string, ...outcomes: readonly ApplyOutcome[]): readonly
 }
 
 function failed(...causes: readonly { field: string; message: string }[]): ApplyOutcome {
-  return { is: 'failed', error: { code: 'invalid', message: 'refused' }, causes };
+  return { type: 'failed', error: { code: 'invalid', message: 'refused' }, causes };
 }
 
-const fine: ApplyOutcome = { is: 'created', warnings: [] };
+const fine: ApplyOutcome = { type: 'created', warnings: [] };
 
 describe('serverFindings', () => {
   it('shows each cause at its field', () => {
@@ -62,12 +62,12 @@ describe('serverFindings', () => {
 
   it('shows conflicts, but no findings for applied and deferred objects', () => {
     const conflict: ApplyOutcome = {
-      is: 'conflict',
+      type: 'conflict',
       error: { code: 'conflict', message: 'conflict' },
       causes: [{ field: '.spec.replicas', message: 'owned by hpa' }],
     };
-    assert.deepEqual(shown(text, { is: 'deferred' }, conflict), ['error -1: owned by hpa']);
-    assert.deepEqual(shown(text, fine, { is: 'unchanged', warnings: [] }), []);
+    assert.deepEqual(shown(text, { type: 'deferred' }, conflict), ['error -1: owned by hpa']);
+    assert.deepEqual(shown(text, fine, { type: 'unchanged', warnings: [] }), []);
   });
 
   it('shows a warning at the field that is named at the start of the message', () => {
@@ -75,7 +75,7 @@ describe('serverFindings', () => {
       'spec.template.spec.containers[0].env[1]: hides previous definition of "A"',
       'unknown: x',
     ];
-    assert.deepEqual(shown(text, fine, { is: 'configured', warnings }), [
+    assert.deepEqual(shown(text, fine, { type: 'configured', warnings }), [
       `warning name: ${warnings[0]}`,
       `warning StatefulSet: ${warnings[1]}`,
     ]);

@@ -19,7 +19,7 @@ const proxy = (context: string, localPort: number): object => ({
   localPort,
   namespaces: ['shop'],
   server: 'https://api.example:6443',
-  state: { is: 'listening' },
+  state: { type: 'listening' },
   connections: 0,
 });
 

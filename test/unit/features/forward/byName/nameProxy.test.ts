@@ -238,7 +238,7 @@ test('resets connections when their pod is replaced or the proxy is closed', asy
   assert.equal(clients.filter(({ closed }) => closed).length, 1);
   proxy?.close('Another server');
   await until('both end', () => clients.every(({ error }) => error === 'ECONNRESET'));
-  assert.deepEqual(proxy?.state, { is: 'closed', why: 'Another server' });
+  assert.deepEqual(proxy?.state, { type: 'closed', why: 'Another server' });
 });
 
 test('listens only on loopback addresses', async () => {

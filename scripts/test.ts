@@ -334,8 +334,7 @@ async function systems(): Promise<Counts> {
 
 /** A layer that throws a {@link UserError} can't run on this machine, and is skipped. */
 const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
-  types: () =>
-    tools(tsc('.'), tsc('src/features/details/webview'), tsc('test/unit/features/details/webview')),
+  types: () => tools(tsc('.'), tsc('src/features/page/webview'), tsc('test/unit/features/map/webview')),
   package: checkPackage,
   lint: () =>
     tools(eslint('eslint', '.'), prettier, ['oxlint/bin/oxlint', '--threads=1'], ['knip/bin/knip.js']),

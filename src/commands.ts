@@ -92,16 +92,16 @@ export const commands = {
   showAll: { load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showAll },
   showLog: { load: async () => (await import('./host/showOutput.ts')).showOutput },
   showDetails: {
-    load: async () => (await import('./features/details/showDetails.ui.ts')).showDetails,
+    load: async () => (await import('./features/page/showDetails.ui.ts')).showDetails,
     rows: (row) => isSetRow(row) || isMember(row) || row.kind === 'node',
     single: true,
   },
   showYaml: {
-    load: async () => (await import('./features/details/showYaml.ui.ts')).showYaml,
+    load: async () => (await import('./features/yaml/showYaml.ui.ts')).showYaml,
     rows: (row) => isSetRow(row) || hasPod(row) || row.kind === 'node' || isExistingClaim(row),
   },
   showManager: {
-    load: async () => (await import('./features/details/showYaml.ui.ts')).showManager,
+    load: async () => (await import('./features/yaml/showYaml.ui.ts')).showManager,
     rows: hasOperator,
     single: true,
     action: {
@@ -110,7 +110,7 @@ export const commands = {
     },
     lens: { title: () => l10n.t('Show Managing Resource'), when: ({ row }) => hasOperator(row) },
   },
-  showMap: { load: async () => (await import('./features/details/showDetails.ui.ts')).showMap },
+  showMap: { load: async () => (await import('./features/page/showDetails.ui.ts')).showMap },
   copyAsKubectl: {
     load: async () => (await import('./operations/plan/copyAsKubectl.ui.ts')).copyAsKubectl,
     rows: (row) => isSetRow(row) || hasPod(row),

@@ -76,9 +76,9 @@ export function activate(context: vscode.ExtensionContext): void {
 
   /** Creates the parts that only commands use, and offers to resume interrupted re-creations. */
   const load = async () => {
-    const { LiveDocuments } = await import('./features/details/liveDocuments.ui.ts');
+    const { LiveDocuments } = await import('./features/yaml/liveDocuments.ui.ts');
     const { PodLogs } = await import('./features/logs/podLogs.ui.ts');
-    const { Pages } = await import('./features/details/pages.ui.ts');
+    const { Pages } = await import('./features/page/pages.ui.ts');
     const { DiffDocuments } = await import('./operations/apply/diffDocuments.ui.ts');
     const { offerResume } = await import('./operations/volumes/resume.ui.ts');
     const differences = register(new DiffDocuments());

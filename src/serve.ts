@@ -1,7 +1,7 @@
 import { DisposableStore, type Disposable } from './base/disposable.ts';
 import type { Clock } from './base/timers.ts';
-import { servePages } from './features/details/serve.worker.ts';
-import { serveYaml } from './features/details/yaml.worker.ts';
+import { servePages } from './features/page/serve.worker.ts';
+import { serveYaml } from './features/yaml/yaml.worker.ts';
 import { serveFollowedSets } from './features/editor/codeLens/followedSets.worker.ts';
 import { serveRendering } from './features/editor/render/serve.worker.ts';
 import { serveLookups } from './state/session/lookups.ts';

@@ -1,6 +1,6 @@
 import type { CDPSession, Page } from 'playwright-core';
-import type { MapChange, Tile } from '../../src/features/details/map.ts';
-import { PAGE_SIZE, type Button } from '../../src/features/details/page.ts';
+import type { MapChange, Tile } from '../../src/features/map/map.ts';
+import { PAGE_SIZE, type Button } from '../../src/features/page/page.ts';
 import { daemonSetPage, openPageBrowser, type PageBrowser } from '../../test/support/pageBrowser.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';

@@ -62,7 +62,7 @@ function pageOptions(production: boolean): BuildOptions {
   return {
     absWorkingDir: root,
     entryPoints: ['main.tsx', 'page.css'].map((file) => ({
-      in: `src/features/details/webview/${file}`,
+      in: `src/features/page/webview/${file}`,
       out: 'page',
     })),
     loader: { '.ttf': 'file' },

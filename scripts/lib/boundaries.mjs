@@ -42,6 +42,9 @@ export const modules = {
 /** All other modules may import these, and `domain` may import `base`. */
 const foundations = ['base', 'domain'];
 
+/** The other features that a feature may import. The map knows nothing about the pages that show it. */
+const embeddedFeatures = { page: ['map'] };
+
 const src = join(import.meta.dirname, '../../src');
 const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
 
@@ -49,7 +52,12 @@ const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
 const moduleOf = (path) => Object.keys(modules).find((name) => path.startsWith(`${name}/`));
 
 const featureOf = (path) => /^features\/(\w+)\//.exec(path)?.[1];
-const isForeign = (from, to) => featureOf(to) !== undefined && featureOf(to) !== featureOf(from);
+
+function mayImportFeature(from, to, isType) {
+  if (to === undefined || to === from) return true;
+  if (to === 'tree') return isType;
+  return embeddedFeatures[from]?.includes(to) ?? false;
+}
 
 /** Returns where a file runs: `ui` may import VS Code, `worker` may import Node's modules, and `shared` neither. */
 function sideOf(path) {
@@ -74,8 +82,8 @@ function problemOf(file, source, isType) {
   const allowed = module === 'base' ? [] : [...foundations, ...modules[module]];
   if (other !== module && !allowed.includes(other))
     return `${module} may not import ${other ?? path}. See the table in docs/architecture.md.`;
-  if (isForeign(inSrc(file), path) && !(isType && featureOf(path) === 'tree'))
-    return 'A feature may not import another feature, except types from the tree.';
+  if (!mayImportFeature(featureOf(inSrc(file)), featureOf(path), isType))
+    return 'A feature may not import another feature, except types from the tree. The page may also import the map.';
   if (isType || sideOf(path) === 'shared' || sideOf(path) === side) return undefined;
   return `${side} code may import only types from ${sideOf(path)} code.`;
 }

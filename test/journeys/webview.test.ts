@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MapChange, MapContent, Tile } from '../../src/features/details/map.ts';
+import type { MapChange, MapContent, Tile } from '../../src/features/map/map.ts';
 import { daemonSetPage, openPageBrowser } from '../support/pageBrowser.ts';
 import { eventually } from './driver.ts';
 import { noWindow } from './window.ts';

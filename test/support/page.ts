@@ -1,7 +1,7 @@
-import type { Choices, Page, Subject } from '../../src/features/details/page.ts';
-import { pageChanged, pagesShown } from '../../src/features/details/protocol.ts';
+import type { Choices, Page, Subject } from '../../src/features/page/page.ts';
+import { pageChanged, pagesShown } from '../../src/features/page/protocol.ts';
 import { eventually, type TestWorker } from './worker.ts';
-import type { Tile } from '../../src/features/details/map.ts';
+import type { Tile } from '../../src/features/map/map.ts';
 
 let lastId = 0;
 

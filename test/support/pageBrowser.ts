@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { chromium, type Browser, type Page as BrowserPage } from 'playwright-core';
-import { pageHtml } from '../../src/features/details/html.ts';
-import type { Page, PageMessage } from '../../src/features/details/page.ts';
+import { pageHtml } from '../../src/features/page/html.ts';
+import type { Page, PageMessage } from '../../src/features/page/page.ts';
 import { browserPath } from '../../dev/vscode/window.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -25,6 +25,8 @@ test('rejects imports that cross a boundary', async () => {
     ['base/a.ts', "export { b } from '../extension.ts';", /^base may not import extension\.ts/],
     ['features/logs/a.ts', "import type { B } from '../map/b.ts';", /^A feature may not/],
     ['features/logs/a.ts', "import { b } from '../tree/b.ts';", /^A feature may not/],
+    ['features/map/a.ts', "import type { B } from '../page/b.ts';", /^A feature may not/],
+    ['features/page/a.ts', "import { b } from '../yaml/b.ts';", /^A feature may not/],
     ['host/a.ts', "import { b } from '../kube/b.ts';", /^ui code may import only types from worker/],
     [
       'operations/a.worker.ts',
@@ -40,6 +42,7 @@ test('allows imports within the boundaries', async () => {
     ['features/logs/a.ui.ts', "import * as vscode from 'vscode';"],
     ['features/logs/a.worker.ts', "import { readFile } from 'node:fs';"],
     ['features/logs/a.ts', "import type { B } from '../tree/b.ts';"],
+    ['features/page/a.ts', "import { b } from '../map/b.ts';"],
     ['host/a.ts', "import type { B } from '../kube/b.ts';"],
     ['kube/a.ts', "import { b } from '../base/b.ts';"],
   ] as const)

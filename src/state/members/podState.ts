@@ -251,3 +251,8 @@ export interface PodFacts {
   /** Absent if there are none. */
   readonly claims?: readonly string[];
 }
+
+/** Returns when a pod became unready (ms since 1970). */
+export function failedAt({ meta, conditions }: Pod): number {
+  return conditions.find(({ type, status }) => type === 'Ready' && status !== 'True')?.since ?? meta.created;
+}

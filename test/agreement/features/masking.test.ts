@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
-import { pageMarkdown } from '../../../src/features/details/markdown.ts';
+import { pageMarkdown } from '../../../src/features/page/markdown.ts';
 import { toolRequests } from '../../../src/features/tools/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';

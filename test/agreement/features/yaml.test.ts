@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
+import { yamlRequests } from '../../../src/features/yaml/protocol.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { isSetRow } from '../../../src/views/rows/rows.ts';
 import { clusterRef } from '../../../src/state/objects/refs.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { definition, gadget, statefulSet } from '../operations/deleteSupport.ts';
-import { yamlRequests } from '../../../src/features/details/protocol.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());

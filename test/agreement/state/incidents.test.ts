@@ -8,7 +8,7 @@ import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps } from '../operations/commandSupport.ts';
 import { answering, claimSpec, noClaims, Scenario } from '../operations/scenarioSupport.ts';
 
-const { showYaml } = await import('../../../src/features/details/showYaml.ui.ts');
+const { showYaml } = await import('../../../src/features/yaml/showYaml.ui.ts');
 const { uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
 
 const cluster = await sharedCluster();

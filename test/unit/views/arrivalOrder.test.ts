@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Emitter } from '../../../src/base/emitter.ts';
-import type { MapChange, MapContent } from '../../../src/features/details/map.ts';
-import { MapView } from '../../../src/features/details/mapView.worker.ts';
+import type { MapChange, MapContent } from '../../../src/features/map/map.ts';
+import { MapView } from '../../../src/features/map/mapView.worker.ts';
 import { formatKey } from '../../../src/views/rows/keys.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { rowId } from '../../../src/views/rows/keys.ts';

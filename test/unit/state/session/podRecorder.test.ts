@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timelines } from '../../../../src/features/details/mapItems.ts';
+import { timelines } from '../../../../src/features/page/timelines.ts';
 import { PodRecorder } from '../../../../src/state/session/podRecorder.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeTile } from '../../../../src/features/details/mapItems.ts';
+import { nodeTile } from '../../../../src/features/map/mapItems.ts';
 import type { DaemonSet, Node, Pod } from '../../../../src/state/objects/objects.ts';
 import { nodePodRows, nodeRows } from '../../../../src/views/rows/nodeRows.ts';
 import { present } from '../../../../src/views/text/present.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { daemonSetTiles, timelines } from '../../../../src/features/details/mapItems.ts';
+import { daemonSetTiles } from '../../../../src/features/map/mapItems.ts';
+import { timelines } from '../../../../src/features/page/timelines.ts';
 import { nodePodRows } from '../../../../src/views/rows/nodeRows.ts';
 import { PodHistory } from '../../../../src/state/members/podHistory.ts';
 import { needsFindings } from '../../../../src/state/causes/podReasons.ts';

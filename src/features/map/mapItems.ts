@@ -1,0 +1,99 @@
+import { networkReason } from '../../state/causes/networkReasons.ts';
+import { isProblem } from '../../state/causes/podReasons.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import { WORST_FIRST } from '../../state/members/memberState.ts';
+import { isNodeReady, strandedSince, type StateFacts, failedAt } from '../../state/members/podState.ts';
+import { ZONE } from '../../domain/names.ts';
+import type { DaemonSet, Node, Pod } from '../../state/objects/objects.ts';
+import { podStateOnNode, compareOnNode } from '../../views/rows/nodeRows.ts';
+import { nodeMembersOf, expectStateChange, podSources } from '../../views/rows/setRows.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
+import type { Tile } from './map.ts';
+
+/** Labels that are useful for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
+export const COMMON_LABELS = [
+  ZONE,
+  'cloud.google.com/gke-nodepool',
+  'eks.amazonaws.com/nodegroup',
+  'kubernetes.azure.com/agentpool',
+  'karpenter.sh/nodepool',
+  'node.kubernetes.io/instance-type',
+  'topology.kubernetes.io/region',
+];
+
+/** Labels with more values than this aren't offered for grouping. */
+const MAX_GROUPS = 200;
+
+/** Returns the label keys that nodes can be grouped by, common ones first. Skips labels that identify a single node. */
+export function groupLabels(nodes: readonly Node[]): readonly string[] {
+  const values = new Map<string, Set<string>>();
+  for (const { meta } of nodes) {
+    for (const [key, value] of Object.entries(meta.labels)) {
+      const known = values.get(key);
+      if (known) known.add(value);
+      else values.set(key, new Set([value]));
+    }
+  }
+  const common = COMMON_LABELS.filter((key) => values.has(key));
+  const others = [...values]
+    .filter(([key, { size }]) => !common.includes(key) && size < nodes.length && size <= MAX_GROUPS)
+    .map(([key]) => key);
+  return [...common, ...others.sort()];
+}
+
+/** Returns the state of a node. Node problems take precedence over pod problems. */
+export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile {
+  const { name } = node.meta;
+  const pods = sources.view.podsOn(name);
+  const unlisted = sources.unlisted?.('pods');
+  const tile = { name, ...groupOf(node, groupBy), ...(unlisted ? {} : { pods: pods.length }) };
+  if (!isNodeReady(node)) {
+    const reason = networkReason(name, podSources(sources.view));
+    return { ...tile, state: 'nodeNotReady', ...nodeProblem(node), ...(reason && { reason }) };
+  }
+  let worst: { readonly pod: Pod; readonly facts: StateFacts } | undefined;
+  for (const pod of pods) {
+    const facts = podStateOnNode(pod, sources.view.set(pod.meta.owner?.uid ?? ''), sources);
+    if (facts.state === 'ready') continue;
+    expectStateChange(facts, sources);
+    if (!isProblem(facts)) continue;
+    if (!worst || (rank(facts) - rank(worst.facts) || compareOnNode(pod, worst.pod)) < 0)
+      worst = { pod, facts };
+  }
+  if (worst) {
+    const { pod, facts } = worst;
+    return { ...tile, state: 'podsNotReady', pod: pod.meta.name, since: failedAt(pod), ...reasonOf(facts) };
+  }
+  return { ...tile, state: node.unschedulable ? 'cordoned' : (unlisted ?? 'ready') };
+}
+
+function rank({ state }: StateFacts): number {
+  return WORST_FIRST.indexOf(state);
+}
+
+function nodeProblem({ conditions }: Node): Pick<Tile, 'since' | 'reason'> {
+  const ready = conditions.find(({ type }) => type === 'Ready');
+  const since = ready?.since === undefined ? {} : { since: ready.since };
+  if (!ready?.message) return since;
+  return { ...since, reason: { code: 'event', reason: ready.reason ?? '', message: ready.message } };
+}
+
+export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSources): readonly Tile[] {
+  return nodeMembersOf(set, sources).members.map((member) => {
+    const { node: name, pod, state } = member;
+    const node = sources.view.node(name);
+    const since = pod && isProblem(member) ? { since: strandedSince(pod, node) ?? failedAt(pod) } : {};
+    return { name, ...(node ? groupOf(node, groupBy) : {}), state, ...since, ...reasonOf(member) };
+  });
+}
+
+function groupOf({ meta }: Node, groupBy: string): { readonly group?: string } {
+  const group = Object.hasOwn(meta.labels, groupBy) ? meta.labels[groupBy] : undefined;
+  return group === undefined ? {} : { group };
+}
+
+function reasonOf({ reasons: [reason] }: StateFacts): { readonly reason?: Reason } {
+  // Tiles already name the node.
+  if (reason?.code === 'nodeNotReady') return { reason: { code: reason.code } };
+  return reason ? { reason } : {};
+}

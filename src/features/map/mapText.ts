@@ -1,0 +1,40 @@
+import * as l10n from '@vscode/l10n';
+import { visible } from '../../base/visible.ts';
+import { causeText } from '../../state/causes/cause.ts';
+import { stateText } from '../../state/causes/reasonText.ts';
+import { memberText } from '../../views/text/podText.ts';
+import { join, podsText } from '../../views/text/rowText.ts';
+import type { Tile, TileState } from './map.ts';
+
+export function tileStateText(state: TileState): string {
+  switch (state) {
+    case 'nodeNotReady':
+      return l10n.t('Node not ready');
+    case 'podsNotReady':
+      return l10n.t('Pods not ready');
+    case 'cordoned':
+      return l10n.t('Cordoned');
+    default:
+      return stateText(state);
+  }
+}
+
+/** For example `Insufficient cpu on 4 of 6 nodes · Pending`, like in the tree. */
+export function tileText({ state, reason, pod, pods }: Tile): string {
+  const count = pods === undefined ? '' : podsText(pods);
+  const cause = reason && causeText(reason);
+  switch (state) {
+    case 'nodeNotReady':
+    case 'cordoned':
+      return visible(join(cause, tileStateText(state), count));
+    case 'podsNotReady':
+      return visible(join([pod, cause].filter(Boolean).join(': '), count));
+    default:
+      return visible(join(memberText({ state, reasons: reason ? [reason] : [] }), count));
+  }
+}
+
+/** For example `Insufficient cpu on 4 of 6 nodes`. Returns the state if the cause is unknown. */
+export function problemText({ state, reason }: Pick<Tile, 'state' | 'reason'>): string {
+  return reason ? visible(causeText(reason)) : tileStateText(state);
+}

@@ -1,0 +1,316 @@
+import * as l10n from '@vscode/l10n';
+import { formatDuration, timeText } from '../../base/duration.ts';
+import { visible, visibleLine } from '../../base/visible.ts';
+import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
+import { isProblem } from '../../state/causes/podReasons.ts';
+import { stateText } from '../../state/causes/reasonText.ts';
+import { memberLabel, memberOf } from '../../state/members/member.ts';
+import { WORST_FIRST } from '../../state/members/memberState.ts';
+import {
+  nodeChangedAt,
+  readySince,
+  strandedSince,
+  type StateFacts,
+  failedAt,
+} from '../../state/members/podState.ts';
+import { managerText } from '../../state/objects/managers.ts';
+import { ZONE } from '../../domain/names.ts';
+import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
+import { fullPercent, isFull, type Amount, type Fullness, type Usage } from '../../state/objects/usage.ts';
+import { memberRow } from '../../views/rows/memberRows.ts';
+import { nodePodRows, nodeRow } from '../../views/rows/nodeRows.ts';
+import { roleText, stateOf } from '../../views/text/podText.ts';
+import { present, progressText, readyText } from '../../views/text/present.ts';
+import { pendingUpdate, rowCause } from '../../views/rows/rowCause.ts';
+import type { NodeRow, Row } from '../../views/rows/rows.ts';
+import { join, podsText, restartsText } from '../../views/text/rowText.ts';
+import { childRows } from '../../views/rows/rowTree.ts';
+import { nodeMembersOf, ordinalMembersOf, setRow } from '../../views/rows/setRows.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
+import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
+import { claimUsageText } from '../../views/text/volumeText.ts';
+import { PAGE_SIZE, type Choices, type MemberDetails, type MemberLine, type Meter } from './page.ts';
+import type { Fact, Icon, Page, PageRows, Problem } from './page.ts';
+import { claimFact, fact } from './podDetails.ts';
+import { readEvents } from './readEvents.worker.ts';
+import { readConditions, readPod, readVersions, type PageSources, type PodRow } from './readPage.worker.ts';
+import { timelines } from './timelines.ts';
+
+/** A member, before its row is computed. A set can have thousands of them. */
+interface Candidate extends StateFacts {
+  readonly id: string;
+  readonly node: string | undefined;
+  row(): PodRow;
+}
+
+/** The part of a page that differs between sets and nodes. */
+type Header = Pick<Page, 'status' | 'origin' | 'problem' | 'facts'> & { readonly row: Row };
+
+/** Returns the page of a set or node, and the rows for its buttons. What isn't watched is left out until `reads` has it. */
+export function pageOf(
+  object: SetObject | Node,
+  choices: Choices,
+  from: PageSources,
+): { readonly page: Page; readonly rows: PageRows } {
+  const { row, ...header } = object.kind === 'Node' ? nodeHeader(object, from) : setHeader(object, from);
+  const { shown, ...counts } = choose(candidatesOf(object, from), choices, from);
+  const members = shown.map((one) => [one.id, measured(one.row(), from)] as const);
+  const rows = members.map(([, member]) => member);
+  const selected = members.find(([id]) => id === choices.selected);
+  const lines =
+    object.kind === 'StatefulSet'
+      ? timelines(object, from.sources, from.service.recorder.history, (name) =>
+          shown.some(({ id }) => id === name),
+        )
+      : [];
+  const versions = readVersions(rows, lines, from);
+  const now = Math.ceil(from.sources.now / 1000) * 1000;
+  const page: Page = {
+    kind: object.kind,
+    name: visible(object.meta.name),
+    ...iconOf(row),
+    ...header,
+    ...counts,
+    members: members.map(([id, member]) => lineOf(id, member, versions, from)),
+    noMembers: noMembersText(object, counts.filter, from.sources),
+    selected: selected && detailsOf(...selected, header.problem, from),
+    history:
+      object.kind === 'StatefulSet'
+        ? { timelines: lines, revision: object.status.updateRevision, versions, now }
+        : undefined,
+    ...readEvents(object, { rows, selected: selected?.[1], hasProblem: header.problem !== undefined }, from),
+  };
+  return { page, rows: [['', row], ...members] };
+}
+
+function noMembersText({ kind, meta }: SetObject | Node, filter: string, sources: RowSources): string {
+  const unlisted = sources.unlisted?.('pods', meta.namespace || undefined);
+  if (unlisted) return visibleLine(sources.problem?.('pods')?.message ?? l10n.t('Loading…'));
+  if (filter !== '') return l10n.t('No matches.');
+  if (kind === 'Node') return l10n.t('No pods of StatefulSets or DaemonSets in the selected namespaces.');
+  return kind === 'DaemonSet' ? l10n.t('No node can run this DaemonSet.') : l10n.t('No pods.');
+}
+
+function measured<R extends Row>(row: R, { service }: PageSources): R {
+  return service.usage.addTo(service.volumes.addTo(row)) as R;
+}
+
+function iconOf(row: Row): Icon {
+  const { icon, color } = present(row);
+  return color ? { icon, color } : { icon };
+}
+
+function setHeader(set: SetObject, from: PageSources): Header {
+  const { view } = from.sources;
+  const row = measured(setRow(set, from.sources), from);
+  const cause = rowCause(row) ?? pendingUpdate(row);
+  const pod = row.unready?.isProblem ? view.pod(row.unready.podUid ?? '') : undefined;
+  const blocked = row.kind === 'statefulset' && row.blocked?.starting === false;
+  return {
+    row,
+    status: visible(join(readyText(row), blocked ? l10n.t('Rollout blocked') : '', progressText(row))),
+    origin: [
+      l10n.t('Namespace {0}', set.meta.namespace),
+      l10n.t('Context {0}', view.context),
+      ...(row.manager ? [l10n.t('Managed by {0}', managerText(row.manager))] : []),
+    ].map(visibleLine),
+    problem: cause && problemOf(cause, pod, from),
+    facts: [
+      ...fact(l10n.t('Pods'), from.sources.problem?.('pods')?.message),
+      ...leftClaims(set, from.sources),
+    ],
+  };
+}
+
+function leftClaims(set: SetObject, sources: RowSources): readonly Fact[] {
+  const claims = set.kind === 'StatefulSet' ? ordinalMembersOf(set, sources).retained : [];
+  return fact(l10n.t('Claims of removed pods'), claims.map(({ meta }) => meta.name).join(', '));
+}
+
+function nodeHeader(node: Node, from: PageSources): Header {
+  const row = measured(nodeRow(node, from.sources), from);
+  const { name, labels, created } = node.meta;
+  const { now, view } = from.sources;
+  const cause = nodeCause(node, row);
+  const since = row.ready ? undefined : nodeChangedAt(node);
+  return {
+    row,
+    status: join(
+      stateText(row.ready ? 'ready' : 'notReady'),
+      row.unschedulable ? l10n.t('cordoned') : '',
+      row.pods === undefined ? '' : podsText(row.pods),
+    ),
+    origin: [
+      ...(labels[ZONE] ? [l10n.t('Zone {0}', labels[ZONE])] : []),
+      l10n.t('Context {0}', view.context),
+      l10n.t('Created {0}', l10n.t('{0} ago', formatDuration(Math.max(0, now - created)))),
+    ].map(visibleLine),
+    problem: cause && { ...textsOf(cause), ...sinceOf(since, now) },
+    facts: [
+      ...fact(l10n.t('Conditions'), ...readConditions(name, from)),
+      ...fact(l10n.t('Taints'), row.taints.join(', ')),
+      ...fact(l10n.t('Usage'), ...shareLines(row.usage)),
+    ],
+  };
+}
+
+function nodeCause({ meta, conditions }: Node, row: NodeRow): Cause | undefined {
+  if (row.reason) return causeOf(row.reason);
+  const { reason = '', message = reason } = conditions.find(({ type }) => type === 'Ready') ?? {};
+  if (!row.ready) return causeOf(found('node-not-ready', [meta.name], message));
+  return row.unschedulable ? causeOf(found('node-cordoned', [meta.name])) : undefined;
+}
+
+function problemOf(cause: Cause, pod: Pod | undefined, { sources }: PageSources): Problem {
+  const { view, now } = sources;
+  const own = view.node(pod?.targetNode ?? '');
+  const since = pod && notReadySince(pod, own);
+  const isOutage = cause.code === 'node-not-ready';
+  // The causes of a DaemonSet's pods leave out their node, because their rows are named after it.
+  const node = cause.object?.kind === 'Node' ? view.node(cause.object.name) : isOutage ? own : undefined;
+  if (!node) return { ...textsOf(cause), ...sinceOf(since, now, pod && podText(pod)) };
+  const shown = (isOutage && nodeCause(node, nodeRow(node, sources))) || cause;
+  return { ...textsOf(shown), ...sinceOf(since, now), node: node.meta.name };
+}
+
+function podText(pod: Pod): string {
+  const restarts = pod.containers.reduce((sum, { restarts }) => sum + restarts, 0);
+  return join(memberLabel(memberOf(pod)), restartsText(restarts));
+}
+
+function notReadySince(pod: Pod, node: Node | undefined): number | undefined {
+  return strandedSince(pod, node) ?? (readySince(pod) === undefined ? failedAt(pod) : undefined);
+}
+
+function textsOf({ summary, evidence, remedy }: Cause): Problem {
+  const shown = evidence === summary ? '' : evidence;
+  return { summary: visibleLine(summary), evidence: visibleLine(shown), remedy: visibleLine(remedy) };
+}
+
+function sinceOf(since: number | undefined, now: number, member = ''): Pick<Problem, 'since'> {
+  if (since === undefined) return {};
+  const values = [timeText(since, 'short'), formatDuration(Math.max(0, now - since))];
+  return { since: join(visible(member), l10n.t('Not ready since {0} ({1})', ...values)) };
+}
+
+function candidatesOf(object: SetObject | Node, { sources }: PageSources): readonly Candidate[] {
+  if (object.kind === 'Node') {
+    return nodePodRows(object.meta.name, sources).map((row) => {
+      const { state, reasons, pod } = row;
+      return { id: `${pod.ref.namespace}/${pod.ref.name}`, node: undefined, state, reasons, row: () => row };
+    });
+  }
+  const ordinals = object.kind === 'StatefulSet' ? ordinalMembersOf(object, sources) : undefined;
+  const members =
+    object.kind === 'DaemonSet'
+      ? nodeMembersOf(object, sources).members
+      : [...(ordinals?.ordinals ?? []), ...(ordinals?.leftovers ?? [])];
+  return members.map((member) => ({
+    id: 'node' in member ? member.node : member.name,
+    node: 'node' in member ? member.node : member.pod?.nodeName,
+    state: member.state,
+    reasons: member.reasons,
+    row: () => memberRow(object, member, sources),
+  }));
+}
+
+/** Returns one page of members, with problems first. It always includes the selected member. Excluded nodes appear only on request. */
+function choose(
+  all: readonly Candidate[],
+  { filter = '', offset: wanted = 0, selected }: Choices,
+  { sources: { view } }: PageSources,
+): Pick<Page, 'total' | 'matching' | 'offset' | 'filter'> & { readonly shown: readonly Candidate[] } {
+  const text = filter.trim().toLowerCase();
+  const matches = ({ id, node = '' }: Candidate): boolean =>
+    `${id} ${node} ${view.node(node)?.meta.labels[ZONE] ?? ''}`.toLowerCase().includes(text);
+  const expected = all.filter(({ state }) => state !== 'excluded');
+  const matching = text === '' ? expected : all.filter(matches);
+  const rank = (one: Candidate): number =>
+    (isProblem(one) ? 0 : WORST_FIRST.length) + WORST_FIRST.indexOf(one.state);
+  // A few ordinals keep their order, so that lines don't move during a rollout.
+  const isOrdered = all.length <= PAGE_SIZE && all[0]?.row().kind === 'ordinal';
+  const sorted = isOrdered ? matching : matching.toSorted((a, b) => rank(a) - rank(b));
+  const offset = Math.max(0, Math.min(wanted, Math.floor((sorted.length - 1) / PAGE_SIZE) * PAGE_SIZE));
+  const page = sorted.slice(offset, offset + PAGE_SIZE);
+  const chosen = all.find(({ id }) => id === selected);
+  const shown = chosen && !page.includes(chosen) ? [chosen, ...page] : page;
+  return { shown, total: expected.length, matching: sorted.length, offset, filter };
+}
+
+function lineOf(
+  id: string,
+  row: PodRow,
+  versions: Readonly<Record<string, string>>,
+  from: PageSources,
+): MemberLine {
+  const { view, now } = from.sources;
+  const { pod } = row;
+  const node = row.kind === 'nodeMember' ? row.node : pod?.node;
+  const zone = view.node(node ?? '')?.meta.labels[ZONE];
+  const cause = rowCause(row) ?? explanations(row)[0];
+  return {
+    id,
+    name: present(row).label,
+    ...iconOf(row),
+    state: stateOf(row),
+    cause: cause && visibleLine(cause.summary),
+    role: roleText(pod?.role),
+    ...(row.kind === 'nodePod' ? { namespace: row.pod.ref.namespace } : { node, zone }),
+    isOutdated: pod?.updated === false,
+    ...(pod && {
+      version: versions[view.pod(pod.ref.uid)?.revision ?? ''],
+      restarts: pod.restarts,
+      age: formatDuration(Math.max(0, now - pod.created)),
+      volume: volumeMeter(from.service.volumes.fullest(pod.ref.namespace, pod.claims ?? [])),
+    }),
+    ...(row.usage && usageMeters(row.usage)),
+  };
+}
+
+/** Returns why a pod is in a state that is no problem, for example why it is waiting. */
+function explanations({ reasons }: PodRow): readonly Cause[] {
+  return reasons.filter(({ code }) => code !== 'startingUp').map(causeOf);
+}
+
+function usageMeters(usage: Usage): Pick<MemberLine, 'cpu' | 'memory'> {
+  const [cpu = '', memory = ''] = usageLines(usage);
+  const meter = (resource: 'cpu' | 'memory', { used, limit }: Amount, label: string): Meter => ({
+    text: quantity(resource, used),
+    label,
+    ...(limit && { percent: Math.round((100 * used) / limit) }),
+    isHigh: usage.near?.resource === resource,
+  });
+  return { cpu: meter('cpu', usage.cpu, cpu), memory: meter('memory', usage.memory, memory) };
+}
+
+function volumeMeter(volume: Fullness | undefined): Meter | undefined {
+  if (!volume) return undefined;
+  const percent = fullPercent(volume);
+  return { text: `${percent}%`, label: visibleLine(claimUsageText(volume)), percent, isHigh: isFull(volume) };
+}
+
+function detailsOf(id: string, row: PodRow, main: Problem | undefined, from: PageSources): MemberDetails {
+  const pod = from.sources.view.pod(row.pod?.ref.uid ?? '');
+  const cause = rowCause(row);
+  const problem = cause && problemOf(cause, pod, from);
+  const isRepeated = problem?.summary === main?.summary && main?.evidence.includes(problem?.evidence ?? '');
+  const claims = childRows(row.key, from.sources).flatMap((child) => claimFact(measured(child, from)));
+  const { facts, log } = pod ? readPod(pod, from) : { facts: [], log: undefined };
+  const reasons = cause ? [] : explanations(row);
+  return {
+    id,
+    problem: isRepeated ? undefined : problem,
+    facts: [
+      ...fact(stateOf(row), ...reasons.map(({ evidence }) => evidence)),
+      // The line may show only a part of these names.
+      ...fact(
+        l10n.t('Pod'),
+        pod &&
+          join(pod.meta.name, pod.nodeName, from.sources.view.node(pod.nodeName ?? '')?.meta.labels[ZONE]),
+      ),
+      ...facts,
+      ...claims,
+    ],
+    log,
+  };
+}

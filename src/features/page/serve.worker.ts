@@ -1,0 +1,197 @@
+import * as l10n from '@vscode/l10n';
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { pendingWork } from '../../base/pendingWork.ts';
+import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
+import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
+import type { Node, SetObject } from '../../state/objects/objects.ts';
+import { setKinds, setResources, type ClusterRef } from '../../state/objects/refs.ts';
+import type { RowSources } from '../../views/rows/rowSources.ts';
+import type { Session } from '../../state/session/session.ts';
+import type { ViewServices } from '../../views/services.ts';
+import { MapView } from '../map/mapView.worker.ts';
+import type { PageQuery, PageRows, PageUpdate, Subject } from './page.ts';
+import { pageOf } from './pageOf.worker.ts';
+import { pageChanged, pagesShown } from './protocol.ts';
+import { Reads } from './reads.worker.ts';
+
+/** The shortest interval (ms) between updates. */
+const INTERVAL = 100;
+/** The longest interval (ms). Ages grow, and metrics arrive, without a change in the store. */
+const TICK = 1_000;
+
+/** What a page was last sent. */
+interface Shown {
+  text?: string;
+  map?: MapView;
+  groupBy?: string | undefined;
+  rows: PageRows;
+}
+
+export function servePages(services: ViewServices, denied: DeniedPermissions): void {
+  const pages = services.disposables.add(new VisiblePages(services, denied));
+  services.router.onNotification(pagesShown, ({ queries }) => pages.show(queries));
+}
+
+/** Sends throttled updates to the visible pages. They show the window's session. */
+class VisiblePages implements Disposable {
+  readonly #services: ViewServices;
+  readonly #denied: DeniedPermissions;
+  readonly #store = new DisposableStore();
+  readonly #update: Coalescer;
+  readonly #tick: DeadlineTimer;
+  #queries: readonly PageQuery[] = [];
+  #shown = new Map<number, Shown>();
+  #watched: { readonly session: Session; readonly reads: Reads; readonly store: DisposableStore } | undefined;
+  #listed = '';
+
+  constructor(services: ViewServices, denied: DeniedPermissions) {
+    this.#services = services;
+    this.#denied = denied;
+    const { clock, sessions } = services;
+    const request = (): void => {
+      if (this.#queries.length > 0) this.#update.request();
+    };
+    this.#update = this.#store.add(
+      new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()),
+    );
+    this.#tick = this.#store.add(new DeadlineTimer(clock, request));
+    this.#store.add(sessions.onDidChange(request));
+    this.#store.add(sessions.onDidReplace(request));
+    this.#store.add({ dispose: () => this.#watched?.store.dispose() });
+  }
+
+  show(queries: readonly PageQuery[]): void {
+    this.#queries = queries;
+    this.#update.request();
+  }
+
+  #flush(): void {
+    const { router, rows, clock } = this.#services;
+    this.#watch();
+    const before = this.#shown;
+    this.#shown = new Map();
+    if (!this.#watched) return;
+    const { session, reads } = this.#watched;
+    const service = rows.of(session);
+    const sources = { ...service.sources, members: new Map() };
+    for (const query of this.#queries) {
+      const shown = before.get(query.id) ?? { rows: [] };
+      this.#shown.set(query.id, shown);
+      const object = query.subject && objectOf(query.subject, sources);
+      const page = object
+        ? pageOf(object, query, { session, service, sources, reads })
+        : { notice: noticeOf(query.subject, sources, session.namespaces), rows: [] };
+      const text = JSON.stringify(page);
+      const update = { ...(text === shown.text ? {} : page), ...mapUpdate(query, object, shown, sources) };
+      Object.assign(shown, { text, rows: page.rows });
+      if (Object.keys(update).length > 0) router.notify(pageChanged, { id: query.id, ...update });
+    }
+    reads.sweep();
+    this.#requestDetails(session);
+    this.#tick.request(clock.date() + TICK);
+  }
+
+  #requestDetails(session: Session): void {
+    const { rows, sessions, log } = this.#services;
+    const shown = [...this.#shown.values()].flatMap((one) => one.rows.map(([, row]) => row));
+    rows.of(session).showOnPages(shown);
+    if (shown.length === 0 || session.state.watch.type !== 'live') return;
+    const namespaces = shown.map((row) => ('set' in row ? (row.set?.namespace ?? '') : ''));
+    for (const namespace of new Set(namespaces))
+      this.#denied
+        .load(session, namespace, sessions.settings.permissions ?? [])
+        .catch((error: unknown) => log('debug', String(error)));
+  }
+
+  /** Watches the window's session while a page is visible. Forgets what was sent when it is completely outdated. */
+  #watch(): void {
+    const { sessions, rows, log } = this.#services;
+    const session = this.#queries.length > 0 ? sessions.current : undefined;
+    const listed = JSON.stringify([
+      session?.namespaces,
+      (['nodes', 'pods', ...setResources] as const).map((resource) =>
+        (session?.namespaces ?? [undefined]).map((namespace) => session?.unlisted(resource, namespace)),
+      ),
+    ]);
+    if (this.#listed !== listed) this.#shown.clear();
+    this.#listed = listed;
+    if (this.#watched?.session === session) return;
+    this.#shown.clear();
+    this.#watched?.store.dispose();
+    this.#watched = undefined;
+    if (!session) return;
+    const store = new DisposableStore();
+    const service = rows.of(session);
+    store.add({ dispose: () => service.showOnPages([]) });
+    store.add(
+      session.store.onDidChange((touched) => {
+        for (const { map } of this.#shown.values()) map?.touch(touched);
+        this.#update.request();
+      }),
+    );
+    this.#watched = {
+      session,
+      store,
+      reads: store.add(new Reads(session, log, () => this.#update.request())),
+    };
+  }
+
+  dispose(): void {
+    this.#store.dispose();
+  }
+}
+
+function isIn({ context, clusterId }: Subject, cluster: ClusterRef): boolean {
+  return context === cluster.context && clusterId === cluster.clusterId;
+}
+
+/** Finds the subject by name, so that its page continues when it is re-created. The same name in another cluster is another object. */
+function objectOf(subject: Subject, { view }: RowSources): SetObject | Node | undefined {
+  if (!isIn(subject, view)) return undefined;
+  return subject.kind === 'Node'
+    ? view.node(subject.name)
+    : view.setNamed(subject.kind, subject.namespace, subject.name);
+}
+
+/** Explains why there is nothing to show. Returns '' for a map that can be shown. */
+function noticeOf(
+  subject: Subject | undefined,
+  sources: RowSources,
+  namespaces: readonly string[] | undefined,
+): string {
+  const set = subject?.kind === 'Node' ? undefined : subject;
+  const resource = set ? setKinds[set.kind].resource : 'nodes';
+  const { context } = sources.view;
+  if (subject && !isIn(subject, sources.view))
+    return l10n.t(
+      '{0} belongs to another cluster or user than the selected context {1}.',
+      subject.name,
+      context,
+    );
+  if (set && namespaces?.includes(set.namespace) === false)
+    return l10n.t("Namespace {0} isn't selected. Use Select Namespaces.", set.namespace);
+  const unlisted = sources.unlisted?.(resource, set?.namespace);
+  const denied = unlisted === 'unknown' && sources.problem?.(resource);
+  if (denied) return denied.message;
+  if (!subject) return '';
+  return unlisted === 'loading'
+    ? l10n.t('Loading…')
+    : l10n.t('{0} {1} was deleted.', subject.kind, subject.name);
+}
+
+function mapUpdate(
+  { subject, groupBy }: PageQuery,
+  object: SetObject | Node | undefined,
+  shown: Shown,
+  sources: RowSources,
+): Pick<PageUpdate, 'content' | 'change'> {
+  const set = object?.kind === 'DaemonSet' ? object : undefined;
+  if (subject && !set) return {};
+  if (shown.map && shown.groupBy === groupBy) {
+    const change = shown.map.change(sources, set);
+    return change ? { change } : {};
+  }
+  shown.map = new MapView(groupBy, sources);
+  shown.groupBy = groupBy;
+  return { content: shown.map.content(sources, set) };
+}

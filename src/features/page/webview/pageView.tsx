@@ -1,0 +1,117 @@
+import * as l10n from '@vscode/l10n';
+import type { Button, Page } from '../page.ts';
+import { Members } from './members.tsx';
+import { NodeMap } from '../../map/webview/nodeMap.tsx';
+import { Codicon, Facts, ProblemBox, run } from './parts.tsx';
+import type { Tiles } from '../../map/webview/tiles.ts';
+import { TimelineView } from './timeline.tsx';
+import { send } from './vscode.ts';
+
+interface Props {
+  readonly page: Page;
+  readonly buttons: ReadonlyMap<string, readonly Button[]>;
+  readonly tiles: Tiles | undefined;
+}
+
+/** The height (px) that the map of a DaemonSet tries to fit in. */
+const MAP_HEIGHT = 260;
+
+/** The page of a set or node. */
+export function PageView({ page, buttons, tiles }: Props) {
+  const own = buttons.get('') ?? [];
+  return (
+    <>
+      <Header page={page} buttons={own} />
+      {page.problem && <ProblemBox problem={page.problem} buttons={own} member="" color={page.color} />}
+      <Facts facts={page.facts} />
+      <Members page={page} buttons={buttons} />
+      {page.history && page.history.timelines.length > 0 && <TimelineView history={page.history} />}
+      {tiles && (
+        <NodeMap
+          title={l10n.t('Map')}
+          tiles={tiles}
+          height={MAP_HEIGHT}
+          onOpen={(selected) => send({ type: 'choose', selected })}
+          onGroup={(groupBy) => send({ type: 'choose', groupBy })}
+        />
+      )}
+      <Events page={page} />
+    </>
+  );
+}
+
+function Header({ page, buttons }: { page: Page; buttons: readonly Button[] }) {
+  const tools = buttons.filter(({ isRemedy }) => !isRemedy);
+  return (
+    <header>
+      <div class="title">
+        <h1>
+          <Codicon {...page} /> {page.name}
+        </h1>
+        <p class="count">{page.status}</p>
+        <div class="tools">
+          {tools.map((button) => (
+            <button
+              key={button.command}
+              class="icon"
+              title={button.title}
+              aria-label={button.title}
+              onClick={() => run(button, '')}
+            >
+              <Codicon icon={button.icon} />
+            </button>
+          ))}
+          <button class="tool" onClick={() => send({ type: 'copy' })}>
+            <Codicon icon="copy" /> {l10n.t('Copy as Markdown')}
+          </button>
+        </div>
+      </div>
+      <p class="soft">{[page.kind, ...page.origin].join(' · ')}</p>
+    </header>
+  );
+}
+
+function Events({ page: { events, eventNotes } }: { page: Page }) {
+  const types = {
+    warning: { title: l10n.t('Warning'), icon: 'warning', color: 'list.warningForeground' },
+    resolved: { title: l10n.t('Resolved warning'), icon: 'history' },
+    normal: { title: l10n.t('Normal'), icon: 'info' },
+  };
+  const none = events ? l10n.t('No recent events.') : l10n.t('Loading…');
+  return (
+    <section>
+      <h2 id="events">{l10n.t('Events')}</h2>
+      {events?.length ? (
+        <table class="events" aria-labelledby="events">
+          <thead>
+            <tr>
+              {[l10n.t('Reason'), l10n.t('Object'), l10n.t('Message'), l10n.t('Last seen')].map((title) => (
+                <th>{title}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {events.map(({ type, reason, objects, message, age, count }) => (
+              <tr class={type === 'warning' ? '' : 'soft'}>
+                <td>
+                  <span role="img" title={types[type].title} aria-label={types[type].title}>
+                    <Codicon {...types[type]} />
+                  </span>{' '}
+                  {reason}
+                </td>
+                <td>{objects}</td>
+                <td>{message}</td>
+                <td>{count > 1 ? `${age} · ×${count}` : age}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      ) : (
+        eventNotes.length === 0 && <p class="soft">{none}</p>
+      )}
+      {eventNotes.map((note) => (
+        <p class="soft">{note}</p>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { eventLines, type TypedEvent } from '../../../../src/features/page/events.ts';
+
+function event(type: TypedEvent['type'], name: string, message: string, minutesAgo: number): TypedEvent {
+  const meta = { uid: `${name} ${message} ${minutesAgo}` };
+  const involved = { kind: name.includes('-') ? 'Pod' : 'StatefulSet', name, uid: `uid-${name}` };
+  return {
+    type,
+    meta,
+    involved,
+    reason: 'Reason',
+    message,
+    count: 2,
+    last: -minutesAgo * 60_000,
+  } as TypedEvent;
+}
+
+const lines = (...events: readonly TypedEvent[]): readonly string[] =>
+  eventLines(events, 0).map(({ objects, message, count, age }) => `${objects}: ${message} ×${count} ${age}`);
+
+test('lists current warnings first, then resolved ones, and merges repeats across pods', () => {
+  const repeated = event('warning', 'db-10', 'db-10 failed', 9);
+  assert.deepEqual(
+    lines(
+      event('normal', 'db', 'scaled', 2),
+      event('resolved', 'db-0', 'no node', 3),
+      repeated,
+      repeated,
+      event('warning', 'db-2', 'db-2 failed', 5),
+      event('warning', 'db-2', 'other', 4),
+    ),
+    ['db-2: other ×2 4m', 'db-2, db-10: … failed ×4 5m', 'db-0: no node ×2 3m', 'db: scaled ×2 2m'],
+  );
+});
+
+test("merges a set's routine events, but not its warnings about different pods", () => {
+  const about = (type: TypedEvent['type']) =>
+    [0, 1].map((i) => event(type, 'db', `create Pod db-${i}`, 3 - i));
+  assert.deepEqual(lines(...about('normal')), ['db: create Pod … ×4 2m']);
+  assert.equal(lines(...about('warning')).length, 2);
+});
+
+test('names predecessors and only a few objects, and shortens huge messages', () => {
+  const all = [0, 1, 2, 3, 4].map((i) => ({
+    ...event('warning', `db-${i}`, 'x'.repeat(1e6), 5),
+    isOfPredecessor: i === 0,
+  }));
+  const [line] = eventLines(all, 0);
+  assert.equal(line?.objects, 'previous db-0, db-1, db-2 and 2 more');
+  assert.equal(line.message.length, 1_001);
+});

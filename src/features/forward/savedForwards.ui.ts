@@ -11,16 +11,7 @@ interface Deps {
 
 type Saved = readonly [id: string, forward: StartForward];
 
-const savedIn = (state: vscode.Memento) => new Map(state.get<Saved[]>('forwards')?.map(upgrade));
-
-/** Converts a forward that an earlier version has saved. Its ID contains the kind of the member, followed by the set and the ordinal. */
-function upgrade([id, forward]: Saved): Saved {
-  const { place, targetId, ...rest } = forward.identity as { place?: { kind: string }; targetId?: string };
-  if (!place) return [id, forward];
-  const member = place.kind === 'slot' ? { ...place, kind: 'ordinal' } : place;
-  const identity = { ...rest, clusterId: targetId, member } as StartForward['identity'];
-  return [id.replace(/"slot"(?=,"[^"]*",\d+,)/, '"ordinal"'), { ...forward, identity }];
-}
+const savedIn = (state: vscode.Memento) => new Map(state.get<Saved[]>('forwards'));
 
 /** Shows *Restore Port Forwards* only if some are saved. */
 export function offerSavedForwards(workspaceState: vscode.Memento): void {

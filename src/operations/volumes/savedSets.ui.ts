@@ -12,12 +12,7 @@ export class SavedSets {
   }
 
   get unfinished(): readonly SavedSet[] {
-    // Earlier versions saved `clusterId` as `targetId`. Without it, the set could be created in another cluster.
-    const all = this.#memento.get<(SavedSet & { set: { targetId?: string } })[]>(KEY) ?? [];
-    return all.map(({ set: { targetId, ...set }, ...saved }) => ({
-      ...saved,
-      set: targetId === undefined ? set : { ...set, clusterId: targetId },
-    }));
+    return this.#memento.get<SavedSet[]>(KEY) ?? [];
   }
 
   async update({ saved, isDone }: { readonly saved: SavedSet; readonly isDone: boolean }): Promise<void> {

@@ -200,17 +200,6 @@ test('saves port forwards with the workspace, and restores them only on request'
   assert.deepEqual(fake.texts('warning'), ["Can't restore the port forward on port 8080: No such server."]);
 });
 
-test('restores the port forwards that an earlier version has saved', async () => {
-  const { all, memory, restored } = deps();
-  const common = { context: 'kind', namespace: 'slot', remotePort: 80 };
-  const place = { kind: 'slot', set: 'web', ordinal: 1 };
-  const id = (kind: string): string => `["kind","me","slot","${kind}","web",1,80,null]@8080`;
-  memory.set('forwards', [[id('slot'), { identity: { ...common, targetId: 'me', place }, localPort: 8080 }]]);
-  await restoreForwards(all);
-  const identity = { ...common, clusterId: 'me', member: { ...place, kind: 'ordinal' } };
-  assert.deepEqual(restored, [new Map([[id('ordinal'), { identity, localPort: 8080 }]])]);
-});
-
 test('Port Forward asks for a pod only if the set has several', async () => {
   const ordinals = [0, 1].map((ordinal) => ({
     kind: 'ordinal',

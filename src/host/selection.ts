@@ -1,4 +1,3 @@
-import * as vscode from 'vscode';
 import { UserError } from '../base/errors.ts';
 import { commandRow, type Row } from '../views/rows/rows.ts';
 
@@ -52,10 +51,4 @@ export async function forEachSelected<T>(
     // Show a remedy only if it applies to all targets.
     ...(remedies.size === 1 && first.error.remedy !== undefined ? { remedy: first.error.remedy } : {}),
   });
-}
-
-/** Returns a short list of names, such as `web-0, web-1, web-2 and 3 more`. */
-export function listNames(names: readonly string[]): string {
-  const shown = names.slice(0, 3).join(', ');
-  return names.length > 3 ? vscode.l10n.t('{0} and {1} more', shown, names.length - 3) : shown;
 }

@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import { shortListText } from '../../base/listText.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import { forEachSelected, listNames } from '../../host/selection.ts';
+import { forEachSelected } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { present } from '../../views/text/present.ts';
@@ -36,7 +37,7 @@ export async function copyForwardConnection(
     if (copied.length > 0) await vscode.env.clipboard.writeText(linesOf(copied));
   }
   if (copied.length === 0) return;
-  const names = listNames(copied.map(({ name }) => name));
+  const names = shortListText(copied.map(({ name }) => name));
   const warnings = [...new Set(copied.flatMap((one) => one.warnings))];
   if (warnings.length > 0)
     void notify(

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
+import { shortListText } from '../../base/listText.ts';
 import { visibleLine } from '../../base/visible.ts';
 import { compareNames } from '../../domain/names.ts';
 import type { Warning } from '../../state/objects/objects.ts';
@@ -14,7 +15,6 @@ export interface TypedEvent extends Warning {
 
 const ORDER: readonly EventLine['type'][] = ['warning', 'resolved', 'normal'];
 /** The number of objects that a merged event names. */
-const MAX_NAMES = 3;
 
 /** Merges repeated events. Current warnings come first, then resolved ones, each with the newest first. `now` is in ms since 1970. */
 export function eventLines(events: readonly TypedEvent[], now: number): readonly EventLine[] {
@@ -57,8 +57,5 @@ function objectsText(events: readonly TypedEvent[]): string {
     .map(([name, own]) =>
       own.every(({ isOfPredecessor }) => isOfPredecessor) ? l10n.t('previous {0}', name) : name,
     );
-  const shown = names.slice(0, MAX_NAMES).join(', ');
-  return visibleLine(
-    names.length > MAX_NAMES ? l10n.t('{0} and {1} more', shown, names.length - MAX_NAMES) : shown,
-  );
+  return visibleLine(shortListText(names));
 }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { clusterDomain } from '../../base/clusterDomain.ts';
+import { listText } from '../../base/listText.ts';
 import type { TextRange } from '../../base/text.ts';
 import { type Toleration, DEFAULT_TOLERATIONS, tolerates } from '../../domain/tolerations.ts';
 import { nodeAt, stepsWithin, type NodeAtOffset } from '../yaml/locate.ts';
@@ -149,12 +150,7 @@ function claims({ name, start, replicas }: Numbers, { claimTemplates }: SetView)
   const all = templates.flatMap((template) =>
     Array.from({ length: Math.min(replicas, most) }, (_, i) => code(claimName(template, name, start + i))),
   );
-  return listed(all, replicas * templates.length);
-}
-
-function listed(shown: readonly string[], count: number): string {
-  const some = shown.slice(0, most).join(', ');
-  return count > most ? l10n.t('{0} and {1} more', some, count - most) : some;
+  return listText(all.slice(0, most), replicas * templates.length - most);
 }
 
 function whenDeleted(numbers: Numbers, set: SetView): string | undefined {

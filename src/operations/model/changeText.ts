@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { listText } from '../../base/listText.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
 import type { FieldChange } from './explainChange.ts';
 import type { ObjectRef } from '../plan/protocol.ts';
@@ -48,10 +49,9 @@ export function namesText(names: readonly string[], most = MAX_NAMES): string {
     .slice(0, most)
     .map(([first = '', ...rest]) =>
       rest.length > 0 ? l10n.t('{0} to {1}', first, rest.at(-1) ?? '') : first,
-    )
-    .join(', ');
+    );
   const hidden = parts.slice(most).flat().length;
-  return hidden > 0 ? l10n.t('{0} and {1} more', shown, hidden) : shown;
+  return listText(shown, hidden);
 }
 
 /** Like {@link namesText}. Adds the namespaces if there are several. */

@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
+import { shortListText } from '../../base/listText.ts';
 import { showStatus } from '../../host/notify.ts';
 import { setPath, selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
-import { listNames, rowsOf } from '../../host/selection.ts';
+import { rowsOf } from '../../host/selection.ts';
 import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
@@ -31,7 +32,7 @@ export async function copyAsKubectl(
   const objects = rows.length > 0 ? rows : [setObject(await selectedSet(worker, clicked, title), [])];
   const choices = kubectlChoices(objects).map(({ label, commands }) => {
     const lines = objects.map(({ target }, i) => kubectlText([commands[i] ?? []], target, settings.cluster));
-    return { label, description: listNames(objects.map(({ path }) => path)), text: lines.join('\n') };
+    return { label, description: shortListText(objects.map(({ path }) => path)), text: lines.join('\n') };
   });
   const { text } = await pick(choices, { title, placeHolder: vscode.l10n.t('Select a command') });
   await vscode.env.clipboard.writeText(text);

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { formatDuration } from '../../base/duration.ts';
 import { UserError } from '../../base/errors.ts';
+import { shortListText } from '../../base/listText.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
-import { listNames } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
@@ -71,7 +71,7 @@ async function pickRevision(
 ): Promise<Revision> {
   const choices = revisions.map((revision) => ({
     label: vscode.l10n.t('Revision {0}', revision.number),
-    description: [formatDuration(Date.now() - revision.created), listNames(revision.pods)]
+    description: [formatDuration(Date.now() - revision.created), shortListText(revision.pods)]
       .filter(Boolean)
       .join(' · '),
     detail: changeText(revision.changes) || revision.images.join(', '),

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { listText } from '../../base/listText.ts';
 import { failureText } from '../../state/causes/failures.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
 import type { IncidentRow } from '../rows/rows.ts';
@@ -12,8 +13,7 @@ export function incidentText(row: IncidentRow): RowText {
   const zones = row.zones
     .map(({ name, nodes: count }) => (count === nodeCount ? name : `${name} (${count})`))
     .join(', ');
-  const names = nodes.join(', ');
-  const more = nodeCount - nodes.length;
+  const hiddenCount = nodeCount - nodes.length;
   return {
     noun: l10n.t('Incident'),
     label,
@@ -23,7 +23,7 @@ export function incidentText(row: IncidentRow): RowText {
       label,
       join(workloads, failure.namespace && l10n.t('Namespace {0}', failure.namespace)),
       zones && l10n.t('Zone {0}', zones),
-      more > 0 ? l10n.t('{0} and {1} more', names, more) : nodeCount > 1 ? names : '',
+      nodeCount > 1 || hiddenCount > 0 ? listText(nodes, hiddenCount) : '',
       remedyText(rowCause(row)),
     ].filter(Boolean),
   };

@@ -88,12 +88,12 @@ export class Values {
     const rendered = subject ? keysOf(stepsOf(subject.node)) : [];
     const siblings = scalarsIn(subject?.node.parent?.node).map(({ text }) => text);
     const near = new Set([...rendered, ...siblings, ...clues.dependencies]);
-    let best: { found: Value & Location; rank: readonly number[] } | undefined;
+    let best: { found: Value & Location; rank: Rank } | undefined;
     for (const value of this.#values()) {
       const inString = lineIn(value, line, this.#files);
       const match = inString ? 'line' : subject && matchOf(value, subject);
       const rank = match && rankOf(value, match, clues, rendered, near);
-      if (rank && isHigher(rank, best?.rank))
+      if (rank && (!best || isHigher(rank, best.rank)))
         best = { found: { ...value, range: inString ?? rangeOf(value, match) }, rank };
     }
     return best?.found;
@@ -112,10 +112,6 @@ export class Values {
       })
       .concat(this.#appVersions));
   }
-}
-
-function isHigher(rank: readonly number[], other: readonly number[] = []): boolean {
-  return (rank.map((n, i) => n - (other[i] ?? -Infinity)).find((n) => n !== 0) ?? 0) > 0;
 }
 
 function rangeOf({ node, entry }: Value, match: Match): TextRange {
@@ -193,37 +189,55 @@ function isRare(text: string): boolean {
   return text.length > 2 && !/^(?:true|false|null)$/.test(text);
 }
 
-/** Returns numbers that compare candidates, the most important first. Returns undefined if the match is probably a coincidence. */
+/** The criteria that compare candidates, the most important first. For each, true or the higher number wins. */
+const CRITERIA = [
+  'isExplained', // the template line names one of its keys, and the line or the rendered node accounts for all others
+  'isWhole', // it matches more than a part of the rendered string
+  'isOwn', // it is global, or belongs to the template's chart
+  'hasOddCharacters', // in names and images, such a part is probably the wrong one
+  'closeness', // the negated distance from the template line to the nearest mention of one of its keys
+  'isInMessage', // the finding quotes this part
+  'partLength',
+  'sharedKeys', // the number of keys that end both its path and that of the rendered node
+  'namedKeys', // the number of its keys that the template line mentions
+  'siblingFit', // the negated number of its siblings that aren't near the rendered node, which tells equal list items apart
+] as const;
+
+/** Omits the criteria that don't apply to the candidate's type of match. */
+type Rank = Partial<Record<(typeof CRITERIA)[number], number | boolean>>;
+
+const MAX_DISTANCE = 9;
+
+function isHigher(rank: Rank, other: Rank): boolean {
+  const decisive = CRITERIA.find((criterion) => rank[criterion] !== other[criterion]);
+  return decisive !== undefined && Number(rank[decisive]) > Number(other[decisive]);
+}
+
+/** Returns undefined if the match is probably a coincidence. */
 function rankOf(
   { keys, node }: Value,
   match: Match,
   { words, dependencies, message }: Clues,
   rendered: readonly string[],
   near: ReadonlySet<string>,
-): readonly number[] | undefined {
-  const tail = keys.length - 1 - keys.findLastIndex((key, i) => key !== rendered.at(i - keys.length));
-  const named = keys.flatMap((key) => words?.get(key) ?? []);
+): Rank | undefined {
+  const sharedKeys = keys.length - 1 - keys.findLastIndex((key, i) => key !== rendered.at(i - keys.length));
+  const distances = keys.flatMap((key) => words?.get(key) ?? []);
   const isOwn = keys[0] === 'global' || dependencies.every((name, i) => keys[i] === name);
-  const isExplained = named.length > 0 && keys.every((key) => words?.has(key) || near.has(key));
+  const isExplained = distances.length > 0 && keys.every((key) => words?.has(key) || near.has(key));
   const text = node.kind === 'scalar' ? printedAs(node) : '';
   // Without its template line, a part must belong to the field, as `image.tag` does.
   const isLikely =
     match === 'part'
       ? !words && isRare(text) && keys.includes(rendered.at(-1) ?? '')
-      : match !== 'line' && Number(isRare(text)) + Number(tail > 0) >= (words ? 2 : 1);
+      : match !== 'line' && Number(isRare(text)) + Number(sharedKeys > 0) >= (words ? 2 : 1);
   if (!isExplained && !(isOwn && isLikely)) return undefined;
-  const rank = [Number(isExplained), Number(match !== 'part'), Number(isOwn)];
-  const distance = -Math.min(...named, 9);
-  // In names and images, a part with other characters is probably the wrong one.
-  if (match === 'part')
-    return [
-      ...rank,
-      Number(/[^a-z\d./-]/.test(text)),
-      distance,
-      Number(mentions(message, text)),
-      text.length,
-    ];
-  // Items of a list can have the same value.
+  const closeness = -Math.min(...distances, MAX_DISTANCE);
+  const common = { isExplained, isWhole: match !== 'part', isOwn, closeness };
+  if (match === 'part') {
+    const hasOddCharacters = /[^a-z\d./-]/.test(text);
+    return { ...common, hasOddCharacters, isInMessage: mentions(message, text), partLength: text.length };
+  }
   const strangers = scalarsIn(node.parent?.node).filter((one) => !near.has(one.text));
-  return [...rank, distance, tail, named.length, -strangers.length];
+  return { ...common, sharedKeys, namedKeys: distances.length, siblingFit: -strangers.length };
 }

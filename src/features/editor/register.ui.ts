@@ -15,8 +15,7 @@ import { registerCompletion } from './language/completion.ui.ts';
 import { registerDiagnostics } from './diagnostics/diagnostics.ui.ts';
 import { Documents } from './documents.ui.ts';
 import { registerHover } from './language/hover.ui.ts';
-import { LanguageLoader } from './language/languageLoader.ui.ts';
-import { LintLoader } from './diagnostics/lintLoader.ts';
+import { CodeLoader } from './codeLoader.ts';
 import { LintStatus } from './diagnostics/lintStatus.ui.ts';
 import { Linter } from './diagnostics/linter.ui.ts';
 import { LiveFacts } from './diagnostics/liveFacts.ui.ts';
@@ -56,7 +55,7 @@ export function registerEditor(deps: EditorDeps): Editor {
   const info = (message: string): void => log.info(message);
   const workspace = store.add(new WorkspaceManifests({ log: info }));
   const committed = store.add(new CommittedManifests({ log: info }));
-  const loader = store.add(new LintLoader({ log, load: () => import('./diagnostics/lintCode.ts') }));
+  const loader = store.add(new CodeLoader({ log, load: () => import('./manifestCode.ts') }));
   const facts = store.add(new LiveFacts({ cluster, clock: systemClock }));
   const linter = store.add(new Linter({ documents, workspace, committed, loader, facts }));
   const status = store.add(new LintStatus(linter));
@@ -72,14 +71,9 @@ export function registerEditor(deps: EditorDeps): Editor {
     }),
   );
   store.add(registerQuickFixes({ linter, status, clock: systemClock }));
-  const language = new LanguageLoader({
-    documents,
-    linter,
-    load: () => import('./language/languageCode.ts'),
-  });
-  store.add(registerCompletion({ loader: language, cluster: clusterNames(cluster) }));
-  store.add(registerHover({ loader: language, settings }));
-  store.add(registerNames({ linter }));
+  store.add(registerCompletion({ documents, linter, loader, cluster: clusterNames(cluster) }));
+  store.add(registerHover({ documents, loader, settings }));
+  store.add(registerNames({ linter, loader }));
   const renderings = store.add(
     registerRenderings({ ...deps, documents, workspace, linter, facts, clock: systemClock }),
   );

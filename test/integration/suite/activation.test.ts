@@ -17,7 +17,7 @@ function isLinterLoaded(): boolean {
   // In its own thread, the debugger reports all scripts before this call returns.
   session.post('Debugger.enable');
   session.disconnect();
-  return urls.some((url) => url.includes('/dist/extension-lintCode-'));
+  return urls.some((url) => url.includes('/dist/extension-manifestCode-'));
 }
 
 function threads(): number {

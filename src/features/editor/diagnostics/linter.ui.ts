@@ -7,10 +7,11 @@ import type { Finding, SeveritySetting } from '../../../manifests/lint/rule.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
 import { type Version, newestVersion, parseVersion } from '../../../manifests/schema/versions.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
+import { looksLikeManifest } from '../looksLikeManifest.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import { largestManifest, type Documents } from '../documents.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
-import { looksLikeManifest, type LintCode, type LintLoader } from './lintLoader.ts';
+import type { ManifestCode, CodeLoader } from '../codeLoader.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
 import type { LintState } from './statusWords.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
@@ -22,7 +23,7 @@ export interface LinterDeps {
   readonly documents: Documents;
   readonly workspace: WorkspaceManifests;
   readonly committed: CommittedManifests;
-  readonly loader: LintLoader;
+  readonly loader: CodeLoader;
   readonly facts: LiveFacts;
 }
 
@@ -132,7 +133,7 @@ export class Linter implements Disposable {
   ignoreFixes(
     document: vscode.TextDocument,
     findings: readonly Finding[],
-  ): ReturnType<LintCode['ignoreFixes']> {
+  ): ReturnType<ManifestCode['ignoreFixes']> {
     const manifest = this.#deps.documents.get(document);
     const { code } = this.#deps.loader;
     return manifest && code ? findings.flatMap((finding) => code.ignoreFixes(manifest, finding)) : [];

@@ -1,10 +1,15 @@
 import * as vscode from 'vscode';
 import type { Completion, CompletionKind, ClusterNames } from '../../../manifests/language/sources.ts';
-import type { LanguageLoader } from './languageLoader.ui.ts';
+import type { CodeLoader } from '../codeLoader.ts';
+import type { Linter } from '../diagnostics/linter.ui.ts';
+import type { Documents } from '../documents.ui.ts';
+import { isManifestOrDraft } from '../looksLikeManifest.ts';
 import { toTextEdit } from '../ranges.ui.ts';
 
 export interface CompletionDeps {
-  readonly loader: LanguageLoader;
+  readonly documents: Documents;
+  readonly linter: Pick<Linter, 'others' | 'targetVersion'>;
+  readonly loader: CodeLoader;
   readonly cluster?: ClusterNames | undefined;
 }
 
@@ -24,26 +29,26 @@ export function registerCompletion(deps: CompletionDeps): vscode.Disposable {
   return vscode.languages.registerCompletionItemProvider({ language: 'yaml' }, provider(deps), ...triggers);
 }
 
-function provider({ loader, cluster }: CompletionDeps): vscode.CompletionItemProvider {
+function provider({ documents, linter, loader, cluster }: CompletionDeps): vscode.CompletionItemProvider {
   const docs = new WeakMap<vscode.CompletionItem, string>();
   return {
     async provideCompletionItems(document, position, token, { triggerCharacter }) {
-      const manifest = loader.manifestIn(document);
-      if (!manifest) return undefined;
+      const manifest = documents.get(document);
+      if (!manifest || !isManifestOrDraft(manifest)) return undefined;
       const offset = document.offsetAt(position);
       if (triggerCharacter === ' ' && !startsValue(manifest.text, offset)) return undefined;
-      const { complete, Scope } = await loader.code();
-      if (token.isCancellationRequested) return undefined;
+      const code = await loader.load();
+      if (!code || token.isCancellationRequested) return undefined;
       const file = { uri: document.uri.toString(), manifest };
-      const scope = new Scope(file, loader.others(document));
+      const scope = new code.Scope(file, linter.others(document));
       const fields = offersFields(document.uri);
-      const found = await complete({
+      const found = await code.complete({
         file,
         scope,
         cluster,
         offset,
         fields,
-        version: loader.targetVersion(document),
+        version: linter.targetVersion(document),
       });
       if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;
       return found.map((completion) => {
@@ -55,8 +60,8 @@ function provider({ loader, cluster }: CompletionDeps): vscode.CompletionItemPro
     async resolveCompletionItem(item) {
       const name = docs.get(item);
       if (name === undefined) return item;
-      const { docText } = await loader.code();
-      const text = docText(name, await loader.docs());
+      const code = await loader.load();
+      const text = code?.docText(name, await code.loadDocs());
       if (text !== undefined) item.documentation = new vscode.MarkdownString(text);
       return item;
     },

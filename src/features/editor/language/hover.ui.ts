@@ -1,24 +1,33 @@
 import * as vscode from 'vscode';
 import type { Settings } from '../../../host/settings.ts';
-import type { LanguageLoader } from './languageLoader.ui.ts';
+import type { CodeLoader } from '../codeLoader.ts';
+import type { Documents } from '../documents.ui.ts';
+import { isManifestOrDraft } from '../looksLikeManifest.ts';
 import { toRange } from '../ranges.ui.ts';
 
-export function registerHover({
-  loader,
-  settings,
-}: {
-  readonly loader: LanguageLoader;
+interface HoverDeps {
+  readonly documents: Documents;
+  readonly loader: CodeLoader;
   readonly settings: Settings;
-}): vscode.Disposable {
+}
+
+export function registerHover({ documents, loader, settings }: HoverDeps): vscode.Disposable {
   return vscode.languages.registerHoverProvider(
     { language: 'yaml' },
     {
       async provideHover(document, position, token) {
-        const manifest = loader.manifestIn(document);
-        if (!manifest) return undefined;
-        const [{ hoverAt }, docs] = await Promise.all([loader.code(), loader.docs()]);
+        const manifest = documents.get(document);
+        if (!manifest || !isManifestOrDraft(manifest)) return undefined;
+        const code = await loader.load();
+        if (!code) return undefined;
+        const docs = await code.loadDocs();
         if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;
-        const found = hoverAt(manifest, document.offsetAt(position), docs, settings.cluster.clusterDomain);
+        const found = code.hoverAt(
+          manifest,
+          document.offsetAt(position),
+          docs,
+          settings.cluster.clusterDomain,
+        );
         if (!found) return undefined;
         const parts = found.markdown.map((part) => new vscode.MarkdownString(part));
         return new vscode.Hover(parts, toRange(document, found.range));

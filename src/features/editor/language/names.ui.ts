@@ -4,12 +4,17 @@ import { UserError } from '../../../base/errors.ts';
 import { LineMap, type TextRange } from '../../../base/text.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import type { Occurrence } from '../../../manifests/workspace/occurrence.ts';
+import type { CodeLoader, ManifestCode } from '../codeLoader.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
-import type * as namesCode from './namesCode.ts';
 import { toRange } from '../ranges.ui.ts';
 
+interface NamesDeps {
+  readonly linter: Pick<Linter, 'files' | 'alsoWith'>;
+  readonly loader: CodeLoader;
+}
+
 interface Opened {
-  readonly code: typeof namesCode;
+  readonly code: ManifestCode;
   readonly files: readonly ManifestFile[];
   readonly uri: string;
   readonly offset: number;
@@ -22,13 +27,9 @@ type Providers = vscode.DefinitionProvider &
   vscode.RenameProvider;
 
 /** Provides definitions, references, links and renaming for names in manifests. Loads nothing for other YAML files. */
-export function registerNames({
-  linter,
-}: {
-  readonly linter: Pick<Linter, 'files' | 'alsoWith'>;
-}): Disposable {
+export function registerNames(deps: NamesDeps): Disposable {
   const yaml = { language: 'yaml' };
-  const providers = providersOf(linter);
+  const providers = providersOf(deps);
   const store = new DisposableStore();
   store.add(vscode.languages.registerDefinitionProvider(yaml, providers));
   store.add(vscode.languages.registerReferenceProvider(yaml, providers));
@@ -38,7 +39,7 @@ export function registerNames({
   return store;
 }
 
-function providersOf(linter: Pick<Linter, 'files' | 'alsoWith'>): Providers {
+function providersOf({ linter, loader }: NamesDeps): Providers {
   const open = async (
     document: vscode.TextDocument,
     token: vscode.CancellationToken,
@@ -47,8 +48,8 @@ function providersOf(linter: Pick<Linter, 'files' | 'alsoWith'>): Providers {
     const { version } = document;
     const files = await linter.files(document);
     if (!files) return undefined;
-    const code = await import('./namesCode.ts');
-    if (token.isCancellationRequested || document.version !== version) return undefined;
+    const code = await loader.load();
+    if (!code || token.isCancellationRequested || document.version !== version) return undefined;
     return { code, files, uri: document.uri.toString(), offset: document.offsetAt(position) };
   };
   /** Like `open`, but also reads all other files that contain the name. */

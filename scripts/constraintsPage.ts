@@ -1,6 +1,11 @@
 // Writes docs/constraints.md from src/manifests/schema/constraints: `node scripts/constraintsPage.ts`. A test asserts that the page is up to date.
 import { writeFileSync } from 'node:fs';
-import type { Constraint, Format, Others, Values } from '../src/manifests/schema/constraints/constraint.ts';
+import type {
+  Constraint,
+  Format,
+  Others,
+  FieldValues,
+} from '../src/manifests/schema/constraints/constraint.ts';
 import { constraints } from '../src/manifests/schema/constraints/constraints.ts';
 import { versionText } from '../src/manifests/schema/versions.ts';
 
@@ -25,7 +30,7 @@ function joined(texts: readonly string[], word: 'and' | 'or'): string {
   return texts.length > 1 ? `${texts.slice(0, -1).join(', ')} ${word} ${last}` : last;
 }
 
-function withValues(field: string, values: true | Values | undefined): string {
+function withValues(field: string, values: true | FieldValues | undefined): string {
   if (values === undefined || values === true) return code(field);
   const texts = values.map((value) => (value === '' ? '""' : String(value)));
   return joined([code(`${field}: ${texts[0]}`), ...texts.slice(1).map(code)], 'or');

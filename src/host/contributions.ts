@@ -33,7 +33,7 @@ export const viewIds = {
 /** The welcome views that an empty tree can show. The value is `none` if the tree has rows or a message. */
 export const problems = ['none', 'untrusted', 'noKubeconfig', 'noContext', 'forbidden', 'empty'] as const;
 
-export type Problem = (typeof problems)[number];
+export type ViewProblem = (typeof problems)[number];
 
 /** The argument that a command receives when it is run from a manifest. The manifest's object might not exist in the cluster. */
 export interface ManifestSelection {

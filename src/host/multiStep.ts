@@ -35,7 +35,7 @@ export interface ChoiceStep extends StepBase {
   readonly options: readonly Option[];
 }
 
-export type Step = TextStep | ChoiceStep;
+export type InputStep = TextStep | ChoiceStep;
 
 const BACK = Symbol('back');
 
@@ -53,7 +53,7 @@ interface Heading {
 export async function askAll(
   title: string,
   total: (answers: ReadonlyMap<string, string>) => number,
-  next: (answers: ReadonlyMap<string, string>) => Promise<Step | undefined>,
+  next: (answers: ReadonlyMap<string, string>) => Promise<InputStep | undefined>,
 ): Promise<ReadonlyMap<string, string>> {
   const kept = new Map<string, string>();
   let answers: readonly (readonly [string, string])[] = [];
@@ -61,7 +61,7 @@ export async function askAll(
     const given = new Map(answers);
     const step = await next(given);
     if (!step) return given;
-    const shown = { ...step, value: kept.get(step.id) ?? step.value } as Step;
+    const shown = { ...step, value: kept.get(step.id) ?? step.value } as InputStep;
     const heading = { title, step: answers.length + 1, total: Math.max(total(given), answers.length + 1) };
     const answer = await ask(shown, heading);
     if (answer === BACK) {
@@ -73,7 +73,7 @@ export async function askAll(
   }
 }
 
-function ask(step: Step, heading: Heading): Promise<string | typeof BACK> {
+function ask(step: InputStep, heading: Heading): Promise<string | typeof BACK> {
   if (step.type === 'choice') return askChoice(step, heading);
   return step.suggestions && step.suggestions.length > 0
     ? askSuggestion(step, step.suggestions, heading)

@@ -11,7 +11,7 @@ import { kinds } from '../manifests/schema/kinds.ts';
 import { filesOfChart } from './files.worker.ts';
 import { Boundary, ifReadable } from './links.worker.ts';
 import { withMarkers } from './markers.ts';
-import type { ChartRequest, RenderedChart, Source } from './protocol.ts';
+import type { ChartRequest, RenderedChart, SourceFile } from './protocol.ts';
 import { run } from './run.worker.ts';
 import { findRemoteSchema } from './schemas.worker.ts';
 
@@ -74,7 +74,7 @@ async function render(
   const pathOf = (file: string): string => relative(folder, file).replaceAll('\\', '/');
   const files = loaded.filter((file) => !FOREIGN.test(pathOf(file)));
   const isSource = (file: string): boolean => SOURCE.test(pathOf(file));
-  const sources = new Map<string, Source>();
+  const sources = new Map<string, SourceFile>();
   for (const file of [...files.filter(isSource), ...values]) {
     const text = await ifReadable(readFile(file).then(decodeText));
     if (text !== undefined) sources.set(file, { uri: pathToFileURL(file).href, text });
@@ -101,7 +101,7 @@ async function loadedFiles({
   folder,
   values,
   workspace,
-}: ChartRequest): Promise<readonly string[] | { readonly refusal: string; readonly chart: Source }> {
+}: ChartRequest): Promise<readonly string[] | { readonly refusal: string; readonly chart: SourceFile }> {
   const file = join(folder, 'Chart.yaml');
   let text = '';
   try {
@@ -133,7 +133,7 @@ async function copyWithMarkers(
   folder: string,
   copy: string,
   files: readonly string[],
-  sources: ReadonlyMap<string, Source>,
+  sources: ReadonlyMap<string, SourceFile>,
 ): Promise<void> {
   const indexes = new Map([...sources.keys()].map((file, index) => [file, index]));
   for (const file of files) {

@@ -1,18 +1,22 @@
 import * as l10n from '@vscode/l10n';
 import { LineMap, sentence } from '../base/text.ts';
 import type { Severity } from '../manifests/lint/rule.ts';
-import type { RenderedChart, Source } from './protocol.ts';
-import { lineAround, type Location } from './trace.ts';
+import type { RenderedChart, SourceFile } from './protocol.ts';
+import { lineAround, type SourceLocation } from './trace.ts';
 import type { ChartTracer } from './traceChart.ts';
 
 /** A reason why a chart or kustomization has no output. */
-export interface Failure extends Location {
+export interface RenderFailure extends SourceLocation {
   readonly message: string;
   readonly severity?: Severity;
 }
 
 /** Finds the places that an error message of Helm 3 or 4 refers to. */
-export function helmFailures(chart: RenderedChart, stderr: string, tracer: ChartTracer): readonly Failure[] {
+export function helmFailures(
+  chart: RenderedChart,
+  stderr: string,
+  tracer: ChartTracer,
+): readonly RenderFailure[] {
   const error = stderr
     .slice(Math.max(0, stderr.search(/^Error: /m)))
     .replace(/^Error: /, '')
@@ -39,14 +43,14 @@ function oneLine(text: string): string {
   return sentence(text.trim().split(/\s+/).join(' '));
 }
 
-function atLine({ uri, text }: Source, line: number): Location {
+function atLine({ uri, text }: SourceFile, line: number): SourceLocation {
   const start = new LineMap(text).lineStart(line - 1);
   // An unclosed action is reported after the last line.
   return { uri, range: lineAround(text, Math.min(start, text.trimEnd().length)) };
 }
 
 /** An error in a named template lists all calls that lead to it. The last one is the cause. */
-function templateFailure(error: string, tracer: ChartTracer): Failure | undefined {
+function templateFailure(error: string, tracer: ChartTracer): RenderFailure | undefined {
   const places = [...error.matchAll(/(?<![^\s(])([^\s(:]+):(\d+)(?::\d+)?\)?:?/g)].filter(([, path = '']) =>
     path.includes('/templates/'),
   );
@@ -70,8 +74,8 @@ function templateFailure(error: string, tracer: ChartTracer): Failure | undefine
 }
 
 /** Parses lines such as `- at '/a/b': got string, want integer`, or `- a.b: Invalid type` before Helm 3.18. */
-function schemaFailures(error: string, chart: RenderedChart, tracer: ChartTracer): readonly Failure[] {
-  const failures: Failure[] = [];
+function schemaFailures(error: string, chart: RenderedChart, tracer: ChartTracer): readonly RenderFailure[] {
+  const failures: RenderFailure[] = [];
   let dependency = '';
   for (const line of error.split('\n').slice(1)) {
     const [, pointer, dotted, reason] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)/.exec(line) ?? [];
@@ -99,7 +103,7 @@ function lists(chartFile: string, name: string): boolean {
 }
 
 /** Returns the file that an error names, or else `Chart.yaml`. */
-function fileOf(error: string, chart: RenderedChart, tracer: ChartTracer): Location {
+function fileOf(error: string, chart: RenderedChart, tracer: ChartTracer): SourceLocation {
   const [, rendered, own, given] =
     /YAML parse error on ([^:]{1,500}):|cannot load ([^:]{1,500}):|^failed to parse (.+?): /.exec(error) ??
     [];

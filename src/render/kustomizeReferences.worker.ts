@@ -8,7 +8,7 @@ import { decodeText } from '../base/text.ts';
 import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import type { YamlNode } from '../manifests/yaml/nodes.ts';
 import { Boundary, ifReadable } from './links.worker.ts';
-import type { Source } from './protocol.ts';
+import type { SourceFile } from './protocol.ts';
 import { unambiguousYaml } from './unambiguousYaml.ts';
 
 // The fields whose values Kustomize loads, in kustomizations and in the configurations of built-in plugins. They follow the calls of
@@ -38,7 +38,7 @@ export interface References {
   /** The URLs and Git repositories. */
   readonly remote: readonly string[];
   /** The YAML files. A kustomization comes before the files that it refers to. */
-  readonly sources: readonly Source[];
+  readonly sources: readonly SourceFile[];
   /** Why `remote` may be incomplete. */
   readonly doubt?: string | undefined;
   /** Why the kustomization must not be built. */
@@ -66,7 +66,7 @@ interface Reference {
 
 class Walk {
   readonly remote = new Set<string>();
-  readonly sources = new Map<string, Source>();
+  readonly sources = new Map<string, SourceFile>();
   doubt: string | undefined;
   readonly #boundary: Boundary;
   readonly #visited = new Set<string>();

@@ -8,19 +8,19 @@ import { renderFailed } from './rules.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { documentAt, nodeAt } from '../manifests/yaml/locate.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
-import { helmFailures, type Failure } from './helmErrors.ts';
+import { helmFailures, type RenderFailure } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
 import type { Rendered, RenderedChart, RenderedKustomization } from './protocol.ts';
-import { filesOf, lineAround, type Location, type Trace } from './trace.ts';
+import { filesOf, lineAround, type SourceLocation, type Trace } from './trace.ts';
 import { ChartTracer } from './traceChart.ts';
 import { kustomizationTracer, kustomizeFailure } from './traceKustomization.ts';
 
 /** A finding at its cause. `range` and `document` refer to the source, and `path` to the rendered object. */
-export interface TracedFinding extends Omit<Finding, 'fixes' | 'related'>, Location {
+export interface TracedFinding extends Omit<Finding, 'fixes' | 'related'>, SourceLocation {
   /** The finding's place in the output. Absent if there is no output. */
   readonly rendered?: { readonly range: TextRange; readonly object: KubeObject | undefined };
   /** The template line that prints the value, or the resource that the patch changes. */
-  readonly via?: Location | undefined;
+  readonly via?: SourceLocation | undefined;
   /** The fixes that replace only the marked token, if the source has that very token. */
   readonly replacements?: readonly { readonly title: string; readonly text: string }[];
   /** True if linting the source by itself gives this finding, too. */
@@ -58,7 +58,7 @@ export class RenderedManifest {
   }
 
   /** Returns the line of a chart's template that starts a rendered object. */
-  templateOf({ node }: KubeObject): Location | undefined {
+  templateOf({ node }: KubeObject): SourceLocation | undefined {
     return this.#chart?.inTemplate(node.byKey.get('kind')?.keyRange ?? node.range);
   }
 
@@ -97,7 +97,7 @@ export class RenderedManifest {
   #traced(
     found: Finding,
     trace: Trace,
-    isInSource: (finding: Finding, at: Location) => boolean,
+    isInSource: (finding: Finding, at: SourceLocation) => boolean,
   ): TracedFinding {
     const { fixes, related: _related, ...finding } = found;
     const [{ uri, range }, via] = trace(found);
@@ -135,7 +135,7 @@ export class RenderedManifest {
     return document !== undefined && manifest !== undefined && ignores(manifest)(document, code, offset);
   }
 
-  #inSource({ version }: LintOptions): (finding: Finding, location: Location) => boolean {
+  #inSource({ version }: LintOptions): (finding: Finding, location: SourceLocation) => boolean {
     const known = new Map<string, readonly Finding[]>();
     const scope = this.#chart ? [] : [...this.files.values()];
     return ({ code, message }, { uri, range }) => {
@@ -159,7 +159,7 @@ export class RenderedManifest {
     return failures.map((failure) => ({ ...renderFailed, ...failure, path: '', document: 0 }));
   }
 
-  #chartFailures(chart: RenderedChart): readonly Failure[] {
+  #chartFailures(chart: RenderedChart): readonly RenderFailure[] {
     if (!this.#chart) return [];
     if (chart.error !== undefined) return helmFailures(chart, chart.error, this.#chart);
     if (chart.remoteSchema === undefined) return [];
@@ -170,7 +170,7 @@ export class RenderedManifest {
     return [{ ...this.#chart.dependency(undefined), message, severity: 'info' }];
   }
 
-  #kustomizeFailures(built: RenderedKustomization): readonly Failure[] {
+  #kustomizeFailures(built: RenderedKustomization): readonly RenderFailure[] {
     if (built.error === undefined && built.remote.length === 0) return [];
     const reason = whyNotBuilt(built);
     if (reason === undefined) return [kustomizeFailure(this.files, built.error ?? '')];

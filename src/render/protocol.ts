@@ -1,7 +1,7 @@
 import { request } from '../rpc/messages.ts';
 
 /** A file that a chart or kustomization is made of. */
-export interface Source {
+export interface SourceFile {
   readonly uri: string;
   readonly text: string;
 }
@@ -31,7 +31,7 @@ export interface KustomizationRequest extends Pick<ChartRequest, 'folder' | 'wor
 interface Output {
   /** The URI of the folder, with a slash at the end. */
   readonly uri: string;
-  readonly sources: readonly Source[];
+  readonly sources: readonly SourceFile[];
   /** The objects as YAML. Empty after an error, unless the error is that this text is invalid. */
   readonly text: string;
   /** The program's error message. */

@@ -3,10 +3,10 @@ import { addTo } from '../base/multiMap.ts';
 import type { ChartPart } from './dependencies.ts';
 import { templateLines, type TemplateLine } from './goTemplate.ts';
 import type { Marker } from './markers.ts';
-import type { RenderedChart, Source } from './protocol.ts';
+import type { RenderedChart, SourceFile } from './protocol.ts';
 
 export interface SourceLine extends TemplateLine {
-  readonly source: Source;
+  readonly source: SourceFile;
 }
 
 /** How many levels of variables and named templates are followed. */
@@ -16,7 +16,7 @@ const MAX_DEPTH = 4;
 export class Templates {
   readonly #chart: RenderedChart;
   readonly #parts: readonly ChartPart[];
-  readonly #lines = new Map<Source, readonly SourceLine[]>();
+  readonly #lines = new Map<SourceFile, readonly SourceLine[]>();
   #named: Map<string, SourceLine[]> | undefined;
 
   constructor(chart: RenderedChart, parts: readonly ChartPart[]) {
@@ -25,7 +25,7 @@ export class Templates {
   }
 
   /** Returns the source for a path in Helm's output, such as `db/charts/cache/templates/a.yaml`. Archives have no sources. */
-  sourceOf(path: string): Source | undefined {
+  sourceOf(path: string): SourceFile | undefined {
     const inner = path.slice(path.indexOf('/') + 1);
     const pathOf = ({ names }: ChartPart): string => names.map((name) => `charts/${name}/`).join('');
     const part = this.#parts.findLast((one) => inner.startsWith(pathOf(one)));
@@ -33,7 +33,7 @@ export class Templates {
     return this.#chart.sources.find(({ uri }) => decodeURIComponent(uri) === wanted);
   }
 
-  linesOf(source: Source): readonly SourceLine[] {
+  linesOf(source: SourceFile): readonly SourceLine[] {
     return memo(this.#lines, source, () => templateLines(source.text).map((line) => ({ ...line, source })));
   }
 
@@ -63,7 +63,7 @@ export class Templates {
   }
 
   /** Returns the lines that define the variables and named templates in `code`. */
-  #usedBy(code: string, source: Source): readonly SourceLine[] {
+  #usedBy(code: string, source: SourceFile): readonly SourceLine[] {
     const variables = new Set(code.match(/\$\w+/g));
     const sets = (action: string): boolean =>
       variables.has(/^(?:\$_\s*:?=\s*set\s+)?(\$\w+)/.exec(action)?.[1] ?? '') && action.includes('=');

@@ -4,19 +4,19 @@ import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { nodeAt, type NodeAtOffset } from '../manifests/yaml/locate.ts';
 import { pathOf, type ScalarNode, type YamlNode } from '../manifests/yaml/nodes.ts';
 import { parse, type Manifest } from '../manifests/yaml/parse.ts';
-import type { Source } from './protocol.ts';
+import type { SourceFile } from './protocol.ts';
 
 /** A range in a source. */
-export interface Location {
+export interface SourceLocation {
   readonly uri: string;
   readonly range: TextRange;
 }
 
 /** Finds the cause of a finding in the rendered text. The first location is the cause. A second one is the template that uses it. */
-export type Trace = (finding: Finding) => readonly [Location, ...Location[]];
+export type Trace = (finding: Finding) => readonly [SourceLocation, ...SourceLocation[]];
 
 /** Parses each source on first use. */
-export function filesOf(sources: readonly Source[]): ReadonlyMap<string, ManifestFile> {
+export function filesOf(sources: readonly SourceFile[]): ReadonlyMap<string, ManifestFile> {
   return new Map(
     sources.map(({ uri, text }) => {
       let manifest: Manifest | undefined;

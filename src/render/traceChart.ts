@@ -8,10 +8,10 @@ import { chartsIn } from './dependencies.ts';
 import { indents, OUTPUT } from './goTemplate.ts';
 import { misindented, MISPLACED } from './indentation.ts';
 import { originsOf, type Origin } from './markers.ts';
-import type { RenderedChart, Source } from './protocol.ts';
+import type { RenderedChart, SourceFile } from './protocol.ts';
 import { Templates, type SourceLine } from './templates.ts';
-import { lineAround, subjectOf, type Location, type Trace } from './trace.ts';
-import { Values, type Value } from './values.ts';
+import { lineAround, subjectOf, type SourceLocation, type Trace } from './trace.ts';
+import { Values, type ChartValue } from './values.ts';
 
 /** Finds the template lines and values from which the output of a chart comes. */
 export class ChartTracer {
@@ -46,7 +46,7 @@ export class ChartTracer {
   };
 
   /** Returns the template line that has printed a range of the output. Falls back to the template, or to the dependency that contains it. */
-  inTemplate(range: TextRange): Location {
+  inTemplate(range: TextRange): SourceLocation {
     const source = this.templateAt(range.start);
     const lines = this.#linesAt(range.start);
     const line = lines.find((one) => !this.#isLibrary(one, range.start)) ?? lines[0];
@@ -57,7 +57,7 @@ export class ChartTracer {
   }
 
   /** Returns the template that has printed an offset of the output. Returns undefined if it is in an archive. */
-  templateAt(offset: number): Source | undefined {
+  templateAt(offset: number): SourceFile | undefined {
     const { template } = this.#originAt(offset);
     return this.templates.sourceOf(template);
   }
@@ -67,7 +67,7 @@ export class ChartTracer {
   }
 
   /** Returns the line of a dependency in `Chart.yaml`, or else the first line. */
-  dependency(name: string | undefined): Location {
+  dependency(name: string | undefined): SourceLocation {
     const uri = `${this.#chart.uri}Chart.yaml`;
     const manifest = this.#files.get(uri)?.manifest;
     const entry = mapsAt(manifest?.documents[0]?.root, 'dependencies').find(({ map }) =>
@@ -135,7 +135,7 @@ function isLiteral(line: SourceLine | undefined, token: string, { onKey }: NodeA
 }
 
 /** The quotes in a values file don't reach the output of `key: {{ .Values.key }}`, so only the template can add or remove them. */
-function needsQuotesChanged(finding: Finding, token: string, value: Value, line?: SourceLine): boolean {
+function needsQuotesChanged(finding: Finding, token: string, value: ChartValue, line?: SourceLine): boolean {
   if (!line || value.node.kind !== 'scalar' || line.actions.some((one) => /toYaml|indent/.test(one)))
     return false;
   const unquoted = (text: string): string => text.replace(/^["']|["']$/g, '');

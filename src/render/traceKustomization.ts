@@ -19,19 +19,27 @@ import {
   type YamlNode,
 } from '../manifests/yaml/nodes.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
-import type { Failure } from './helmErrors.ts';
-import { agrees, lineAround, lineInBlock, mentions, subjectOf, type Location, type Trace } from './trace.ts';
+import type { RenderFailure } from './helmErrors.ts';
+import {
+  agrees,
+  lineAround,
+  lineInBlock,
+  mentions,
+  subjectOf,
+  type SourceLocation,
+  type Trace,
+} from './trace.ts';
 
 /** A YAML document that contributes to the output: a resource, a strategic merge patch or a JSON patch. */
 interface Part {
   readonly root: YamlNode;
   /** The `target` of a patch. */
   readonly target?: YamlNode | undefined;
-  locate(range: TextRange): Location;
+  locate(range: TextRange): SourceLocation;
 }
 
 /** How far a part follows the path of a rendered node. */
-interface Hit extends Location {
+interface Hit extends SourceLocation {
   readonly depth: number;
   readonly isExact: boolean;
 }
@@ -58,7 +66,7 @@ const TRANSFORMERS: Readonly<Record<string, RegExp>> = {
 export function kustomizationTracer(
   files: ReadonlyMap<string, ManifestFile>,
   output: Manifest,
-  isKnown: (finding: Finding, location: Location) => boolean,
+  isKnown: (finding: Finding, location: SourceLocation) => boolean,
 ): Trace {
   const kustomizations = [...files.values()].filter(({ uri }) => isKustomization(uri));
   const patches = listed(files, PATCHES);
@@ -94,13 +102,13 @@ function listed(files: ReadonlyMap<string, ManifestFile>, fields: readonly strin
   );
 }
 
-function topOf(files: ReadonlyMap<string, ManifestFile>): Location {
+function topOf(files: ReadonlyMap<string, ManifestFile>): SourceLocation {
   const [file] = files.values();
   return { uri: file?.uri ?? '', range: lineAround(file?.manifest.text ?? '', 0) };
 }
 
 /** Shows an error of Kustomize on the field or patch that it names, or else on the last value of a kustomization that it quotes. */
-export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error: string): Failure {
+export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error: string): RenderFailure {
   const message = error.replace(/^#.*\n/gm, '').replace(/^error: /i, '');
   const nodes = [...files.values()].flatMap(({ uri, manifest }) => {
     const root = isKustomization(uri) ? manifest.documents[0]?.root : undefined;
@@ -117,7 +125,7 @@ export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error
 }
 
 /** Finds the path of a JSON patch that doesn't apply, or the name of a patch that matches no resource. */
-function failedPatch(patches: readonly Part[], message: string): Location | undefined {
+function failedPatch(patches: readonly Part[], message: string): SourceLocation | undefined {
   for (const part of patches) {
     const paths = mapsAt(part.root).flatMap(({ map }) => scalarAt(map, 'path') ?? []);
     const name = scalarAt(part.root, 'metadata', 'name');
@@ -140,7 +148,7 @@ function partsOf(
     const scalar = value.kind === 'scalar' ? value : (scalarAt(value, 'path') ?? scalarAt(value, 'patch'));
     if (!scalar) return [];
     const file = files.get(uriOfPath(scalar.text, uri) ?? '');
-    const locate = (range: TextRange): Location =>
+    const locate = (range: TextRange): SourceLocation =>
       file ? { uri: file.uri, range } : { uri, range: rangeInScalar(manifest.text, scalar, range) };
     return (file?.manifest ?? parse(scalar.text)).documents.flatMap(({ root }) =>
       root && root.kind !== 'scalar' ? [{ root, target: at(value, 'target'), locate }] : [],
@@ -198,7 +206,7 @@ function onlyChange(node: YamlNode): YamlNode {
 }
 
 /** Finds the `$patch: delete` of the item that a name refers to. */
-function deletionOf(patches: readonly Part[], name: YamlNode): Location | undefined {
+function deletionOf(patches: readonly Part[], name: YamlNode): SourceLocation | undefined {
   if (name.kind !== 'scalar') return undefined;
   for (const part of patches) {
     const found = scalarsIn(part.root).find(
@@ -213,7 +221,7 @@ function deletionOf(patches: readonly Part[], name: YamlNode): Location | undefi
 function replacementOf(
   files: ReadonlyMap<string, ManifestFile>,
   { node }: NodeAtOffset,
-): Location | undefined {
+): SourceLocation | undefined {
   const keys = stepsOf(node)
     .filter((step) => typeof step === 'string')
     .join('.');
@@ -232,7 +240,7 @@ function generatorOf(
   kustomizations: readonly ManifestFile[],
   { kind, name = '' }: KubeObject,
   { node }: NodeAtOffset,
-): Location | undefined {
+): SourceLocation | undefined {
   const field = `${kind.charAt(0).toLowerCase()}${kind.slice(1)}Generator`;
   for (const { uri, manifest } of kustomizations) {
     for (const { map } of mapsAt(manifest.documents[0]?.root, field)) {
@@ -278,7 +286,7 @@ function transformerOf(
   kustomizations: readonly ManifestFile[],
   { node, path }: NodeAtOffset,
   message: string,
-): Location | undefined {
+): SourceLocation | undefined {
   if (node.kind !== 'scalar') return undefined;
   // A valid prefix or suffix can only make a name too long. The lowest limit is that of StatefulSets.
   const isHarmless = ({ text, parent }: ScalarNode): boolean =>

@@ -14,10 +14,10 @@ import {
 } from '../manifests/yaml/nodes.ts';
 import type { ChartPart } from './dependencies.ts';
 import type { RenderedChart } from './protocol.ts';
-import { agrees, lineInBlock, mentions, type Location } from './trace.ts';
+import { agrees, lineInBlock, mentions, type SourceLocation } from './trace.ts';
 
 /** A node in a values file. */
-export interface Value {
+export interface ChartValue {
   readonly uri: string;
   readonly node: YamlNode;
   /** The keys from the root of the top chart's values to the node. */
@@ -46,8 +46,8 @@ export class Values {
   /** The roots of the values files, by falling precedence. */
   readonly #layers: readonly { uri: string; root: YamlNode; prefix: readonly string[] }[];
   readonly #files: ReadonlyMap<string, ManifestFile>;
-  readonly #appVersions: readonly Value[];
-  #effective: readonly Value[] | undefined;
+  readonly #appVersions: readonly ChartValue[];
+  #effective: readonly ChartValue[] | undefined;
 
   constructor(chart: RenderedChart, files: ReadonlyMap<string, ManifestFile>, parts: readonly ChartPart[]) {
     const rootOf = (uri: string) => files.get(uri)?.manifest.documents[0]?.root;
@@ -66,13 +66,13 @@ export class Values {
   }
 
   /** Returns the value that has exactly this text. */
-  withText(text: string): Location | undefined {
+  withText(text: string): SourceLocation | undefined {
     const found = this.#values().find(({ node }) => node.kind === 'scalar' && node.text === text);
     return found && { uri: found.uri, range: tokenOf(found.node) };
   }
 
   /** Returns the key of the value at a path, or of its nearest parent. */
-  locate(path: Path): Location | undefined {
+  locate(path: Path): SourceLocation | undefined {
     for (let length = path.length; length > 0; length--) {
       for (const { uri, root, prefix } of this.#layers) {
         const node = prefix.length === 0 ? at(root, ...path.slice(0, length)) : undefined;
@@ -83,12 +83,12 @@ export class Values {
   }
 
   /** Returns the value from which a rendered node most likely comes. */
-  find(clues: Clues): (Value & Location) | undefined {
+  find(clues: Clues): (ChartValue & SourceLocation) | undefined {
     const { subject, line } = clues;
     const rendered = subject ? keysOf(stepsOf(subject.node)) : [];
     const siblings = scalarsIn(subject?.node.parent?.node).map(({ text }) => text);
     const near = new Set([...rendered, ...siblings, ...clues.dependencies]);
-    let best: { found: Value & Location; rank: Rank } | undefined;
+    let best: { found: ChartValue & SourceLocation; rank: Rank } | undefined;
     for (const value of this.#values()) {
       const inString = lineIn(value, line, this.#files);
       const match = inString ? 'line' : subject && matchOf(value, subject);
@@ -100,7 +100,7 @@ export class Values {
   }
 
   /** Helm merges maps, but replaces lists and scalars. */
-  #values(): readonly Value[] {
+  #values(): readonly ChartValue[] {
     const replaced = new Set<string>();
     return (this.#effective ??= this.#layers
       .flatMap(({ uri, root, prefix }) => {
@@ -114,12 +114,12 @@ export class Values {
   }
 }
 
-function rangeOf({ node, entry }: Value, match: Match): TextRange {
+function rangeOf({ node, entry }: ChartValue, match: Match): TextRange {
   return (match === 'key' && entry?.keyRange) || tokenOf(node);
 }
 
 /** Returns a value and everything below it. Follows aliases and merge keys. */
-function valuesIn(value: Value): readonly Value[] {
+function valuesIn(value: ChartValue): readonly ChartValue[] {
   const { uri, node, keys } = value;
   if (node.kind === 'scalar') return [value];
   const below =
@@ -136,7 +136,7 @@ function valuesIn(value: Value): readonly Value[] {
 
 /** Finds a rendered line in a string with several lines. Charts print such strings as YAML, often through `tpl`. */
 function lineIn(
-  { uri, node }: Value,
+  { uri, node }: ChartValue,
   line: string | undefined,
   files: ReadonlyMap<string, ManifestFile>,
 ): TextRange | undefined {
@@ -165,7 +165,7 @@ function printedAs({ value, text }: ScalarNode): string {
 type Match = 'value' | 'key' | 'part' | 'line';
 
 function matchOf(
-  { node: written, entry }: Value,
+  { node: written, entry }: ChartValue,
   { node, onKey }: NonNullable<Clues['subject']>,
 ): Match | undefined {
   const key = entry?.key;
@@ -215,7 +215,7 @@ function isHigher(rank: Rank, other: Rank): boolean {
 
 /** Returns undefined if the match is probably a coincidence. */
 function rankOf(
-  { keys, node }: Value,
+  { keys, node }: ChartValue,
   match: Match,
   { words, dependencies, message }: Clues,
   rendered: readonly string[],

@@ -75,7 +75,7 @@ export interface Where extends ClusterRef {
 }
 
 /** A set in a manifest. If `namespace` is missing, the set is in the namespace to which the manifest would be applied. */
-export interface NamedSet {
+export interface SetInManifest {
   readonly kind: SetRef['kind'];
   readonly namespace: string | undefined;
   readonly name: string;

@@ -1,7 +1,7 @@
 import { notification, request } from '../rpc/messages.ts';
 import type { PortFacts } from '../state/objects/objects.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
-import type { NamedSet } from '../state/protocol.ts';
+import type { SetInManifest } from '../state/protocol.ts';
 import type { Row, NodeMemberRow, NodeRow, OrdinalRow } from './rows/rows.ts';
 
 export type ViewName = 'sets' | 'nodes' | 'forwards';
@@ -21,7 +21,7 @@ export const viewRequests = {
   children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),
   /** Returns the pods and nodes of a set. If a target is given, the set must be on that server. */
   members: request<
-    NamedSet & Partial<ClusterRef>,
+    SetInManifest & Partial<ClusterRef>,
     {
       set: SetRef;
       ports: readonly PortFacts[];

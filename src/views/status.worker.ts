@@ -5,7 +5,7 @@ import type { Cause } from '../state/causes/cause.ts';
 import type { SetObject } from '../state/objects/objects.ts';
 import { setResources, type SetKind } from '../state/objects/refs.ts';
 import type { VolumeUsage } from './polls/volumeUsage.worker.ts';
-import { pendingUpdate, podsOf, rowCause, rowSeverity, type Severity } from './rows/rowCause.ts';
+import { pendingUpdate, podsOf, rowCause, rowSeverity, type RowSeverity } from './rows/rowCause.ts';
 import type { SetRow } from './rows/rows.ts';
 import { setRow } from './rows/setRows.ts';
 import { MISSING_DELAY_MS, suspectsOf } from './polls/investigations.worker.ts';
@@ -20,7 +20,7 @@ export interface WorkloadStatus {
   readonly name: string;
   readonly ready: number;
   readonly desired: number;
-  readonly severity: Severity;
+  readonly severity: RowSeverity;
   /** `summary` has at most 40 characters. If it was cut, `evidence` contains the whole one. */
   readonly cause?: Pick<Cause, 'code' | 'summary' | 'evidence' | 'remedy'>;
   readonly manager?: { readonly kind: string; readonly name: string };

@@ -5,7 +5,7 @@ import {
   pathOf,
   toJs,
   walk,
-  type Json,
+  type JsonValue,
   type MapNode,
   type YamlNode,
 } from '../../src/manifests/yaml/nodes.ts';
@@ -245,15 +245,15 @@ export class Mutator {
   }
 
   /** Returns a typical or unusual value of the field's type. */
-  #valueOf(field: Field, depth: number): Json {
-    const one = (): Json => this.#oneOf(field, depth);
+  #valueOf(field: Field, depth: number): JsonValue {
+    const one = (): JsonValue => this.#oneOf(field, depth);
     if (field.holds === 'list') return this.#random() < 0.7 ? [one()] : [one(), one()];
     if (field.holds === 'map') return { [this.#pick(['cpu', 'memory', 'storage', 'app', 'a b'])]: one() };
     if (field.holds === 'lists') return { app: [one()] };
     return one();
   }
 
-  #oneOf({ name, type }: Field, depth: number): Json {
+  #oneOf({ name, type }: Field, depth: number): JsonValue {
     const fields = fieldsOf(type);
     if (fields) {
       if (depth > 3) return {};
@@ -273,11 +273,11 @@ export class Mutator {
       case 'quantity':
         return this.#pick(['1', '100m', '1Gi', '0', '-1', '1.5', '2G', '1gi']);
       case 'intOrString':
-        return this.#pick<Json>([0, 1, 80, 65536, '10%', '0%', '150%', 'http', '80', '']);
+        return this.#pick<JsonValue>([0, 1, 80, 65536, '10%', '0%', '150%', 'http', '80', '']);
       case 'time':
         return this.#pick(['2024-01-01T00:00:00Z', '2024-01-01', '']);
       case 'any':
-        return this.#pick<Json>(['a', 1, { a: 'b' }]);
+        return this.#pick<JsonValue>(['a', 1, { a: 'b' }]);
       case 'bytes':
         return this.#pick(['YWJj', 'YWJ', '']);
       default: {

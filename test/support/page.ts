@@ -1,4 +1,4 @@
-import type { Choices, Page, Subject } from '../../src/features/page/page.ts';
+import type { PageChoices, Page, Subject } from '../../src/features/page/page.ts';
 import { pageChanged, pagesShown } from '../../src/features/page/protocol.ts';
 import { eventually, type TestWorker } from './worker.ts';
 import type { Tile } from '../../src/features/map/map.ts';
@@ -14,7 +14,7 @@ export class TestPage {
   /** The tiles of the map by name, whether they have arrived all at once or as changes. */
   readonly tiles = new Map<string, Tile>();
 
-  constructor(worker: TestWorker, subject: Subject | undefined, choices: Choices = {}) {
+  constructor(worker: TestWorker, subject: Subject | undefined, choices: PageChoices = {}) {
     this.#worker = worker;
     this.#query = { id: ++lastId, subject };
     worker.client.on(pageChanged, (update) => {
@@ -27,7 +27,7 @@ export class TestPage {
     this.choose(choices);
   }
 
-  choose(choices: Choices): void {
+  choose(choices: PageChoices): void {
     this.#worker.client.publish(pagesShown, { queries: [{ ...this.#query, ...choices }] });
   }
 

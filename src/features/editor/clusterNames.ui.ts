@@ -1,9 +1,9 @@
 import type { LiveCluster } from '../../host/liveCluster.ts';
-import type { ClusterNames } from '../../manifests/language/sources.ts';
+import type { ClusterNameLookup } from '../../manifests/language/sources.ts';
 import type { Listing } from '../../state/objects/lookups.ts';
 import { kindNamed } from '../../manifests/schema/kinds.ts';
 
-export function clusterNames(cluster: LiveCluster): ClusterNames {
+export function clusterNames(cluster: LiveCluster): ClusterNameLookup {
   const orDefault = (namespace: string | undefined): string | undefined =>
     namespace ?? cluster.live?.namespace;
   const items = async <T>(listing: Promise<Listing<T> | undefined>): Promise<readonly T[] | undefined> =>

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { code } from '../../manifests/language/markdown.ts';
 import { join, restartsText } from '../../views/text/rowText.ts';
-import type { EventLine, MemberLine, Page, Problem } from './page.ts';
+import type { EventLine, MemberLine, Page, PageProblem } from './page.ts';
 
 /** Chat messages are short. */
 const MAX_WARNINGS = 5;
@@ -24,7 +24,7 @@ export function pageMarkdown(page: Page, date: Date, connection = ''): string {
   return `${blocks.flatMap((lines) => (lines.length > 0 ? lines.join('\n') : [])).join('\n\n')}\n`;
 }
 
-function problemLines({ summary, since, evidence, remedy }: Problem): readonly string[] {
+function problemLines({ summary, since, evidence, remedy }: PageProblem): readonly string[] {
   return [
     `**${l10n.t('Cause')}:** ${code(summary)}`,
     ...[since && code(since), evidence && code(evidence), l10n.t('Next step: {0}', code(remedy))].flatMap(

@@ -9,7 +9,7 @@ import type { MapChange, MapContent } from '../map/map.ts';
 export type Subject = SetRef | (NodeRef & { readonly kind: 'Node' });
 
 /** What the user has chosen on a page. */
-export interface Choices {
+export interface PageChoices {
   /** The `id` of a member, or ''. */
   readonly selected?: string;
   /** Shows only the members whose name, node or zone contains this text. */
@@ -20,7 +20,7 @@ export interface Choices {
   readonly groupBy?: string;
 }
 
-export interface PageQuery extends Choices {
+export interface PageQuery extends PageChoices {
   /** Changes whenever the webview needs the whole content again. */
   readonly id: number;
   /** Absent for the map of all nodes. */
@@ -32,7 +32,7 @@ export type Icon = Pick<Presentation, 'icon' | 'color'>;
 /** The number of members that a page shows at once. */
 export const PAGE_SIZE = 20;
 
-export interface Problem {
+export interface PageProblem {
   readonly summary: string;
   /** For example `db-1 · Not ready since 14:02 (5m)`. */
   readonly since?: string;
@@ -84,7 +84,7 @@ export interface Fact {
 export interface MemberDetails {
   readonly id: string;
   /** Absent if the header shows the same problem. */
-  readonly problem?: Problem | undefined;
+  readonly problem?: PageProblem | undefined;
   readonly facts: readonly Fact[];
   /** The end of the log of a container that has crashed. */
   readonly log?: Fact | undefined;
@@ -125,7 +125,7 @@ export interface Page extends Icon {
   readonly status: string;
   /** The namespace or zone, the context, and the manager. */
   readonly origin: readonly string[];
-  readonly problem?: Problem | undefined;
+  readonly problem?: PageProblem | undefined;
   readonly facts: readonly Fact[];
   readonly members: readonly MemberLine[];
   /** The text to show if `members` is empty. */
@@ -175,7 +175,7 @@ export interface PageMessage extends Omit<PageUpdate, 'rows'> {
 /** A message from the webview. The extension doesn't trust it. */
 export type PageRequest =
   | { readonly type: 'load' | 'copy' }
-  | ({ readonly type: 'choose' } & Choices)
+  | ({ readonly type: 'choose' } & PageChoices)
   | { readonly type: 'run'; readonly command: string; readonly member: string }
   | { readonly type: 'showNode'; readonly name: string }
   | { readonly type: 'showSet'; readonly member: string };

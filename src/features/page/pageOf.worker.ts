@@ -29,8 +29,8 @@ import { nodeMembersOf, ordinalMembersOf, setRow } from '../../views/rows/setRow
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
 import { claimUsageText } from '../../views/text/volumeText.ts';
-import { PAGE_SIZE, type Choices, type MemberDetails, type MemberLine, type Meter } from './page.ts';
-import type { Fact, Icon, Page, PageRows, Problem } from './page.ts';
+import { PAGE_SIZE, type PageChoices, type MemberDetails, type MemberLine, type Meter } from './page.ts';
+import type { Fact, Icon, Page, PageRows, PageProblem } from './page.ts';
 import { claimFact, fact } from './podDetails.ts';
 import { readEvents } from './readEvents.worker.ts';
 import { readConditions, readPod, readVersions, type PageSources, type PodRow } from './readPage.worker.ts';
@@ -49,7 +49,7 @@ type Header = Pick<Page, 'status' | 'origin' | 'problem' | 'facts'> & { readonly
 /** Returns the page of a set or node, and the rows for its buttons. What isn't watched is left out until `reads` has it. */
 export function pageOf(
   object: SetObject | Node,
-  choices: Choices,
+  choices: PageChoices,
   from: PageSources,
 ): { readonly page: Page; readonly rows: PageRows } {
   const { row, ...header } = object.kind === 'Node' ? nodeHeader(object, from) : setHeader(object, from);
@@ -161,7 +161,7 @@ function nodeCause({ meta, conditions }: Node, row: NodeRow): Cause | undefined 
   return row.unschedulable ? causeOf(found('node-cordoned', [meta.name])) : undefined;
 }
 
-function problemOf(cause: Cause, pod: Pod | undefined, { sources }: PageSources): Problem {
+function problemOf(cause: Cause, pod: Pod | undefined, { sources }: PageSources): PageProblem {
   const { view, now } = sources;
   const own = view.node(pod?.targetNode ?? '');
   const since = pod && notReadySince(pod, own);
@@ -182,12 +182,12 @@ function notReadySince(pod: Pod, node: Node | undefined): number | undefined {
   return strandedSince(pod, node) ?? (readySince(pod) === undefined ? failedAt(pod) : undefined);
 }
 
-function textsOf({ summary, evidence, remedy }: Cause): Problem {
+function textsOf({ summary, evidence, remedy }: Cause): PageProblem {
   const shown = evidence === summary ? '' : evidence;
   return { summary: visibleLine(summary), evidence: visibleLine(shown), remedy: visibleLine(remedy) };
 }
 
-function sinceOf(since: number | undefined, now: number, member = ''): Pick<Problem, 'since'> {
+function sinceOf(since: number | undefined, now: number, member = ''): Pick<PageProblem, 'since'> {
   if (since === undefined) return {};
   const values = [timeText(since, 'short'), formatDuration(Math.max(0, now - since))];
   return { since: join(visible(member), l10n.t('Not ready since {0} ({1})', ...values)) };
@@ -217,7 +217,7 @@ function candidatesOf(object: SetObject | Node, { sources }: PageSources): reado
 /** Returns one page of members, with problems first. It always includes the selected member. Excluded nodes appear only on request. */
 function choose(
   all: readonly Candidate[],
-  { filter = '', offset: wanted = 0, selected }: Choices,
+  { filter = '', offset: wanted = 0, selected }: PageChoices,
   { sources: { view } }: PageSources,
 ): Pick<Page, 'total' | 'matching' | 'offset' | 'filter'> & { readonly shown: readonly Candidate[] } {
   const text = filter.trim().toLowerCase();
@@ -289,7 +289,7 @@ function volumeMeter(volume: Fullness | undefined): Meter | undefined {
   return { text: `${percent}%`, label: visibleLine(claimUsageText(volume)), percent, isHigh: isFull(volume) };
 }
 
-function detailsOf(id: string, row: PodRow, main: Problem | undefined, from: PageSources): MemberDetails {
+function detailsOf(id: string, row: PodRow, main: PageProblem | undefined, from: PageSources): MemberDetails {
   const pod = from.sources.view.pod(row.pod?.ref.uid ?? '');
   const cause = rowCause(row);
   const problem = cause && problemOf(cause, pod, from);

@@ -13,8 +13,8 @@ import { pendingUpdate, rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow, type Row } from '../../views/rows/rows.ts';
 import { pageHtml } from './html.ts';
 import { pageMarkdown } from './markdown.ts';
-import type { Button, Choices, Page, PageMessage, PageQuery, PageRequest, PageUpdate } from './page.ts';
-import { placeOf, type Place } from './place.ts';
+import type { Button, PageChoices, Page, PageMessage, PageQuery, PageRequest, PageUpdate } from './page.ts';
+import { pageLocationOf, type PageLocation } from './pageLocation.ts';
 import { pageChanged, pagesShown } from './protocol.ts';
 
 interface Deps {
@@ -85,10 +85,10 @@ export class Pages implements Disposable {
     for (const editor of this.#editors.values()) this.#post(editor);
   }
 
-  async show(place: Place, preserveFocus: boolean): Promise<void> {
+  async show(location: PageLocation, preserveFocus: boolean): Promise<void> {
     await this.#deps.worker.show('pages', true);
     this.#isVisible = true;
-    const { subject, selected = '' } = place;
+    const { subject, selected = '' } = location;
     const name = subject ? 'page' : 'map';
     const known = this.#editors.get(name);
     const editor = known ?? this.#create(name, preserveFocus);
@@ -218,8 +218,8 @@ export class Pages implements Disposable {
       }
       case 'showSet': {
         const row = editor.rows.get(request.member);
-        const place = row && placeOf(row);
-        return place && this.show(place, false);
+        const location = row && pageLocationOf(row);
+        return location && this.show(location, false);
       }
     }
   }
@@ -245,7 +245,7 @@ function isNextStep(command: string, row: Row): boolean {
 }
 
 /** Keeps only the known fields, if they have the right type. */
-function choicesIn({ selected, filter, offset, groupBy }: Choices): Choices {
+function choicesIn({ selected, filter, offset, groupBy }: PageChoices): PageChoices {
   return {
     ...(typeof selected === 'string' && { selected }),
     ...(typeof filter === 'string' && { filter }),

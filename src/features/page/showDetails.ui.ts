@@ -4,7 +4,7 @@ import { rowOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Pages } from './pages.ui.ts';
-import { placeOf } from './place.ts';
+import { pageLocationOf } from './pageLocation.ts';
 
 /** *Show Details* opens the page of a set or node. For a pod, it opens the page of its set and selects the pod. */
 export async function showDetails(
@@ -12,10 +12,10 @@ export async function showDetails(
   ...[clicked, , options]: readonly unknown[]
 ): Promise<void> {
   const row = rowOf(clicked);
-  const place = (row && placeOf(row)) ?? {
+  const location = (row && pageLocationOf(row)) ?? {
     subject: await selectedSet(worker, clicked, vscode.l10n.t('Show Details')),
   };
-  await pages.show(place, (options as { preserveFocus?: boolean } | undefined)?.preserveFocus === true);
+  await pages.show(location, (options as { preserveFocus?: boolean } | undefined)?.preserveFocus === true);
 }
 
 /** *Show Map* opens the map of all nodes. */

@@ -12,10 +12,10 @@ import {
   type ExistingObject,
 } from '../../manifests/scaffold/existingObjects.ts';
 import { problemOf, scaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
-import type { Answers, Question, System } from '../../manifests/scaffold/system.ts';
+import type { Answers, ScaffoldQuestion, System } from '../../manifests/scaffold/system.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { showInstallGuide } from './installGuide.ui.ts';
-import { askAll, type Step } from '../../host/multiStep.ts';
+import { askAll, type InputStep } from '../../host/multiStep.ts';
 import { liveObjects, withPlacement } from './scaffoldFacts.ui.ts';
 import { exists, freeName, openUnsaved, saveFiles, targetFolder } from './scaffoldFolder.ui.ts';
 
@@ -94,7 +94,7 @@ function toAnswers(steps: ReadonlyMap<string, string>): Answers {
   return Object.fromEntries([...steps].map(([id, answer]) => [id.slice(id.indexOf('/') + 1), answer]));
 }
 
-function questionsFor(system: System | undefined, answers: Answers): readonly Question[] {
+function questionsFor(system: System | undefined, answers: Answers): readonly ScaffoldQuestion[] {
   return system?.questions.filter(({ when }) => when?.(answers) ?? true) ?? [];
 }
 
@@ -108,7 +108,7 @@ function lastAnswers(system: System, { choices }: ScaffoldDeps): Answers {
   return Object.fromEntries(valid.map(({ id }) => [id, last[id] ?? '']));
 }
 
-function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof installGuides>): Step {
+function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof installGuides>): InputStep {
   const group = vscode.l10n.t('Network plugins');
   const description = vscode.l10n.t('Show installation commands');
   return {
@@ -134,11 +134,11 @@ type FindObjects = (namespace: string | undefined) => Promise<readonly ExistingO
 /** If a question hasn't been asked yet, `answers` holds its answer from the previous run, provided that answer is still valid. */
 async function questionStep(
   system: System,
-  question: Question,
+  question: ScaffoldQuestion,
   answers: Answers,
   findObjects: FindObjects,
   cluster: LiveCluster,
-): Promise<Step> {
+): Promise<InputStep> {
   const { id, title } = question;
   const referable = question.type === 'text' && question.refersTo ? await findObjects(undefined) : [];
   const base = { id: `${system.id}/${id}`, title, value: initialAnswer(question, answers, referable) };
@@ -169,7 +169,7 @@ async function questionStep(
 }
 
 /** Asks for another file name if the default one is taken, so that no file is overwritten. */
-async function fileStep(folder: vscode.Uri, answers: Answers): Promise<Step | undefined> {
+async function fileStep(folder: vscode.Uri, answers: Answers): Promise<InputStep | undefined> {
   const extension = answers['layout'] === 'each' ? '' : '.yaml';
   const name = answers['name'] ?? '';
   if (!(await exists(vscode.Uri.joinPath(folder, name + extension)))) return undefined;

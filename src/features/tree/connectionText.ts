@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ErrorData } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import { timeText } from '../../base/duration.ts';
-import type { Problem } from '../../host/contributions.ts';
+import type { ViewProblem } from '../../host/contributions.ts';
 import type { ConnectionState } from '../../state/protocol.ts';
 import type { Remedies } from './actions.ts';
 import { promptText } from './signInPrompt.ts';
@@ -11,7 +11,7 @@ export interface ConnectionText {
   readonly description: string;
   /** Displayed above the rows. Must be undefined if `problem` has a welcome view, because VS Code doesn't show both. */
   readonly message: string | undefined;
-  readonly problem: Problem;
+  readonly problem: ViewProblem;
   /** The actions to show below the message if there are no rows. */
   readonly remedies?: Remedies;
 }
@@ -100,7 +100,7 @@ function nextTry(ms: number): string {
   return seconds > 0 ? l10n.t('Retrying in {0} s.', seconds) : l10n.t('Retrying…');
 }
 
-function welcomeView(error: ErrorData): Problem | undefined {
+function welcomeView(error: ErrorData): ViewProblem | undefined {
   switch (error.code) {
     case 'no-kubeconfig':
       return error.reason === 'NoCurrentContext' ? 'noContext' : 'noKubeconfig';

@@ -3,7 +3,7 @@ import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import type { Commands } from '../../host/command.ts';
-import { viewIds, type CommandName, type Problem } from '../../host/contributions.ts';
+import { viewIds, type CommandName, type ViewProblem } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { type ConnectionState, connectionChanged } from '../../state/protocol.ts';
@@ -232,7 +232,7 @@ export class Views implements Disposable {
     const forwards = this.#trees.get('forwards');
     if (forwards) setMessage(forwards.view, this.#notice);
     if (!state && this.#notice === undefined) return;
-    let problem: Problem = 'none';
+    let problem: ViewProblem = 'none';
     for (const name of ['sets', 'nodes'] as const) {
       const entry = this.#trees.get(name);
       if (!entry) continue;
@@ -260,7 +260,7 @@ export class Views implements Disposable {
       : undefined;
   }
 
-  #setProblem(problem: Problem): void {
+  #setProblem(problem: ViewProblem): void {
     void vscode.commands.executeCommand('setContext', 'kubesets.problem', problem);
   }
 

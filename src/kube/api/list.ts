@@ -12,7 +12,7 @@ export interface ListOptions<T> extends Pick<
   readonly timeout?: number;
 }
 
-export interface Page<T> {
+export interface ListPage<T> {
   readonly objects: readonly T[];
   readonly resourceVersion: string;
   /** Whether this is the last page. */
@@ -36,7 +36,7 @@ const DECODE_SLICE_MS = 1;
 export async function* listPages<T>(
   { client, trim, ...request }: ListOptions<T>,
   most = Infinity,
-): AsyncGenerator<Page<T>> {
+): AsyncGenerator<ListPage<T>> {
   const read = (limit: number, token?: string): Promise<RawList> => {
     const query = { ...request.query, limit, continue: token };
     // Later pages are large, and HTTP/1.1 transfers them faster.
@@ -77,14 +77,14 @@ interface RawList {
 }
 
 /** Lists all objects. A watch can start from the returned version. */
-export async function listAll<T>(options: ListOptions<T>): Promise<Page<T>> {
+export async function listAll<T>(options: ListOptions<T>): Promise<ListPage<T>> {
   return listFirst(options, Infinity);
 }
 
 /** Lists up to `most` objects. `complete` is true if there are no more. */
-export async function listFirst<T>(options: ListOptions<T>, most: number): Promise<Page<T>> {
+export async function listFirst<T>(options: ListOptions<T>, most: number): Promise<ListPage<T>> {
   const objects: T[] = [];
-  let last: Page<T> | undefined;
+  let last: ListPage<T> | undefined;
   for await (const page of listPages(options, most)) {
     for (const object of page.objects) objects.push(object);
     last = page;

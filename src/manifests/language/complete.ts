@@ -8,7 +8,7 @@ import { gapOf } from '../schema/gaps.ts';
 import { objectType, placeAt, type SchemaPlace, isRequired, typeText } from '../schema/places.ts';
 import { newestVersion, type Version } from '../schema/versions.ts';
 import { labelsIn } from '../workspace/workloads.ts';
-import { literal, type Completion, type Sources, type Value, type Writing } from './sources.ts';
+import { literal, type Completion, type Sources, type SuggestedValue, type Writing } from './sources.ts';
 import { cursorAt, type Cursor } from './cursor.ts';
 import { labelPairs, labelPlace, nodeLabels, valuesOf } from './values.ts';
 import type { TextEdit } from '../../base/text.ts';
@@ -148,7 +148,7 @@ function holderOf(cursor: Cursor): string {
   return place ? `${place.owner}.${place.field.name}` : '';
 }
 
-function named(cursor: Cursor, { value, from }: Value, i: number, type: string): Completion {
+function named(cursor: Cursor, { value, from }: SuggestedValue, i: number, type: string): Completion {
   return {
     ...replacing(cursor, value, '', type === 'intOrString' && /^\d+$/.test(value)),
     kind: 'reference',

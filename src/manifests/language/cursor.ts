@@ -1,5 +1,5 @@
 import type { TextRange } from '../../base/text.ts';
-import type { Path, Step } from '../yaml/nodes.ts';
+import type { Path, PathStep } from '../yaml/nodes.ts';
 import { splitDocuments } from '../yaml/split.ts';
 import { linesOf, opensBlock, opensText, unquoted, withoutComment, type Line } from './lines.ts';
 import { closingQuote } from '../yaml/scalars.ts';
@@ -222,7 +222,7 @@ function* linesAbove(lines: readonly Line[], from: number): Generator<readonly [
 
 /** Finds the path from the document's root to the map whose keys start at column `at`. Returns undefined if the indentation is invalid. */
 function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
-  const steps: Step[] = [];
+  const steps: PathStep[] = [];
   const frames: Frame[] = [{ line: from, column: at }];
   let bracket: number | undefined;
   let index = from;
@@ -341,7 +341,7 @@ function isList(lines: readonly Line[], index: number, column: number): boolean 
 /** The context of an offset inside brackets. */
 export interface FlowPlace {
   /** The path from the outermost bracket to the current map, item or value. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathStep[];
   readonly expects: 'key' | 'item' | 'value';
   readonly keys: ReadonlyMap<string, string>;
   /** The token at the offset. */
@@ -360,7 +360,7 @@ interface Open {
 
 interface Found {
   readonly open: Open;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PathStep[];
   readonly expects: FlowPlace['expects'];
   readonly from: number;
 }
@@ -406,7 +406,7 @@ function next(text: string, stack: Open[], top: Open, at: number): void {
 function placeOf(stack: readonly Open[]): Found | undefined {
   const top = stack.at(-1);
   if (!top) return undefined;
-  const steps: Step[] = [];
+  const steps: PathStep[] = [];
   for (const { list, items, key } of stack) {
     if (list) steps.push(items);
     else if (key !== undefined) steps.push(key);

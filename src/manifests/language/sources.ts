@@ -6,7 +6,7 @@ import { mayShareNamespace, type Scope } from '../workspace/scope.ts';
 import type { TextEdit, TextRange } from '../../base/text.ts';
 
 /** Names in a connected cluster. The methods return undefined if the names aren't available. */
-export interface ClusterNames {
+export interface ClusterNameLookup {
   names(kind: string, namespace: string | undefined): Promise<readonly string[] | undefined>;
   /** Returns the keys of a Secret or ConfigMap, never values. */
   keys(
@@ -20,7 +20,7 @@ export interface ClusterNames {
 export interface Sources {
   readonly file: ManifestFile;
   readonly scope: Scope;
-  readonly cluster?: ClusterNames | undefined;
+  readonly cluster?: ClusterNameLookup | undefined;
 }
 
 /** The object being edited. It may be only partly parsed. */
@@ -30,13 +30,13 @@ export interface Writing {
   readonly namespace: string | undefined;
 }
 
-export interface Value {
+export interface SuggestedValue {
   readonly value: string;
   readonly from?: string | undefined;
 }
 
-export function distinct(values: Iterable<Value>): readonly Value[] {
-  const found = new Map<string, Value>();
+export function distinct(values: Iterable<SuggestedValue>): readonly SuggestedValue[] {
+  const found = new Map<string, SuggestedValue>();
   for (const one of values) if (one.value !== '' && !found.has(one.value)) found.set(one.value, one);
   return [...found.values()];
 }
@@ -51,8 +51,8 @@ export async function named(
   { scope, cluster }: Sources,
   { namespace }: Pick<Writing, 'namespace'>,
   fromCluster: string,
-): Promise<readonly Value[]> {
-  const values: Value[] = [];
+): Promise<readonly SuggestedValue[]> {
+  const values: SuggestedValue[] = [];
   for (const { object, file } of scope.all(kind)) {
     if (
       object.name !== undefined &&

@@ -9,7 +9,7 @@ import { keysIn } from '../workspace/references.ts';
 import { labelsIn, workloadOf } from '../workspace/workloads.ts';
 import type { Cursor } from './cursor.ts';
 import { unquoted } from './lines.ts';
-import { distinct, fileName, named, type Sources, type Value, type Writing } from './sources.ts';
+import { distinct, fileName, named, type Sources, type SuggestedValue, type Writing } from './sources.ts';
 import { mayShareNamespace } from '../workspace/scope.ts';
 
 export interface Pair {
@@ -117,7 +117,7 @@ interface Context {
   readonly writing: Writing;
 }
 
-type Source = (context: Context) => Promise<readonly Value[]> | readonly Value[];
+type Source = (context: Context) => Promise<readonly SuggestedValue[]> | readonly SuggestedValue[];
 
 const inCluster = (): string => l10n.t('cluster');
 
@@ -143,7 +143,7 @@ const byField: ReadonlyMap<string, Source> = new Map(
 export function valuesOf(
   field: string,
   context: Context,
-): Promise<readonly Value[]> | readonly Value[] | undefined {
+): Promise<readonly SuggestedValue[]> | readonly SuggestedValue[] | undefined {
   const reference = references[field];
   if (reference) return objects(reference, context);
   return byField.get(field)?.(context) ?? (field.endsWith('.key') ? keys(context) : undefined);
@@ -152,7 +152,7 @@ export function valuesOf(
 async function objects(
   reference: Reference,
   { cursor, sources, writing }: Context,
-): Promise<readonly Value[]> {
+): Promise<readonly SuggestedValue[]> {
   const kind = kindOf(reference, unquoted(cursor.keys.get('kind') ?? ''));
   if (kind === undefined) return [];
   const found = await named(kind, sources, writing, inCluster());
@@ -162,7 +162,7 @@ async function objects(
 }
 
 /** Yields the names of cluster-wide objects that other manifests refer to. Such objects rarely have a manifest of their own. */
-function* used(kind: string, { scope }: Sources, writing: Writing): Generator<Value> {
+function* used(kind: string, { scope }: Sources, writing: Writing): Generator<SuggestedValue> {
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;
     for (const one of mentionsIn(object, file.manifest.text)) {
@@ -176,7 +176,7 @@ function around({ cursor, writing }: Context, up: number): MapNode | undefined {
   return mapAt(writing.node, ...cursor.path.slice(0, cursor.path.length - up));
 }
 
-function volumes({ writing, cursor }: Context): readonly Value[] {
+function volumes({ writing, cursor }: Context): readonly SuggestedValue[] {
   const set = writing.object && setOf(writing.object);
   const pod = at(writing.node, ...podPath(cursor.path));
   const claims = (set?.claimTemplates ?? []).map(({ name }) => ({
@@ -197,7 +197,7 @@ function podPath(path: Path): Path {
 }
 
 /** Returns the keys of the Secret or ConfigMap that the enclosing reference points to. */
-function keys(context: Context): Promise<readonly Value[]> | undefined {
+function keys(context: Context): Promise<readonly SuggestedValue[]> | undefined {
   const { path, apiVersion, kind, keys: siblings } = context.cursor;
   const up = path.at(-3) === 'items' ? 3 : 1;
   const type = placeAt(objectType(apiVersion, kind) ?? '', path.slice(0, -up))?.type;
@@ -212,9 +212,9 @@ async function keysNamed(
   kind: 'Secret' | 'ConfigMap',
   name: string,
   { sources: { scope, cluster }, writing: { namespace } }: Context,
-): Promise<readonly Value[]> {
+): Promise<readonly SuggestedValue[]> {
   if (name === '') return [];
-  const values: Value[] = [];
+  const values: SuggestedValue[] = [];
   for (const one of scope.closest(scope.named(kind, namespace, name))) {
     for (const value of keysIn(one.object) ?? []) values.push({ value, from: `${kind} ${name}` });
   }
@@ -223,13 +223,13 @@ async function keysNamed(
   return distinct(values);
 }
 
-function ownPorts({ cursor, writing }: Context): readonly Value[] {
+function ownPorts({ cursor, writing }: Context): readonly SuggestedValue[] {
   const start = cursor.path.findIndex((step) => step === 'containers' || step === 'initContainers');
   const container = at(writing.node, ...cursor.path.slice(0, start + 2));
   return start < 0 ? [] : portsIn(container);
 }
 
-function portsIn(container: ReturnType<typeof at>, from?: string): readonly Value[] {
+function portsIn(container: ReturnType<typeof at>, from?: string): readonly SuggestedValue[] {
   const ports = mapsAt(container, 'ports').flatMap(({ map }) => {
     const number = scalarAt(map, 'containerPort')?.value;
     const text = typeof number === 'number' ? String(number) : undefined;
@@ -244,7 +244,7 @@ function portsIn(container: ReturnType<typeof at>, from?: string): readonly Valu
   return distinct(ports);
 }
 
-function targetPorts({ sources: { scope }, writing }: Context): readonly Value[] {
+function targetPorts({ sources: { scope }, writing }: Context): readonly SuggestedValue[] {
   const selector = labelsIn(mapAt(writing.node, 'spec', 'selector'));
   const selected = scope.closest(scope.labelled(selector));
   return distinct(
@@ -256,11 +256,11 @@ function targetPorts({ sources: { scope }, writing }: Context): readonly Value[]
   );
 }
 
-async function nodeLabelKeys({ sources }: Context): Promise<readonly Value[]> {
+async function nodeLabelKeys({ sources }: Context): Promise<readonly SuggestedValue[]> {
   return [...(await nodeLabels(sources)).keys()].map((value) => ({ value }));
 }
 
-async function nodeLabelValues({ cursor, sources, writing }: Context): Promise<readonly Value[]> {
+async function nodeLabelValues({ cursor, sources, writing }: Context): Promise<readonly SuggestedValue[]> {
   const holder = mapAt(writing.node, ...cursor.path.slice(0, cursor.path.lastIndexOf('values')));
   const key = unquoted(cursor.keys.get('key') ?? '') || stringAt(holder, 'key');
   const values = key === undefined ? undefined : (await nodeLabels(sources)).get(key);

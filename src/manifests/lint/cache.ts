@@ -2,20 +2,20 @@ import { movedRange, type Manifest } from '../yaml/parse.ts';
 import type { Version } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { ObjectContext } from './context.ts';
-import type { Problem, Related, Rule } from './rule.ts';
+import type { LintProblem, Related, Rule } from './rule.ts';
 
 /** The maximum number of problems that a rule reports for one object. */
 const maxProblems = 100;
 
-function problemsOf(rule: Rule, context: ObjectContext): readonly Problem[] {
-  const problems: Problem[] = [];
+function problemsOf(rule: Rule, context: ObjectContext): readonly LintProblem[] {
+  const problems: LintProblem[] = [];
   for (const problem of rule.check(context)) if (problems.push(problem) === maxProblems) break;
   return problems;
 }
 
 interface CachedObject {
   /** The cached problems, indexed by rule. An entry is undefined if the rule hasn't run or depends on something outside the document. */
-  readonly problems: (readonly Problem[] | undefined)[];
+  readonly problems: (readonly LintProblem[] | undefined)[];
   /** The indexes of rules that found problems or must run again. Undefined until all rules have run. */
   relevant?: readonly number[];
 }
@@ -89,7 +89,7 @@ export class DocumentCache {
     index: number,
     context: ObjectContext,
     isOff: (rule: Rule) => boolean,
-    report: (rule: Rule, problem: Problem) => void,
+    report: (rule: Rule, problem: LintProblem) => void,
   ): void {
     const cached = this.#cached.objects.get(index) ?? { problems: [] };
     this.#cached.objects.set(index, cached);
@@ -105,12 +105,12 @@ export class DocumentCache {
       cached.relevant = [...rules.keys()].filter((n) => cached.problems[n]?.length !== 0);
   }
 
-  #problems(rule: Rule, n: number, context: ObjectContext, cached: CachedObject): readonly Problem[] {
+  #problems(rule: Rule, n: number, context: ObjectContext, cached: CachedObject): readonly LintProblem[] {
     const found = cached.problems[n];
     if (found) {
       // Cached fixes might not match the current text, so run the rule again when fixes are requested.
-      let current: readonly Problem[] | undefined;
-      const currentProblems = (): readonly Problem[] => (current ??= problemsOf(rule, context));
+      let current: readonly LintProblem[] | undefined;
+      const currentProblems = (): readonly LintProblem[] => (current ??= problemsOf(rule, context));
       return found.map((problem, i) => this.#moved(problem, () => currentProblems()[i]?.fixes?.() ?? []));
     }
     context.usedOutside = false;
@@ -120,7 +120,7 @@ export class DocumentCache {
     return problems;
   }
 
-  #moved(problem: Problem, currentFixes: NonNullable<Problem['fixes']>): Problem {
+  #moved(problem: LintProblem, currentFixes: NonNullable<LintProblem['fixes']>): LintProblem {
     const { range, related, fixes, ...rest } = problem;
     return {
       ...rest,

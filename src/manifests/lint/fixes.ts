@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { insertKey, putIn, removeItem, removeKey, setScalar } from '../yaml/edits.ts';
-import type { Json, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
+import type { JsonValue, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
 import type { Scalar } from '../yaml/scalars.ts';
 import { textsIn } from '../schema/given.ts';
 import type { Fix } from './rule.ts';
@@ -25,7 +25,7 @@ export function withoutItem(text: string, node: YamlNode, preferred = false): re
   return edits.length === 0 ? [] : [{ title: l10n.t('Remove this item'), edits, preferred }];
 }
 
-export function withKey(text: string, map: MapNode, key: string, value: Json, preferred = false): Fix {
+export function withKey(text: string, map: MapNode, key: string, value: JsonValue, preferred = false): Fix {
   const edits = map.byKey.has(key)
     ? putIn(text, map, [key], value)
     : insertKey(text, map, key, value, { after: 'name' });

@@ -9,7 +9,7 @@ import { Scope } from '../workspace/scope.ts';
 import { LintCache } from './cache.ts';
 import { ObjectContext, type Environment } from './context.ts';
 import { ignores } from './ignore.ts';
-import type { Finding, Problem, Rule, SeveritySetting } from './rule.ts';
+import type { Finding, LintProblem, Rule, SeveritySetting } from './rule.ts';
 import { rules } from './rules.ts';
 import { syntaxProblems, yamlSyntax } from './syntax.ts';
 import { typeProblems, untyped } from './typeMeta.ts';
@@ -42,7 +42,7 @@ export function lint(
   const add = (
     rule: Pick<Rule, 'code' | 'severity' | 'basis'>,
     document: ManifestDocument,
-    problem: Problem,
+    problem: LintProblem,
   ): void => {
     const setting = options.severities?.[rule.code] ?? problem.severity ?? rule.severity;
     if (setting === 'off') return;
@@ -99,7 +99,7 @@ const rank = ({ severity }: Finding): number => ['error', 'warning', 'info', 'hi
  * Adds a note to the message about which Kubernetes versions are affected. If no target version is set and only the newest version is
  * affected, the problem becomes a warning, because many clusters are still one version behind.
  */
-function withVersion(problem: Problem, target: Version | undefined): Problem {
+function withVersion(problem: LintProblem, target: Version | undefined): LintProblem {
   const { since, until, message } = problem;
   if (since === newestVersion && target === undefined) {
     const text = l10n.t('{0} Kubernetes {1} rejects this.', message, versionText(since));

@@ -34,7 +34,7 @@ export interface Related {
 }
 
 /** A problem located at a single token. It is reported only for the affected Kubernetes versions. */
-export interface Problem extends Versioned {
+export interface LintProblem extends Versioned {
   readonly range: TextRange;
   /** The path of the field from the document's root, in the API server's format. */
   readonly path: string;
@@ -46,7 +46,7 @@ export interface Problem extends Versioned {
   readonly fixes?: () => readonly Fix[];
 }
 
-export interface Finding extends Problem {
+export interface Finding extends LintProblem {
   readonly code: string;
   readonly severity: Severity;
   readonly basis: Basis;
@@ -83,12 +83,12 @@ export interface Rule {
   readonly basis: Basis;
   /** The kinds that the rule checks, or `any` for all known kinds. */
   readonly kinds: readonly string[] | 'any';
-  check(context: RuleContext): Iterable<Problem>;
+  check(context: RuleContext): Iterable<LintProblem>;
 }
 
-type More = Pick<Problem, 'severity' | 'related' | 'tags' | 'fixes' | 'since' | 'until'>;
+type More = Pick<LintProblem, 'severity' | 'related' | 'tags' | 'fixes' | 'since' | 'until'>;
 
-export function problemAt(node: YamlNode, message: string, more: More = {}): Problem {
+export function problemAt(node: YamlNode, message: string, more: More = {}): LintProblem {
   return { range: tokenOf(node), path: pathOf(node), message, ...more };
 }
 
@@ -102,7 +102,7 @@ export function relatedObject({ object, file }: Located, message: string): Relat
 }
 
 /** Reports a missing field. The problem is shown at the innermost existing map on the field's path. */
-export function problemWithout(map: MapNode, field: string, message: string, more: More = {}): Problem {
+export function problemWithout(map: MapNode, field: string, message: string, more: More = {}): LintProblem {
   let place = map;
   for (const key of field.split('.')) place = mapAt(place, key) ?? place;
   const path = pathOf(map);

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Problem as YamlProblem } from '../yaml/compose.ts';
+import type { YamlProblem } from '../yaml/compose.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
-import type { Fix, Problem, Rule } from './rule.ts';
+import type { Fix, LintProblem, Rule } from './rule.ts';
 import { type TextEdit, type TextRange, applyEdits } from '../../base/text.ts';
 
 /** A rule for whole documents instead of objects. */
@@ -12,7 +12,7 @@ export const yamlSyntax: Omit<Rule, 'check' | 'kinds'> = {
 };
 
 /** Yields the syntax errors of a document. `text` is the whole file. */
-export function* syntaxProblems(document: ManifestDocument, text: string): Generator<Problem> {
+export function* syntaxProblems(document: ManifestDocument, text: string): Generator<LintProblem> {
   if (document.error) {
     const { reason, range, tooComplex } = document.error;
     if (tooComplex) {

@@ -6,14 +6,17 @@ import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
 import { kinds, knownKind, successorOf } from '../schema/kinds.ts';
 import { isServed, kindLike, type KindLike } from '../schema/served.ts';
 import { nearest } from './fixes.ts';
-import type { Fix, Problem, Rule } from './rule.ts';
+import type { Fix, LintProblem, Rule } from './rule.ts';
 import { apiVersionMissing, kindMissing, kindUnknown } from './rules/types.ts';
 
 // Checks `apiVersion` and `kind`. Other rules only run for objects with a known type.
 
 type TypeField = 'apiVersion' | 'kind';
 
-export function* typeProblems(text: string, document: ManifestDocument): Generator<readonly [Rule, Problem]> {
+export function* typeProblems(
+  text: string,
+  document: ManifestDocument,
+): Generator<readonly [Rule, LintProblem]> {
   for (const problem of missingType(text, document, 'apiVersion')) yield [apiVersionMissing, problem];
   for (const problem of missingType(text, document, 'kind')) yield [kindMissing, problem];
   // Kustomize's generators and transformers are configured with the version `builtin`.
@@ -53,7 +56,7 @@ function entryLike(root: MapNode, field: TypeField): MapEntry | undefined {
   return root.entries.find((entry) => entry.key.toLowerCase() === field.toLowerCase());
 }
 
-function* missingType(text: string, document: ManifestDocument, field: TypeField): Generator<Problem> {
+function* missingType(text: string, document: ManifestDocument, field: TypeField): Generator<LintProblem> {
   const root = untyped(document);
   if (!root) return;
   const entry = entryLike(root, field);
@@ -112,7 +115,7 @@ function atTop(text: string, root: MapNode, key: string, value: string): readonl
   return [{ range: { start, end: start }, text: quoted + between }];
 }
 
-function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<Problem> {
+function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<LintProblem> {
   if (knownKind(apiVersion, kind) || successorOf(apiVersion, kind) !== undefined) return;
   // Placeholders such as `${VERSION}` are replaced before the manifest is used.
   if (!/^[\w./-]+$/.test(apiVersion + kind)) return;

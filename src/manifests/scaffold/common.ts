@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import { needsQuotes, validateName, type NameKind, pieces, type Piece } from './template.ts';
-import type { Objects, Question, TextQuestion } from './system.ts';
+import { needsQuotes, validateName, type ScaffoldNameKind, pieces, type Piece } from './template.ts';
+import type { Objects, ScaffoldQuestion, TextQuestion } from './system.ts';
 
 /**
  * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` reserves room for the longest suffix that the
  * scaffold appends to the name.
  */
 export function destinationQuestions(
-  kinds: readonly NameKind[],
+  kinds: readonly ScaffoldNameKind[],
   name: string,
   namespace: string,
   suffixLength = 0,
-): readonly Question[] {
+): readonly ScaffoldQuestion[] {
   return [
     {
       type: 'text',
@@ -31,7 +31,11 @@ export function destinationQuestions(
   ];
 }
 
-function firstProblem(kinds: readonly NameKind[], text: string, suffixLength: number): string | undefined {
+function firstProblem(
+  kinds: readonly ScaffoldNameKind[],
+  text: string,
+  suffixLength: number,
+): string | undefined {
   for (const kind of kinds) {
     const problem = validateName(kind, text, suffixLength);
     if (problem !== undefined) return problem;
@@ -121,7 +125,7 @@ export function sizeQuestion(suggestion: string): TextQuestion {
 }
 
 /** Asks whether to generate a password or use an existing Secret. The Secret must have these `keys`. */
-export function secretQuestions(keys: string): readonly Question[] {
+export function secretQuestions(keys: string): readonly ScaffoldQuestion[] {
   return [
     {
       type: 'choice',
@@ -153,7 +157,7 @@ export function secretQuestions(keys: string): readonly Question[] {
   ];
 }
 
-export function layoutQuestion(): Question {
+export function layoutQuestion(): ScaffoldQuestion {
   return {
     type: 'choice',
     id: 'layout',

@@ -102,7 +102,7 @@ function statefulSet(
   destination: Destination,
   replicas: string,
   several: boolean,
-  credentials: parts.Credentials,
+  credentials: parts.ScaffoldCredentials,
   size: string,
 ): readonly Piece[] {
   const { name } = destination;

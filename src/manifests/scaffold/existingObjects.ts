@@ -3,10 +3,10 @@ import { systemFacts } from '../../systems/images.ts';
 import { mapAt, type MapNode } from '../yaml/nodes.ts';
 import { containersOf } from '../yaml/objects.ts';
 import type { Manifest } from '../yaml/parse.ts';
-import { nameOf, type ObjectName, problemOf, scaffold } from './scaffold.ts';
-import type { Answers, Question, SuggestedKind, System } from './system.ts';
+import { nameOf, type ScaffoldObjectName, problemOf, scaffold } from './scaffold.ts';
+import type { Answers, ScaffoldQuestion, SuggestedKind, System } from './system.ts';
 
-export interface ExistingObject extends ObjectName {
+export interface ExistingObject extends ScaffoldObjectName {
   /** The display name of the file or context that contains the object. */
   readonly where: string;
   readonly keys?: readonly string[];
@@ -51,7 +51,7 @@ function systemsOf(set: MapNode): readonly string[] {
 
 /** Returns the answer to prefill: the one in `answers`, or else the default. If the question refers to a StatefulSet, existing ones win. */
 export function initialAnswer(
-  question: Question,
+  question: ScaffoldQuestion,
   answers: Answers,
   objects: readonly ExistingObject[],
 ): string {

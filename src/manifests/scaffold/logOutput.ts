@@ -3,7 +3,7 @@ import { nodesQuestion } from './agentParts.ts';
 import { destinationQuestions } from './common.ts';
 import { elasticsearchAccess, elasticsearchDefaults } from './elasticsearch.ts';
 import { fromSecret } from './parts.ts';
-import type { Answers, Question, RenderInput, System } from './system.ts';
+import type { Answers, ScaffoldQuestion, ScaffoldInput, System } from './system.ts';
 import { validateName } from './template.ts';
 
 /** The Elasticsearch that receives the logs of an agent. */
@@ -29,7 +29,7 @@ export function logAgentQuestions(name: string): Pick<System, 'questions' | 'sha
   };
 }
 
-function outputQuestion(): Question {
+function outputQuestion(): ScaffoldQuestion {
   return {
     type: 'choice',
     id: 'output',
@@ -55,7 +55,7 @@ function outputQuestion(): Question {
   };
 }
 
-function storeQuestions(): readonly Question[] {
+function storeQuestions(): readonly ScaffoldQuestion[] {
   const refersTo = { system: 'elasticsearch', nameFrom: 'elasticsearchName' };
   return [
     {
@@ -105,7 +105,7 @@ function addressOf(url: string): Omit<LogStore, 'env'> | undefined {
 }
 
 /** Returns the chosen Elasticsearch, or undefined if the logs go to standard output. */
-export function logStore({ destination, answer }: RenderInput): LogStore | undefined {
+export function logStore({ destination, answer }: ScaffoldInput): LogStore | undefined {
   if (answer('output') === 'scaffold') {
     const { user, secret, key, ...address } = elasticsearchAccess(
       answer('elasticsearchName'),

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import type { Destination, RenderInput, System } from './system.ts';
+import type { Destination, ScaffoldInput, System } from './system.ts';
 import { nameScalar, pieces, stop, type Piece, password } from './template.ts';
 import * as parts from './parts.ts';
 
@@ -59,7 +59,7 @@ export function mongodb(): System {
   };
 }
 
-function credentials(input: RenderInput, isReplicaSet: boolean): parts.Credentials {
+function credentials(input: ScaffoldInput, isReplicaSet: boolean): parts.ScaffoldCredentials {
   const { random } = input;
   const keyfile = pieces`  # Authenticates the members to each other.\n  keyfile: "${password(random, 96)}"\n`;
   return parts.credentials(input, '-root', {
@@ -80,7 +80,7 @@ const replicaSetArgs = `          args: ["--replSet", "rs0", "--keyFile", "/etc/
 function statefulSet(
   destination: Destination,
   topology: Topology,
-  credentials: parts.Credentials,
+  credentials: parts.ScaffoldCredentials,
   size: string,
 ): readonly Piece[] {
   const { name } = destination;

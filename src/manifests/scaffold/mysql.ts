@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import type { Destination, RenderInput, System } from './system.ts';
+import type { Destination, ScaffoldInput, System } from './system.ts';
 import { pieces, stop, type Piece, password } from './template.ts';
 import * as parts from './parts.ts';
 
@@ -33,7 +33,7 @@ export function mysql(): System {
   };
 }
 
-function credentials(input: RenderInput, root: string, user: string): parts.Credentials {
+function credentials(input: ScaffoldInput, root: string, user: string): parts.ScaffoldCredentials {
   return parts.credentials(input, '-credentials', {
     'root-password': pieces`  # Passwords are used only when the volume is empty: later changes have no effect.
   root-password: "${root}"\n`,
@@ -45,7 +45,7 @@ function credentials(input: RenderInput, root: string, user: string): parts.Cred
 
 function statefulSet(
   destination: Destination,
-  credentials: parts.Credentials,
+  credentials: parts.ScaffoldCredentials,
   size: string,
 ): readonly Piece[] {
   const { name } = destination;

@@ -1,7 +1,7 @@
 import type { Recommended } from '../../systems/images.ts';
 import { heapSettings } from '../../systems/memory.ts';
 import { namespaceScalar } from './common.ts';
-import type { Objects, Destination, RenderInput } from './system.ts';
+import type { Objects, Destination, ScaffoldInput } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 
 // YAML fragments that most manifests share. Each fragment is already indented for the place where it is inserted.
@@ -97,7 +97,7 @@ export function containerPorts(ports: readonly Port[]): string {
 }
 
 /** The generated or existing Secret that holds a system's credentials. */
-export interface Credentials {
+export interface ScaffoldCredentials {
   readonly name: string;
   /** The generated Secret, if any. */
   readonly objects: Objects;
@@ -107,10 +107,10 @@ export interface Credentials {
 
 /** Returns the Secret that the user chose in `secretQuestions`. `entries` maps each key to its YAML lines under `stringData`. */
 export function credentials(
-  { destination, answer }: RenderInput,
+  { destination, answer }: ScaffoldInput,
   suffix: string,
   entries: Readonly<Record<string, readonly Piece[]>>,
-): Credentials {
+): ScaffoldCredentials {
   if (answer('password') === 'existing') {
     const name = answer('secret');
     const keys = Object.keys(entries).join(', ');
@@ -239,12 +239,12 @@ export function resources(cpu: string, memory: string, component = ''): readonly
 `;
 }
 
-export interface Claim {
+export interface ScaffoldClaim {
   readonly name: string;
   readonly size: Piece;
 }
 
-export function claims(set: string, templates: readonly Claim[]): readonly Piece[] {
+export function claims(set: string, templates: readonly ScaffoldClaim[]): readonly Piece[] {
   const first = templates[0]?.name ?? 'data';
   return pieces`  # Each pod gets its own claim, ${first}-${set}-<ordinal>. Claims are kept when the StatefulSet is deleted.
   volumeClaimTemplates:

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import type { Destination, RenderInput, System } from './system.ts';
+import type { Destination, ScaffoldInput, System } from './system.ts';
 import { pieces, stop, type Piece, password } from './template.ts';
 import * as parts from './parts.ts';
 
@@ -33,7 +33,7 @@ export function postgresql(): System {
   };
 }
 
-function credentials(input: RenderInput, generated: string): parts.Credentials {
+function credentials(input: ScaffoldInput, generated: string): parts.ScaffoldCredentials {
   return parts.credentials(input, '-credentials', {
     username: pieces`  username: ${stop('username', 'app')}\n`,
     database: pieces`  database: ${stop('database', 'app')}\n`,
@@ -44,7 +44,7 @@ function credentials(input: RenderInput, generated: string): parts.Credentials {
 
 function statefulSet(
   destination: Destination,
-  credentials: parts.Credentials,
+  credentials: parts.ScaffoldCredentials,
   size: string,
 ): readonly Piece[] {
   const { name } = destination;

@@ -37,7 +37,7 @@ export function redis(): System {
 
 function statefulSet(
   destination: Destination,
-  credentials: parts.Credentials,
+  credentials: parts.ScaffoldCredentials,
   size: string,
 ): readonly Piece[] {
   const { name } = destination;

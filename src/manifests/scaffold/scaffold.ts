@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { clusterDomain } from '../../base/clusterDomain.ts';
 import { UserError } from '../../base/errors.ts';
 import { namespaceDocument, namespaceScalar } from './common.ts';
-import type { Answers, Objects, Question, System } from './system.ts';
+import type { Answers, Objects, ScaffoldQuestion, System } from './system.ts';
 import { documents, toSnippet, toText, type RandomBytes } from './template.ts';
 import { parse } from '../yaml/parse.ts';
 
@@ -66,7 +66,7 @@ function objectsOf(system: System, answers: Answers, random: RandomBytes): Objec
   return [...namespace, ...system.render({ destination, random, answer })];
 }
 
-function answerTo(question: Question, answers: Answers): string {
+function answerTo(question: ScaffoldQuestion, answers: Answers): string {
   const text = answers[question.id] ?? question.default;
   const problem = problemOf(question, text);
   if (problem === undefined) return text;
@@ -77,7 +77,7 @@ function answerTo(question: Question, answers: Answers): string {
   });
 }
 
-export function problemOf(question: Question, text: string): string | undefined {
+export function problemOf(question: ScaffoldQuestion, text: string): string | undefined {
   if (question.type === 'text') return question.validate(text);
   const values = question.options.map(({ value }) => value);
   if (values.includes(text)) return undefined;
@@ -97,14 +97,14 @@ export interface Scaffold {
   readonly snippet: string;
 }
 
-export interface ObjectName {
+export interface ScaffoldObjectName {
   readonly kind: string;
   readonly name: string;
   /** The object's namespace. Undefined for cluster-wide objects. */
   readonly namespace: string | undefined;
 }
 
-export function nameOf(text: string): ObjectName {
+export function nameOf(text: string): ScaffoldObjectName {
   const object = parse(text).documents[0]?.objects[0];
   return { kind: object?.kind ?? '', name: object?.name ?? '', namespace: object?.namespace };
 }

@@ -36,12 +36,12 @@ export interface ChoiceQuestion extends QuestionBase {
   readonly options: readonly { readonly value: string; readonly label: string; readonly detail: string }[];
 }
 
-export type Question = TextQuestion | ChoiceQuestion;
+export type ScaffoldQuestion = TextQuestion | ChoiceQuestion;
 
 /** The objects of a manifest in the order in which they are applied. Each ends with a line break. */
 export type Objects = readonly (readonly Piece[])[];
 
-export interface RenderInput {
+export interface ScaffoldInput {
   readonly destination: Destination;
   readonly random: RandomBytes;
   readonly answer: (id: string) => string;
@@ -54,9 +54,9 @@ export interface System {
   readonly title: string;
   readonly description: string;
   /** The questions to ask the user. They must include `destinationQuestions`. */
-  readonly questions: readonly Question[];
+  readonly questions: readonly ScaffoldQuestion[];
   /** Returns the namespace of another scaffold if the objects must be in it. It replaces the answer `namespace`. */
   readonly sharedNamespace?: (answers: Answers) => string | undefined;
   /** Returns all objects except the Namespace. */
-  render(input: RenderInput): Objects;
+  render(input: ScaffoldInput): Objects;
 }

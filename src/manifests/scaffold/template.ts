@@ -64,13 +64,13 @@ function escapeSnippet(text: string): string {
   return text.replace(/[\\$}]/g, '\\$&');
 }
 
-export type NameKind = 'Namespace' | 'StatefulSet' | 'DaemonSet' | 'Service' | 'Secret';
+export type ScaffoldNameKind = 'Namespace' | 'StatefulSet' | 'DaemonSet' | 'Service' | 'Secret';
 
 /**
  * The maximum name length for each kind. Each StatefulSet pod has a label made of the StatefulSet's name, a hyphen and a hash of up to 10
  * characters. Label values are limited to 63 characters, so a name longer than 52 can prevent pods from being created.
  */
-const maxLength: Readonly<Record<NameKind, number>> = {
+const maxLength: Readonly<Record<ScaffoldNameKind, number>> = {
   Namespace: 63,
   StatefulSet: 52,
   DaemonSet: 63,
@@ -82,7 +82,7 @@ const maxLength: Readonly<Record<NameKind, number>> = {
  * Returns an error message, or undefined if the name is valid. `suffixLength` reserves room for the longest suffix that the scaffold
  * appends to the name.
  */
-export function validateName(kind: NameKind, text: string, suffixLength = 0): string | undefined {
+export function validateName(kind: ScaffoldNameKind, text: string, suffixLength = 0): string | undefined {
   if (text === '') return l10n.t('Enter a name.');
   const limit = maxLength[kind] - suffixLength;
   if (text.length > limit) {

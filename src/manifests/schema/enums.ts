@@ -1,7 +1,7 @@
 import type { ByField } from './fields.ts';
 import type { Version } from './versions.ts';
 
-export interface Choice {
+export interface EnumValues {
   readonly values: readonly string[];
   /** True if an empty string is invalid. By default, an empty string counts as missing. */
   readonly notEmpty: boolean;
@@ -9,9 +9,9 @@ export interface Choice {
   readonly later?: Readonly<Record<string, Version>>;
 }
 
-const word = (...values: readonly string[]): Choice => ({ values, notEmpty: false });
+const word = (...values: readonly string[]): EnumValues => ({ values, notEmpty: false });
 /** Defines the values of a field that is a pointer in Go. Such a field can't be an empty string. */
-const pointer = (...values: readonly string[]): Choice => ({ values, notEmpty: true });
+const pointer = (...values: readonly string[]): EnumValues => ({ values, notEmpty: true });
 
 const pullPolicy = word('Always', 'IfNotPresent', 'Never');
 const profile = word('RuntimeDefault', 'Localhost', 'Unconfined');
@@ -24,7 +24,7 @@ const retention = word('Retain', 'Delete');
 const preemption = pointer('PreemptLowerPriority', 'Never');
 
 /** The values that the API server's validation accepts (k8s.io/kubernetes pkg/apis/…/validation). For a list, these are the valid items. */
-export const enums: ByField<Choice> = {
+export const enums: ByField<EnumValues> = {
   Container: {
     imagePullPolicy: pullPolicy,
     restartPolicy: { ...pointer('Always', 'OnFailure', 'Never'), later: { OnFailure: 34, Never: 34 } },

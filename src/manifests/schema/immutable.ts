@@ -1,18 +1,18 @@
 import { at, mapAt, pathOf, scalarAt, stringAt, type MapNode } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import { quantityOf } from './formats/quantity.ts';
-import { differences, type Difference } from './same.ts';
+import { differences, type YamlDifference } from './same.ts';
 
 /** A change that the API server rejects when an existing object is updated. */
-export interface ImmutableChange extends Difference {
+export interface ImmutableChange extends YamlDifference {
   /** The path of the field in the API server's notation. */
   readonly field: string;
 }
 
 /** Returns whether the API server rejects a change. `before` and `after` are the root nodes of the old and new object. */
-type Rejects = (change: Difference, before: MapNode, after: MapNode) => boolean;
+type Rejects = (change: YamlDifference, before: MapNode, after: MapNode) => boolean;
 
-const top = ({ path }: Difference): string => path.slice(0, 2).join('.');
+const top = ({ path }: YamlDifference): string => path.slice(0, 2).join('.');
 const fields =
   (...names: readonly string[]): Rejects =>
   (change) =>
@@ -74,14 +74,14 @@ export function immutableChanges(before: KubeObject, after: KubeObject): readonl
     .map((change) => ({ ...change, field: fieldOf(after, change) }));
 }
 
-function fieldOf(object: KubeObject, { path, within, after }: Difference): string {
+function fieldOf(object: KubeObject, { path, within, after }: YamlDifference): string {
   if (after) return pathOf(after);
   const owner = pathOf(within);
   const own = owner === pathOf(object.node) ? '' : owner;
   return own === '' ? String(path.at(-1)) : `${own}.${String(path.at(-1))}`;
 }
 
-function rejectsForJob(change: Difference, before: MapNode, after: MapNode): boolean {
+function rejectsForJob(change: YamlDifference, before: MapNode, after: MapNode): boolean {
   if (change.path[0] !== 'spec') return false;
   switch (change.path[1]) {
     case 'template':
@@ -96,7 +96,7 @@ function rejectsForJob(change: Difference, before: MapNode, after: MapNode): boo
   }
 }
 
-function rejectsForPod({ path }: Difference): boolean {
+function rejectsForPod({ path }: YamlDifference): boolean {
   if (path[0] !== 'spec') return false;
   if (path[1] === 'containers' || path[1] === 'initContainers') return path[3] !== 'image';
   return !/^(?:activeDeadlineSeconds|tolerations|schedulingGates|terminationGracePeriodSeconds|nodeSelector|affinity)$/.test(
@@ -104,7 +104,7 @@ function rejectsForPod({ path }: Difference): boolean {
   );
 }
 
-function rejectsForService(change: Difference, before: MapNode, after: MapNode): boolean {
+function rejectsForService(change: YamlDifference, before: MapNode, after: MapNode): boolean {
   const { path } = change;
   if (path[0] !== 'spec') return false;
   const type = (root: MapNode): string => stringAt(root, 'spec', 'type') ?? 'ClusterIP';
@@ -136,7 +136,7 @@ function addressOf(root: MapNode): string | undefined {
   return (stringAt(root, 'spec', 'clusterIP') || stringAt(root, 'spec', 'clusterIPs', 0)) ?? undefined;
 }
 
-function rejectsForClaim({ path, before, after }: Difference, old: MapNode): boolean {
+function rejectsForClaim({ path, before, after }: YamlDifference, old: MapNode): boolean {
   if (path[0] !== 'spec') return false;
   switch (path[1]) {
     case 'volumeName':
@@ -155,7 +155,7 @@ function rejectsForClaim({ path, before, after }: Difference, old: MapNode): boo
   }
 }
 
-function rejectsForConfig({ path, before, after }: Difference, old: MapNode, now: MapNode): boolean {
+function rejectsForConfig({ path, before, after }: YamlDifference, old: MapNode, now: MapNode): boolean {
   if (scalarAt(old, 'immutable')?.value !== true) return false;
   const [part, key] = path;
   if (part === 'immutable') return true;

@@ -1,7 +1,7 @@
 import type { ByField } from './fields.ts';
 import type { Version } from './versions.ts';
 
-export interface Range {
+export interface NumberRange {
   readonly min: number;
   readonly max?: number;
   /** Limits the range to this version and later ones. */
@@ -19,18 +19,18 @@ export interface Range {
   readonly lax?: 'one-second' | 'keeps-all';
 }
 
-export const port: Range = { min: 1, max: 65535 };
-const count: Range = { min: 0 };
-const positive: Range = { min: 1 };
-const id: Range = { min: 0, max: 2 ** 31 - 1 };
-const fileMode: Range = { min: 0, max: 0o777, octal: true };
-const weight: Range = { min: 1, max: 100 };
-const byte: Range = { min: 0, max: 255 };
+export const port: NumberRange = { min: 1, max: 65535 };
+const count: NumberRange = { min: 0 };
+const positive: NumberRange = { min: 1 };
+const id: NumberRange = { min: 0, max: 2 ** 31 - 1 };
+const fileMode: NumberRange = { min: 0, max: 0o777, octal: true };
+const weight: NumberRange = { min: 1, max: 100 };
+const byte: NumberRange = { min: 0, max: 255 };
 
 /**
  * The numbers that the API server's validation accepts (k8s.io/kubernetes pkg/apis/…/validation). For a list, these are the valid items.
  */
-export const ranges: ByField<Range> = {
+export const ranges: ByField<NumberRange> = {
   ContainerPort: { containerPort: port, hostPort: { ...port, orZero: true } },
   ServicePort: { port: port },
   NetworkPolicyPort: { endPort: port },

@@ -1,10 +1,10 @@
 import { parseQuantity } from '../../domain/quantity.ts';
-import { toJs, type Json, type MapNode, type Path, type YamlNode } from '../yaml/nodes.ts';
+import { toJs, type JsonValue, type MapNode, type Path, type YamlNode } from '../yaml/nodes.ts';
 import { fieldsOf, type Field } from './fields.ts';
 import { jsonNumber } from './formats/quantity.ts';
 
 // The API server's defaults for immutable fields (pkg/apis/*/v1/defaults.go).
-const defaults: Readonly<Record<string, Json>> = {
+const defaults: Readonly<Record<string, JsonValue>> = {
   'StatefulSetSpec.podManagementPolicy': 'OrderedReady',
   'PersistentVolumeClaim.apiVersion': 'v1',
   'PersistentVolumeClaim.kind': 'PersistentVolumeClaim',
@@ -25,7 +25,7 @@ const defaults: Readonly<Record<string, Json>> = {
   'PodSpec.enableServiceLinks': true,
 };
 
-export interface Difference {
+export interface YamlDifference {
   /** The path of the difference, relative to the compared maps. */
   readonly path: Path;
   readonly before: YamlNode | undefined;
@@ -43,7 +43,7 @@ export function* differences(
   before: MapNode | undefined,
   after: MapNode,
   path: Path = [],
-): Generator<Difference> {
+): Generator<YamlDifference> {
   const fields = fieldsOf(type);
   for (const key of new Set([...(before?.byKey.keys() ?? []), ...after.byKey.keys()])) {
     const old = before?.byKey.get(key)?.value;
@@ -60,7 +60,7 @@ function* inside(
   after: YamlNode | undefined,
   within: YamlNode,
   path: Path,
-): Generator<Difference> {
+): Generator<YamlDifference> {
   const parts = field && before && after ? partsOf(field, before, after) : undefined;
   if (parts === undefined || !field || after === undefined) yield { path, before, after, within };
   else if (parts === 'fields') yield* differences(field.type, before as MapNode, after as MapNode, path);
@@ -122,7 +122,7 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
 }
 
 /** Returns a canonical string that doesn't depend on the order of list items. */
-export function unordered(value: Json): string {
+export function unordered(value: JsonValue): string {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
   const parts = Object.entries(value).map(([key, one]) =>
     Array.isArray(value) ? unordered(one) : `${key}: ${unordered(one)}`,

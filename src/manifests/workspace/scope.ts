@@ -354,7 +354,7 @@ export function folderOf(uri: string): string {
   return uri.slice(0, uri.lastIndexOf('/'));
 }
 
-export interface ClaimTemplate extends LocatedSet {
+export interface LocatedClaimTemplate extends LocatedSet {
   readonly name: string;
   readonly spec: MapNode | undefined;
 }
@@ -363,7 +363,7 @@ export interface ClaimTemplate extends LocatedSet {
 export function templateOfClaim(
   scope: Scope,
   { name = '', namespace }: Pick<KubeObject, 'name' | 'namespace'>,
-): ClaimTemplate | undefined {
+): LocatedClaimTemplate | undefined {
   const [, stem = ''] = /^(.*)-\d+$/.exec(name) ?? [];
   // Both names can contain dashes.
   for (let dash = stem.indexOf('-'); dash > 0; dash = stem.indexOf('-', dash + 1)) {

@@ -97,7 +97,7 @@ function decodedFrom(text: string, event: Event): Event {
 export type ProblemCode =
   'unknown-alias' | 'alias-in-itself' | 'bad-merge' | 'bad-key' | 'bad-tag' | 'not-a-number';
 
-export interface Problem {
+export interface YamlProblem {
   readonly code: ProblemCode;
   readonly range: TextRange;
   readonly token: string;
@@ -144,7 +144,7 @@ const styles: Readonly<Record<number, ScalarStyle>> = {
 
 /** Builds a document's tree from the parser's events. `base` is the document's offset in the file. */
 export class Composer {
-  readonly problems: Problem[] = [];
+  readonly problems: YamlProblem[] = [];
   root: YamlNode | undefined;
   readonly #text: string;
   readonly #base: number;

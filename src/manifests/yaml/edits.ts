@@ -3,7 +3,7 @@ import {
   entryOf,
   mapAt,
   type Path,
-  type Json,
+  type JsonValue,
   type MapEntry,
   type MapNode,
   type ScalarNode,
@@ -58,7 +58,7 @@ export function insertKey(
   text: string,
   map: MapNode,
   key: string,
-  value: Json,
+  value: JsonValue,
   position: Position = {},
 ): TextEdit[] {
   const style = styleOf(text, rootOf(map));
@@ -72,7 +72,7 @@ export function insertKey(
 }
 
 /** Appends items to a sequence, matching the sequence's style. */
-export function insertItem(text: string, seq: SeqNode, ...values: Json[]): TextEdit[] {
+export function insertItem(text: string, seq: SeqNode, ...values: JsonValue[]): TextEdit[] {
   const style = styleOf(text, rootOf(seq));
   const last = seq.items.at(-1);
   if (seq.flow)
@@ -88,7 +88,7 @@ function insertIntoFlow(
   node: MapNode | SeqNode,
   last: MapEntry | SeqNode['items'][number] | undefined,
   piece: string,
-  whole: Json,
+  whole: JsonValue,
   style: Style,
 ): TextEdit[] {
   if (last) return [replace(endOf(last), endOf(last), `, ${piece}`)];
@@ -100,7 +100,7 @@ function insertIntoFlow(
 }
 
 /** Replaces an entry's value with an indented block. Preserves any comment on the same line as the key. */
-function nestUnder(text: string, entry: MapEntry, value: Json, style: Style): TextEdit {
+function nestUnder(text: string, entry: MapEntry, value: JsonValue, style: Style): TextEdit {
   const own = keyColumn(text, entry.keyRange.start);
   const column = Array.isArray(value) && style.atKey ? own : own + 2;
   const block = style.eol + ' '.repeat(column) + blockText(value, column, style);
@@ -118,12 +118,12 @@ export function putIn(
   text: string,
   map: MapNode,
   path: readonly string[],
-  value: Json,
+  value: JsonValue,
   position?: Position,
 ): TextEdit[] {
   const [key, ...rest] = path;
   if (key === undefined) return [];
-  const nested = rest.reduceRight<Json>((inner, step) => ({ [step]: inner }), value);
+  const nested = rest.reduceRight<JsonValue>((inner, step) => ({ [step]: inner }), value);
   const entry = map.byKey.get(key);
   if (!entry || !map.entries.includes(entry)) return entry ? [] : insertKey(text, map, key, nested, position);
   if (rest.length > 0 && !isNull(entry.value)) {
@@ -132,7 +132,7 @@ export function putIn(
   return replaceValue(text, map, entry, nested);
 }
 
-function replaceValue(text: string, map: MapNode, entry: MapEntry, value: Json): TextEdit[] {
+function replaceValue(text: string, map: MapNode, entry: MapEntry, value: JsonValue): TextEdit[] {
   const whole = typeof value === 'object' && value !== null;
   if (entry.value.kind === 'scalar' && !entry.alias && !whole) return setScalar(entry.value, value);
   if (whole && !inFlow(map)) return [nestUnder(text, entry, value, styleOf(text, rootOf(map)))];
@@ -212,7 +212,7 @@ function markerEnd(text: string, document: ManifestDocument): number | undefined
 }
 
 /** Inserts a document before an existing one. Comments at the start of the existing document stay with it. */
-export function insertDocumentBefore(text: string, document: ManifestDocument, value: Json): TextEdit[] {
+export function insertDocumentBefore(text: string, document: ManifestDocument, value: JsonValue): TextEdit[] {
   const eol = eolOf(text);
   const added = blockText(value, 0, document.root ? styleOf(text, document.root) : { eol, atKey: true });
   const after = markerEnd(text, document);
@@ -222,7 +222,7 @@ export function insertDocumentBefore(text: string, document: ManifestDocument, v
   return [replace(start, start, explicit ? `---${eol}${added}${eol}` : `${added}${eol}---${eol}`)];
 }
 
-export function insertDocumentAfter(text: string, document: ManifestDocument, value: Json): TextEdit[] {
+export function insertDocumentAfter(text: string, document: ManifestDocument, value: JsonValue): TextEdit[] {
   const eol = eolOf(text);
   const added = blockText(value, 0, document.root ? styleOf(text, document.root) : { eol, atKey: true });
   const { end } = document.range;
@@ -333,12 +333,12 @@ export function styleOf(text: string, root: YamlNode): Style {
 }
 
 /** Formats a value in block style. Every line except the first is indented to `column`. */
-export function blockText(value: Json, column: number, style: Style): string {
+export function blockText(value: JsonValue, column: number, style: Style): string {
   const text = toYaml(value, { seqNoIndent: style.atKey });
   return text.trimEnd().replaceAll('\n', style.eol + ' '.repeat(column));
 }
 
-export function flowText(value: Json): string {
+export function flowText(value: JsonValue): string {
   return toYaml([value], { flowLevel: 0 }).trim().slice(1, -1);
 }
 

@@ -8,7 +8,7 @@ import {
   type MapNode,
   type Path,
   type SeqNode,
-  type Step,
+  type PathStep,
   type YamlNode,
 } from './nodes.ts';
 import type { KubeObject, Manifest, ManifestDocument } from './parse.ts';
@@ -122,7 +122,7 @@ function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
   // Server-side apply identifies an item by its keys: name="x", or port=80,protocol="TCP".
   const wanted = [...inside.matchAll(/(?<![\w-])([\w-]+)=("(?:[^"\\]|\\.)*"|[^,]*)/g)].map(
     ([, key, value]) => ({
-      key: key as Step,
+      key: key as PathStep,
       value: (value ?? '').replace(/^"(.*)"$/, '$1'),
     }),
   );

@@ -2,8 +2,8 @@ import type { TextRange } from '../../base/text.ts';
 import type { Scalar } from './scalars.ts';
 
 /** One step in a path: a map key or a sequence index. */
-export type Step = string | number;
-export type Path = readonly Step[];
+export type PathStep = string | number;
+export type Path = readonly PathStep[];
 
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 
@@ -20,7 +20,7 @@ interface NodeBase {
 
 export interface Parent {
   readonly node: MapNode | SeqNode;
-  readonly step: Step;
+  readonly step: PathStep;
 }
 
 export interface ScalarNode extends NodeBase {
@@ -66,9 +66,9 @@ export interface SeqNode extends NodeBase {
 
 export type YamlNode = ScalarNode | MapNode | SeqNode;
 
-export type Json = Scalar | readonly Json[] | { readonly [key: string]: Json };
+export type JsonValue = Scalar | readonly JsonValue[] | { readonly [key: string]: JsonValue };
 
-function child(node: YamlNode | undefined, step: Step): YamlNode | undefined {
+function child(node: YamlNode | undefined, step: PathStep): YamlNode | undefined {
   if (node?.kind === 'map') return node.byKey.get(String(step))?.value;
   if (node?.kind === 'seq' && typeof step === 'number') return node.items[step]?.value;
   return undefined;
@@ -128,7 +128,7 @@ export function tokenOf(node: YamlNode): TextRange {
 }
 
 export function stepsOf(node: YamlNode): Path {
-  const steps: Step[] = [];
+  const steps: PathStep[] = [];
   for (let parent = node.parent; parent; parent = parent.node.parent) steps.unshift(parent.step);
   return steps;
 }
@@ -149,11 +149,11 @@ export function pathOf(node: YamlNode): string {
 }
 
 /** Converts a node to JSON. Aliased values are shared, not copied. */
-export function toJs(node: YamlNode, seen = new Map<YamlNode, Json>()): Json {
+export function toJs(node: YamlNode, seen = new Map<YamlNode, JsonValue>()): JsonValue {
   if (node.kind === 'scalar') return node.value;
   const known = seen.get(node);
   if (known !== undefined) return known;
-  let value: Json;
+  let value: JsonValue;
   if (node.kind === 'seq') value = node.items.map((item) => toJs(item.value, seen));
   else value = Object.fromEntries([...node.byKey].map(([key, entry]) => [key, toJs(entry.value, seen)]));
   seen.set(node, value);

@@ -1,12 +1,12 @@
 import { YAMLException } from 'js-yaml';
 import type { TextRange } from '../../base/text.ts';
-import { Composer, type Problem, TooComplex, readEvents } from './compose.ts';
+import { Composer, type YamlProblem, TooComplex, readEvents } from './compose.ts';
 import {
   mapAt,
   seqAt,
   stringAt,
   toJs,
-  type Json,
+  type JsonValue,
   type MapNode,
   type YamlNode,
   type MapEntry,
@@ -14,7 +14,7 @@ import {
   type SeqItem,
   type SeqNode,
 } from './nodes.ts';
-import { splitDocuments, type Piece } from './split.ts';
+import { splitDocuments, type DocumentRange } from './split.ts';
 import { templateSign, type TemplateSign } from './template.ts';
 
 export function movedRange(range: TextRange, by: number): TextRange {
@@ -104,7 +104,7 @@ export interface KubeObject {
   readonly namespace: string | undefined;
   readonly node: MapNode;
   readonly document: ManifestDocument;
-  toJs(): Json;
+  toJs(): JsonValue;
 }
 
 export interface ManifestDocument {
@@ -119,7 +119,7 @@ export interface ManifestDocument {
   /** Evidence that the document failed to parse because it is a template. */
   readonly template?: TemplateSign;
   /** Constructs that YAML parsers accept but Kubernetes rejects. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly YamlProblem[];
   readonly root?: YamlNode;
   readonly objects: readonly KubeObject[];
 }
@@ -167,7 +167,7 @@ class KnownDocuments {
   }
 }
 
-function moveDocument(document: ManifestDocument, piece: Piece, index: number): ManifestDocument {
+function moveDocument(document: ManifestDocument, piece: DocumentRange, index: number): ManifestDocument {
   const by = piece.start - document.range.start;
   if (by === 0 && index === document.index && piece.lead === document.lead) return document;
   const { error, template, problems, root } = document;
@@ -190,7 +190,7 @@ function complete(parts: Omit<ManifestDocument, 'objects'>): ManifestDocument {
 
 interface Composed {
   readonly root: YamlNode | undefined;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly YamlProblem[];
 }
 
 function compose(text: string, base: number): Composed {
@@ -199,7 +199,7 @@ function compose(text: string, base: number): Composed {
   return composer;
 }
 
-function parseDocument(file: string, piece: Piece, index: number): ManifestDocument {
+function parseDocument(file: string, piece: DocumentRange, index: number): ManifestDocument {
   const text = file.slice(piece.start, piece.end);
   const range = { start: piece.start, end: piece.end };
   let composed: Composed = { root: undefined, problems: [] };

@@ -1,6 +1,6 @@
 import type { TextRange } from '../../base/text.ts';
 
-export interface Piece extends TextRange {
+export interface DocumentRange extends TextRange {
   /** The start of the comments before the document's `---`. Without comments, this is the same as `start`. */
   readonly lead: number;
 }
@@ -12,11 +12,11 @@ const nothing = /(?:---|\.\.\.|\uFEFF)?[ \t]*(?:#[^\r\n]*)?(?:\r|\n|$)/y;
  * Splits a file into documents that can be parsed separately. Each starts with its `---` line. Comment-only documents are left out. In
  * YAML, `---` at the start of a line always separates documents, even inside block scalars and quotes.
  */
-export function splitDocuments(text: string): Piece[] {
+export function splitDocuments(text: string): DocumentRange[] {
   const cuts = [0];
   for (const match of text.matchAll(marker))
     cuts.push(match[0] === '---' ? match.index : nextLine(text, match.index));
-  const pieces: Piece[] = [];
+  const pieces: DocumentRange[] = [];
   let lead: number | undefined;
   cuts.forEach((start, i) => {
     const end = cuts[i + 1] ?? text.length;

@@ -9,7 +9,7 @@ import {
   type CauseCode,
   type Match,
   type RemedyCommand,
-  type Source,
+  type MessageSource,
 } from './table.ts';
 
 /** Why a pod isn't ready or a workload needs attention, and what to do. */
@@ -108,7 +108,7 @@ export function matchOf(reason: Reason): Match {
 }
 
 /** The source of each kind of event, and the cause if its message matches nothing. */
-const EVENTS: Readonly<Record<string, readonly [Source, CauseCode]>> = {
+const EVENTS: Readonly<Record<string, readonly [MessageSource, CauseCode]>> = {
   FailedCreate: ['admission', 'pod-rejected'],
   FailedAttachVolume: ['volume', 'attach-failed'],
   FailedMount: ['volume', 'mount-failed'],

@@ -7,7 +7,7 @@ import type { Reason } from './reason.ts';
 import { causeTypes, type CauseCode, type Match } from './table.ts';
 
 export interface SetFailure {
-  readonly failure: Failure;
+  readonly failure: SharedFailure;
   /** The nodes that have failed in this way. Empty if the cause isn't about a node. */
   readonly nodes: ReadonlySet<string>;
 }
@@ -52,7 +52,7 @@ export function failuresOf(
   members: readonly MemberStatus[],
   namespace: string,
 ): ReadonlyMap<string, SetFailure> {
-  const all = new Map<string, { failure: Failure; nodes: Set<string> }>();
+  const all = new Map<string, { failure: SharedFailure; nodes: Set<string> }>();
   for (const member of members) {
     const [reason] = member.reasons;
     if (!reason || !isProblem(member)) continue;
@@ -70,7 +70,7 @@ function locate(
   reason: Reason,
   namespace: string,
   pod: Pod | undefined,
-): { readonly failure?: Failure; readonly node?: string } {
+): { readonly failure?: SharedFailure; readonly node?: string } {
   const { cause, values } = cachedMatch(reason, pod);
   if (OF_NODES[cause]) {
     // A pod that isn't scheduled has the node in its values.
@@ -109,7 +109,11 @@ function familiarName(image: string): string {
 }
 
 /** Names a failure, such as `Node worker-7 is not ready` or `50 nodes are not ready`. */
-export function failureText({ cause, values }: Failure, nodes: readonly string[], count: number): string {
+export function failureText(
+  { cause, values }: SharedFailure,
+  nodes: readonly string[],
+  count: number,
+): string {
   const many = OF_NODES[cause];
   if (many && count > 1) return many(count);
   const [subject] = many ? nodes : SCOPES[cause] === 'registry' ? values : [];
@@ -118,7 +122,7 @@ export function failureText({ cause, values }: Failure, nodes: readonly string[]
 }
 
 /** A cause outside of a workload, which other workloads can share. Two failures are the same if these fields are. */
-export interface Failure extends Match {
+export interface SharedFailure extends Match {
   /** Set if the object that the cause is about belongs to a namespace. */
   readonly namespace?: string;
 }

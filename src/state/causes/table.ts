@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { probeOutput } from './messages.ts';
 
 /** Where a message comes from. */
-export type Source =
+export type MessageSource =
   | 'admission' // the API server, when a controller creates a pod
   | 'scheduler'
   | 'claim' // an event of a volume claim
@@ -22,7 +22,7 @@ type Text = (...values: readonly string[]) => string;
 
 export interface CauseType {
   /** The messages that prove this cause. The groups of a pattern are the values. Without it, the cause is derived from objects. */
-  readonly messages?: { readonly from: readonly Source[]; readonly patterns: readonly RegExp[] };
+  readonly messages?: { readonly from: readonly MessageSource[]; readonly patterns: readonly RegExp[] };
   /** The most important words come first, because a row shows about 40 characters. */
   readonly summary: Text;
   readonly remedy: Text;
@@ -31,7 +31,10 @@ export interface CauseType {
   readonly isNormal?: true;
 }
 
-const from = (source: Source | readonly Source[], ...patterns: readonly RegExp[]): CauseType['messages'] => ({
+const from = (
+  source: MessageSource | readonly MessageSource[],
+  ...patterns: readonly RegExp[]
+): CauseType['messages'] => ({
   from: [source].flat(),
   patterns,
 });
@@ -890,7 +893,7 @@ export interface Match {
 }
 
 /** Returns the first cause in the table that a message proves. */
-export function matchMessage(source: Source, message: string): Match | undefined {
+export function matchMessage(source: MessageSource, message: string): Match | undefined {
   for (const [cause, { messages }] of Object.entries(causeTypes) as [CauseCode, CauseType][]) {
     if (!messages?.from.includes(source)) continue;
     for (const pattern of messages.patterns) {

@@ -11,7 +11,7 @@ import { watchResource } from '../../kube/api/watch.ts';
 import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../kube/auth/types.ts';
 import type { Client } from '../../kube/client.ts';
-import type { ConnectionState, NamedSet } from '../protocol.ts';
+import type { ConnectionState, SetInManifest } from '../protocol.ts';
 import {
   pathOf,
   resourceNames,
@@ -381,7 +381,7 @@ export function allSets(session: Session): readonly SetRef[] {
  * Returns the set that a manifest or row refers to. `defaultNamespace` applies to manifests without a namespace.
  * @throws UserError if the set isn't found, with the reason
  */
-export function findSet(session: Session, wanted: NamedSet, defaultNamespace: string): SetObject {
+export function findSet(session: Session, wanted: SetInManifest, defaultNamespace: string): SetObject {
   const { context } = session.target;
   const namespace = wanted.namespace ?? defaultNamespace;
   const set = session.store.setNamed(wanted.kind, namespace, wanted.name);

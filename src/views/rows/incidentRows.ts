@@ -1,4 +1,4 @@
-import type { Failure } from '../../state/causes/failures.ts';
+import type { SharedFailure } from '../../state/causes/failures.ts';
 import { compareNames } from '../../domain/names.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { formatKey } from './keys.ts';
@@ -14,7 +14,7 @@ const MAX_NAMED_NODES = 10;
 
 interface Incident {
   readonly id: string;
-  readonly failure: Failure;
+  readonly failure: SharedFailure;
   readonly nodes: readonly string[];
   readonly sets: readonly SetRow[];
 }

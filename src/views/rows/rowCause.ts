@@ -49,13 +49,13 @@ function isOutsideTemplate({ code, object, command = 'showPreviousLog' }: Cause)
   return isStorage || command !== 'showPreviousLog' || (object !== undefined && object.kind !== 'Container');
 }
 
-export type Severity = 'ok' | 'progressing' | 'warning' | 'error';
+export type RowSeverity = 'ok' | 'progressing' | 'warning' | 'error';
 
 /**
  * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a StatefulSet has lost its majority. A
  * namespace or an incident is as bad as its worst set.
  */
-export function rowSeverity(row: Row): Severity {
+export function rowSeverity(row: Row): RowSeverity {
   if (isSetRow(row)) return setSeverity(row);
   if (isMember(row)) return memberSeverity(row);
   if (row.kind === 'namespace') return namespaceSeverity(row);
@@ -63,7 +63,7 @@ export function rowSeverity(row: Row): Severity {
   return row.kind === 'node' && (!row.ready || row.reason) ? 'warning' : 'ok';
 }
 
-function setSeverity(row: SetRow): Severity {
+function setSeverity(row: SetRow): RowSeverity {
   const { unready, ready } = row;
   const all = podsOf(row);
   if (!rowCause(row))
@@ -73,13 +73,13 @@ function setSeverity(row: SetRow): Severity {
   return unready?.isProblem && all > 0 && ready < needed ? 'error' : 'warning';
 }
 
-function memberSeverity(row: Extract<Row, { state: MemberState }>): Severity {
+function memberSeverity(row: Extract<Row, { state: MemberState }>): RowSeverity {
   if (isProblem(row)) return row.state === 'failing' || row.state === 'missing' ? 'error' : 'warning';
   if (rowCause(row)) return 'warning';
   return row.state === 'ready' || row.state === 'excluded' ? 'ok' : 'progressing';
 }
 
-function namespaceSeverity(row: NamespaceRow): Severity {
+function namespaceSeverity(row: NamespaceRow): RowSeverity {
   if (row.errors) return 'error';
   if (row.warnings || row.atRisk || row.fullVolumes) return 'warning';
   return row.notReady > 0 ? 'progressing' : 'ok';

@@ -1,5 +1,5 @@
 import type { ErrorData } from '../../base/errors.ts';
-import type { Failure } from '../../state/causes/failures.ts';
+import type { SharedFailure } from '../../state/causes/failures.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import type { Member } from '../../state/members/member.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
@@ -50,7 +50,7 @@ export interface NamespaceRow extends RowBase {
 /** A failure that affects several sets. */
 export interface IncidentRow extends RowBase {
   readonly kind: 'incident';
-  readonly failure: Failure;
+  readonly failure: SharedFailure;
   readonly sets: number;
   /** The number of sets with the severity `error`. */
   readonly errors: number;

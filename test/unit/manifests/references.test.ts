@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { dump } from 'js-yaml';
 import { applyEdits } from '../../../src/base/text.ts';
 import { rename } from '../../../src/manifests/language/rename.ts';
-import type { Json } from '../../../src/manifests/yaml/nodes.ts';
+import type { JsonValue } from '../../../src/manifests/yaml/nodes.ts';
 import { fieldsOf } from '../../../src/manifests/schema/fields.ts';
 import { kindNamed, kinds, type KnownKind } from '../../../src/manifests/schema/kinds.ts';
 import { references } from '../../../src/manifests/schema/references.ts';
@@ -30,7 +30,7 @@ function* pathsTo(type: string): Generator<{ readonly kind: KnownKind; readonly 
 }
 
 /** Fields that distinguish an object from a patch. */
-const whole: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
+const whole: Readonly<Record<string, Readonly<Record<string, JsonValue>>>> = {
   StatefulSetSpec: { selector: {} },
   PodSpec: { containers: [{ name: 'a', image: 'a' }] },
   Container: { image: 'a' },
@@ -42,12 +42,12 @@ function referring(name: string, to: string): string {
   const [way] = [...pathsTo(type)].sort((a, b) => a.path.length - b.path.length);
   assert.ok(way, `no kind has a ${type}`);
   const { kind, path } = way;
-  const chosen: Readonly<Record<string, Json>> =
+  const chosen: Readonly<Record<string, JsonValue>> =
     typeof references[name]?.kind === 'string' ? {} : { kind: to };
   const held = fieldsOf(type)?.get(last);
   assert.ok(held, `${type} has no field ${last}`);
   const named = fieldsOf(held.type) ? { name: NAME } : NAME;
-  const within = (owner: string, [step, ...rest]: readonly string[]): Readonly<Record<string, Json>> => {
+  const within = (owner: string, [step, ...rest]: readonly string[]): Readonly<Record<string, JsonValue>> => {
     const field = step === undefined ? undefined : fieldsOf(owner)?.get(step);
     const value = field && within(field.type, rest);
     return {

@@ -3,7 +3,7 @@ import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { Commands } from '../../../host/command.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import type { NamedSet } from '../../../state/protocol.ts';
+import type { SetInManifest } from '../../../state/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import { chartOf } from '../render/chartFiles.ui.ts';
 import type { RenderingsLoader } from '../render/register.ui.ts';
@@ -26,7 +26,7 @@ function isEnabled({ uri }: vscode.TextDocument): boolean {
 }
 
 interface CodeLenses extends Disposable {
-  rowOf(set: NamedSet): FollowedSet['row'];
+  rowOf(set: SetInManifest): FollowedSet['row'];
 }
 
 /** Shows CodeLenses in charts, and in files with StatefulSets and DaemonSets. Loads the CodeLens code when the first such file is shown. */

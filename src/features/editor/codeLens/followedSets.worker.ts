@@ -1,7 +1,7 @@
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { DeadlineTimer, Coalescer } from '../../../base/timers.ts';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import type { NamedSet } from '../../../state/protocol.ts';
+import type { SetInManifest } from '../../../state/protocol.ts';
 import { setRow } from '../../../views/rows/setRows.ts';
 import type { Session } from '../../../state/session/session.ts';
 import type { ViewServices } from '../../../views/services.ts';
@@ -24,7 +24,7 @@ class FollowedSets implements Disposable {
   readonly #store = new DisposableStore();
   readonly #update: Coalescer;
   readonly #deadline: DeadlineTimer;
-  #sets: readonly NamedSet[] = [];
+  #sets: readonly SetInManifest[] = [];
   #sent = '[]';
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
 
@@ -42,7 +42,7 @@ class FollowedSets implements Disposable {
     this.#store.add({ dispose: () => this.#watched?.subscription.dispose() });
   }
 
-  follow(sets: readonly NamedSet[]): void {
+  follow(sets: readonly SetInManifest[]): void {
     this.#sets = sets;
     this.#sent = '';
     this.#update.request();
@@ -58,7 +58,7 @@ class FollowedSets implements Disposable {
     this.#deps.router.notify(followedSetsChanged, found);
   }
 
-  #find(wanted: NamedSet, session: Session | undefined): FollowedSet {
+  #find(wanted: SetInManifest, session: Session | undefined): FollowedSet {
     // Don't show outdated rows.
     if (session?.state.watch.type !== 'live') return { set: wanted };
     const namespace = wanted.namespace ?? this.#deps.sessions.defaultNamespace(session);

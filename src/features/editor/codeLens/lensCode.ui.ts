@@ -5,7 +5,7 @@ import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { KubeObject } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
-import type { NamedSet } from '../../../state/protocol.ts';
+import type { SetInManifest } from '../../../state/protocol.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { RenderingsLoader } from '../render/register.ui.ts';
 import { chartLenses, templateSets } from './chartLenses.ui.ts';
@@ -82,7 +82,7 @@ export class SetLenses implements Disposable {
     ];
   }
 
-  rowOf(set: NamedSet): FollowedSet['row'] {
+  rowOf(set: SetInManifest): FollowedSet['row'] {
     return this.#rows.get(keyOf(set));
   }
 
@@ -93,7 +93,7 @@ export class SetLenses implements Disposable {
   }
 
   follow(): void {
-    const named = new Map<string, NamedSet>();
+    const named = new Map<string, SetInManifest>();
     for (const { document } of vscode.window.visibleTextEditors) {
       if (!this.#deps.isEnabled(document)) continue;
       const manifest = this.#deps.documents.get(document);
@@ -124,6 +124,6 @@ function toCodeLens(lens: SetLens, at: vscode.Position): vscode.CodeLens {
   return new vscode.CodeLens(new vscode.Range(at, at), { ...lens, arguments: [...lens.arguments] });
 }
 
-function keyOf({ kind, namespace, name }: NamedSet): string {
+function keyOf({ kind, namespace, name }: SetInManifest): string {
   return JSON.stringify([kind, namespace ?? null, name]);
 }

@@ -1,15 +1,15 @@
 import { notification } from '../../../rpc/messages.ts';
-import type { NamedSet } from '../../../state/protocol.ts';
+import type { SetInManifest } from '../../../state/protocol.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../views/rows/rows.ts';
 
 /** A set in a visible manifest. `row` is missing if the set isn't in the cluster or nothing is connected. */
 export interface FollowedSet {
-  readonly set: NamedSet;
+  readonly set: SetInManifest;
   readonly row?: StatefulSetRow | DaemonSetRow;
 }
 
 /** Main to worker: replaces the list of followed sets, which come from the visible manifests. Doesn't start a session or a watch. */
-export const followSets = notification<readonly NamedSet[]>('sets/follow');
+export const followSets = notification<readonly SetInManifest[]>('sets/follow');
 
 /** Worker to main: all followed sets, whenever one of their rows has changed. */
 export const followedSetsChanged = notification<readonly FollowedSet[]>('sets/followed');

@@ -34,7 +34,7 @@ export interface SetInText {
   readonly target: SetSelection;
 }
 
-export interface SetState {
+export interface SetCommandState {
   readonly row?: ManifestSet['row'];
   /** Without a connected cluster, all commands are offered. */
   readonly live?: LiveContext | undefined;
@@ -50,7 +50,7 @@ export function setCommandsAt(
   commands: Commands,
   manifest: Manifest,
   offset: number,
-  { live, rowOf }: Pick<SetState, 'live'> & { readonly rowOf?: RowOf } = {},
+  { live, rowOf }: Pick<SetCommandState, 'live'> & { readonly rowOf?: RowOf } = {},
 ): readonly SetCommand[] {
   if (manifest.templated) return [];
   const line = lineAt(manifest.text, offset);
@@ -77,7 +77,7 @@ export function offered(
   as: 'action' | 'lens',
   commands: readonly [CommandName, Command][],
   { object, target }: SetInText,
-  { row, live }: SetState,
+  { row, live }: SetCommandState,
 ): readonly SetCommand[] {
   const hasClaims = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
   const strategy = stringAt(object.node, 'spec', 'updateStrategy', 'type');

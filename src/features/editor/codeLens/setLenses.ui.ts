@@ -8,9 +8,9 @@ import type { DaemonSetRow, StatefulSetRow } from '../../../views/rows/rows.ts';
 import { rowCause } from '../../../views/rows/rowCause.ts';
 import { present, readyText } from '../../../views/text/present.ts';
 import { placementLens, type SetLens } from './placementLens.ts';
-import { offered, setIn, type SetCommand, type SetInText, type SetState } from './setCommands.ui.ts';
+import { offered, setIn, type SetCommand, type SetInText, type SetCommandState } from './setCommands.ui.ts';
 
-export interface SetFacts extends SetState {
+export interface SetFacts extends SetCommandState {
   /** The nodes on which the DaemonSet in the editor would run. */
   readonly placementPreview?: PlacementPreview | undefined;
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Completion, CompletionKind, ClusterNames } from '../../../manifests/language/sources.ts';
+import type { Completion, CompletionKind, ClusterNameLookup } from '../../../manifests/language/sources.ts';
 import type { CodeLoader } from '../codeLoader.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
 import type { Documents } from '../documents.ui.ts';
@@ -10,7 +10,7 @@ export interface CompletionDeps {
   readonly documents: Documents;
   readonly linter: Pick<Linter, 'others' | 'targetVersion'>;
   readonly loader: CodeLoader;
-  readonly cluster?: ClusterNames | undefined;
+  readonly cluster?: ClusterNameLookup | undefined;
 }
 
 /** Typing one of these characters requests completions. VS Code also requests them after letters. */

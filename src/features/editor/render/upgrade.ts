@@ -6,14 +6,14 @@ import { upgradeFails } from '../../../render/rules.ts';
 import { quantityOf } from '../../../manifests/schema/formats/quantity.ts';
 import { immutableChanges, type ImmutableChange } from '../../../manifests/schema/immutable.ts';
 import { rangeOf } from '../../../manifests/yaml/locate.ts';
-import { at, stringAt, tokenOf, type Step, type YamlNode } from '../../../manifests/yaml/nodes.ts';
+import { at, stringAt, tokenOf, type PathStep, type YamlNode } from '../../../manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
 import type { RenderedManifest } from '../../../render/lintRendered.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
 import type { UpgradeVerdict } from './protocol.ts';
 
 /** The fields that the server adds to claim templates. */
-const SET_BY_SERVER = new Set<Step>(['apiVersion', 'kind', 'status', 'creationTimestamp']);
+const SET_BY_SERVER = new Set<PathStep>(['apiVersion', 'kind', 'status', 'creationTimestamp']);
 
 export interface UpgradeFinding extends Finding {
   readonly growth?: ManifestSelection['growth'];

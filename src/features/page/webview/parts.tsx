@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Button, Fact, Icon, Problem } from '../page.ts';
+import type { Button, Fact, Icon, PageProblem } from '../page.ts';
 import { send } from './vscode.ts';
 
 /** The properties in page.css for the theme colors of rows. */
@@ -54,7 +54,7 @@ export function NodeLink({ name, text }: { name: string; text?: string }) {
 
 interface ProblemProps {
   readonly color: Icon['color'];
-  readonly problem: Problem;
+  readonly problem: PageProblem;
   readonly buttons: readonly Button[];
   readonly member: string;
 }

@@ -3,7 +3,7 @@ import { mapAt, scalarAt, type MapNode, type ScalarNode } from '../../yaml/nodes
 import { labelKeyFault } from '../../schema/formats/labels.ts';
 import { quantityOf } from '../../schema/formats/quantity.ts';
 
-export interface Amount {
+export interface ResourceAmount {
   readonly name: string;
   readonly node: ScalarNode;
   readonly amount: Nanos;
@@ -13,8 +13,8 @@ export interface Amount {
 export function amountsOf(
   resources: MapNode,
   field: 'limits' | 'requests' | 'overhead',
-): ReadonlyMap<string, Amount> {
-  const amounts = new Map<string, Amount>();
+): ReadonlyMap<string, ResourceAmount> {
+  const amounts = new Map<string, ResourceAmount>();
   for (const name of mapAt(resources, field)?.byKey.keys() ?? []) {
     const node = scalarAt(resources, field, name);
     // Here, `null` counts as 0.

@@ -1,6 +1,6 @@
 import type { TextEdit } from '../../../base/text.ts';
 import { insertKey, blockText, columnOf, lineStart, styleOf } from '../../yaml/edits.ts';
-import { at, seqAt, type Json, type MapNode, type YamlNode } from '../../yaml/nodes.ts';
+import { at, seqAt, type JsonValue, type MapNode, type YamlNode } from '../../yaml/nodes.ts';
 
 // Maps common environment variable names to the pod fields that usually supply their values.
 const fields: ReadonlyMap<string, string> = new Map([
@@ -22,7 +22,7 @@ export function podFieldOf(name: string): string | undefined {
 
 /** Inserts a variable at the top of `env`, so that the other variables can refer to it. Returns no edits if it can't be inserted. */
 export function withPodField(text: string, container: MapNode, name: string, fieldPath: string): TextEdit[] {
-  const item: Json = { name, valueFrom: { fieldRef: { fieldPath } } };
+  const item: JsonValue = { name, valueFrom: { fieldRef: { fieldPath } } };
   const list = seqAt(container, 'env');
   if (!list) return at(container, 'env') ? [] : insertKey(text, container, 'env', [item], { after: 'image' });
   const start = lineStart(text, list.range.start);

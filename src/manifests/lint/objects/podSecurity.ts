@@ -8,7 +8,7 @@ import {
   type YamlNode,
   at,
   stepsOf,
-  type Json,
+  type JsonValue,
 } from '../../yaml/nodes.ts';
 import { given, isFalse, isTrue } from '../../schema/given.ts';
 import type { Version } from '../../schema/versions.ts';
@@ -193,7 +193,7 @@ function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
   }
 }
 
-const values: Readonly<Record<string, Json>> = {
+const values: Readonly<Record<string, JsonValue>> = {
   allowPrivilegeEscalation: false,
   drop: ['ALL'],
   type: 'RuntimeDefault',
@@ -222,8 +222,14 @@ export function hardened(
   return inSteps(file.manifest.text, object, steps);
 }
 
-function write(text: string, holder: MapNode, path: readonly string[], value: Json): readonly TextEdit[] {
+function write(
+  text: string,
+  holder: MapNode,
+  path: readonly string[],
+  value: JsonValue,
+): readonly TextEdit[] {
   const list = seqAt(holder, ...path);
-  if (list && list.items.length > 0 && Array.isArray(value)) return insertItem(text, list, value[0] as Json);
+  if (list && list.items.length > 0 && Array.isArray(value))
+    return insertItem(text, list, value[0] as JsonValue);
   return putIn(text, holder, path, value, { after: 'image' });
 }

@@ -1,5 +1,5 @@
 import { memo } from '../../../base/memo.ts';
-import { mapAt, stringAt, toJs, type Json } from '../../yaml/nodes.ts';
+import { mapAt, stringAt, toJs, type JsonValue } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { mayShareNamespace, type Located, type LocatedSet, type Scope } from '../../workspace/scope.ts';
@@ -10,7 +10,7 @@ export function isLabel(name: string): boolean {
   return /^[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 }
 
-export function headlessService(set: SetView, name: string): Json {
+export function headlessService(set: SetView, name: string): JsonValue {
   const selector = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
   const ports = servicePorts(set);
   return {
@@ -63,8 +63,8 @@ export function isHeadless({ node }: KubeObject): boolean {
   return stringAt(node, 'spec', 'clusterIP') === 'None';
 }
 
-function servicePorts(set: SetView): readonly Json[] {
-  const ports = new Map<string, Json>();
+function servicePorts(set: SetView): readonly JsonValue[] {
+  const ports = new Map<string, JsonValue>();
   const names = new Set<string>();
   for (const { port, name, protocol = 'TCP' } of set.containers.flatMap((container) => container.ports)) {
     if (port === undefined || ports.has(`${port}/${protocol}`)) continue;

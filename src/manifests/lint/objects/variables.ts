@@ -1,6 +1,6 @@
 import type { TextEdit } from '../../../base/text.ts';
 import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
-import { at, mapAt, seqAt, stepsOf, type Json, type MapNode } from '../../yaml/nodes.ts';
+import { at, mapAt, seqAt, stepsOf, type JsonValue, type MapNode } from '../../yaml/nodes.ts';
 
 /** Adds a variable to a container. `object` includes earlier edits, but `container` is from the original text. */
 export function withVariable(
@@ -14,7 +14,12 @@ export function withVariable(
 }
 
 /** Adds an item to `env`, like {@link withVariable}. */
-export function addItem(text: string, object: MapNode, container: MapNode, item: Json): readonly TextEdit[] {
+export function addItem(
+  text: string,
+  object: MapNode,
+  container: MapNode,
+  item: JsonValue,
+): readonly TextEdit[] {
   const now = sameAs(object, container);
   if (!now) return [];
   const list = seqAt(now, 'env');

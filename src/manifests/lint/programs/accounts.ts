@@ -1,16 +1,20 @@
-import type { Json } from '../../yaml/nodes.ts';
+import type { JsonValue } from '../../yaml/nodes.ts';
 import type { Rights } from './agents.ts';
 
-function metadata(name: string, namespace: string | undefined): Json {
+function metadata(name: string, namespace: string | undefined): JsonValue {
   return { name, ...(namespace === undefined ? {} : { namespace }) };
 }
 
-export function serviceAccount(name: string, namespace: string | undefined): Json {
+export function serviceAccount(name: string, namespace: string | undefined): JsonValue {
   return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: metadata(name, namespace) };
 }
 
 /** Returns a ClusterRole and the ClusterRoleBinding that grants it to a ServiceAccount. */
-export function clusterRights(name: string, namespace: string, rights: readonly Rights[]): readonly Json[] {
+export function clusterRights(
+  name: string,
+  namespace: string,
+  rights: readonly Rights[],
+): readonly JsonValue[] {
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   return [
     {

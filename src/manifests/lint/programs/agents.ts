@@ -1,5 +1,5 @@
 import { trimEnd, type TextEdit } from '../../../base/text.ts';
-import { stringAt, mapAt, seqAt, type Json, type MapNode } from '../../yaml/nodes.ts';
+import { stringAt, mapAt, seqAt, type JsonValue, type MapNode } from '../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
 import { given } from '../../schema/given.ts';
 import { imageOf } from '../../../systems/images.ts';
@@ -173,7 +173,7 @@ export function appendTo(
   map: MapNode,
   path: readonly string[],
   key: string,
-  item: Json,
+  item: JsonValue,
 ): TextEdit[] {
   const holder = mapAt(map, ...path);
   if (!holder) return [];

@@ -4,8 +4,8 @@ import { at, scalarAt, seqAt } from '../../yaml/nodes.ts';
 import { type EnvView, type SetView } from '../../yaml/objects.ts';
 import { imageOf } from '../../../systems/images.ts';
 import type { Scope } from '../../workspace/scope.ts';
-import { problemAt, type Fix, type Problem, type RuleContext } from '../rule.ts';
-import { fromSecret, secretKeys, variable, type Source } from './startScript.ts';
+import { problemAt, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
+import { fromSecret, secretKeys, variable, type VariableSource } from './startScript.ts';
 
 type Variable = 'MONGO_INITDB_ROOT_USERNAME' | 'MONGO_INITDB_ROOT_PASSWORD';
 
@@ -17,7 +17,7 @@ export function* mongoProblems(
   { set, scope, file }: RuleContext,
   given: Variable,
   missing: Variable,
-): Generator<Problem> {
+): Generator<LintProblem> {
   if (!set) return;
   for (const container of set.containers) {
     if (container.init || imageOf(container.image ?? '').repository !== 'docker.io/library/mongo') continue;
@@ -45,7 +45,7 @@ export function* mongoProblems(
 }
 
 /** Suggests a value for the missing variable. Prefers the Secret that the existing variable uses. */
-function sourceOf(scope: Scope, set: SetView, given: EnvView, missing: Variable): Source | undefined {
+function sourceOf(scope: Scope, set: SetView, given: EnvView, missing: Variable): VariableSource | undefined {
   const user = missing === 'MONGO_INITDB_ROOT_USERNAME';
   if (given.secret) {
     const { name, key } = given.secret;

@@ -1,21 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
 import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
-import { at, mapAt, scalarAt, scalarsIn, seqAt, stringAt, toJs, type Json } from '../../yaml/nodes.ts';
+import { at, mapAt, scalarAt, scalarsIn, seqAt, stringAt, toJs, type JsonValue } from '../../yaml/nodes.ts';
 import type { ContainerView, EnvView, SetView } from '../../yaml/objects.ts';
 import type { Scope } from '../../workspace/scope.ts';
 import { imageFacts, type ImageFacts } from '../../../systems/images.ts';
 import { serverOf, type Server } from '../../../systems/server.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type RuleContext } from '../rule.ts';
+import { problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 
-export interface Known {
+export interface SystemContainer {
   readonly set: SetView;
   readonly container: ContainerView;
   readonly facts: ImageFacts;
 }
 
 /** Yields the non-init containers that run one of the `systems`. If `systems` is empty, any known system matches. */
-export function* known({ set }: Pick<RuleContext, 'set'>, ...systems: readonly string[]): Generator<Known> {
+export function* known(
+  { set }: Pick<RuleContext, 'set'>,
+  ...systems: readonly string[]
+): Generator<SystemContainer> {
   for (const container of set?.containers ?? []) {
     const facts = container.init ? undefined : imageFacts(container.image);
     if (set && facts && (systems.length === 0 || systems.includes(facts.system))) {
@@ -24,7 +27,7 @@ export function* known({ set }: Pick<RuleContext, 'set'>, ...systems: readonly s
   }
 }
 
-export function serverIn({ container }: Known): Server {
+export function serverIn({ container }: SystemContainer): Server {
   // Every image that has facts is a server.
   return serverOf(toJs(container.node)) as Server;
 }
@@ -63,12 +66,12 @@ export function knowsVariables({ node }: ContainerView): boolean {
   return from === undefined || (from.kind === 'seq' && from.items.length === 0);
 }
 
-export interface Source {
+export interface VariableSource {
   readonly title: string;
-  readonly from: { readonly [key: string]: Json };
+  readonly from: { readonly [key: string]: JsonValue };
 }
 
-export function fromSecret(name: string, key: string, variableName: string): Source {
+export function fromSecret(name: string, key: string, variableName: string): VariableSource {
   return {
     title: l10n.t('Add {0} from key "{1}" of Secret "{2}"', variableName, key, name),
     from: { valueFrom: { secretKeyRef: { name, key } } },
@@ -86,10 +89,10 @@ export function secretKeys(scope: Scope, set: SetView, name: string): readonly s
 /** Finds a Secret in scope with a suitable key. Secrets that the container already uses take precedence. */
 export function likelySecret(
   { scope }: RuleContext,
-  { set, container }: Pick<Known, 'set' | 'container'>,
+  { set, container }: Pick<SystemContainer, 'set' | 'container'>,
   variableName: string,
   likely: RegExp,
-): Source | undefined {
+): VariableSource | undefined {
   const used = container.env.flatMap(({ secret }) => (secret ? [secret] : []));
   const taken = new Set(used.map(({ name, key }) => `${name}/${key}`));
   const names = new Set(used.map(({ name }) => name));
@@ -109,7 +112,7 @@ export function addVariable(
   text: string,
   { node }: ContainerView,
   name: string,
-  source: Source,
+  source: VariableSource,
   preferred = true,
 ): Fix {
   const item = { name, ...source.from };
@@ -130,7 +133,10 @@ export interface ClaimMount {
   readonly subPath: boolean;
 }
 
-export function claimMounts({ set, container }: Pick<Known, 'set' | 'container'>): readonly ClaimMount[] {
+export function claimMounts({
+  set,
+  container,
+}: Pick<SystemContainer, 'set' | 'container'>): readonly ClaimMount[] {
   const claims = new Set<string | undefined>(set.claimTemplates.map(({ name }) => name));
   for (const { node, name } of set.volumes) {
     if (at(node, 'persistentVolumeClaim') || at(node, 'ephemeral')) claims.add(name);
@@ -157,7 +163,11 @@ export function literal({ env }: ContainerView, name: string): string | undefine
   return typeof value === 'string' ? value : undefined;
 }
 
-export function problemOfEnv({ node }: ContainerView, message: string, fixes: () => readonly Fix[]): Problem {
+export function problemOfEnv(
+  { node }: ContainerView,
+  message: string,
+  fixes: () => readonly Fix[],
+): LintProblem {
   const env = at(node, 'env');
   return env ? problemAt(env, message, { fixes }) : problemWithout(node, 'env', message, { fixes });
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { insertDocumentAfter, putIn, removing, setScalar, inSteps } from '../../yaml/edits.ts';
-import { type Json, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
+import { type JsonValue, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import { type Portion, portionOf } from '../../schema/formats/percent.ts';
 import { budgetedSet, budgetsOf, scaled, votes } from '../objects/budgets.ts';
@@ -142,7 +142,7 @@ export const budgetMissing: Rule = {
   },
 };
 
-function budgetFor(set: SetView): Json {
+function budgetFor(set: SetView): JsonValue {
   const data = set.claimTemplates.length > 0 || set.containers.some(({ image }) => imageFacts(image));
   return {
     apiVersion: 'policy/v1',

@@ -3,7 +3,14 @@ import { putIn } from '../../yaml/edits.ts';
 import { scalarsIn, type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
 import { agentsOf, beforeContainers, isCritical, isSystemAgent } from '../programs/agents.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import {
+  problemAt,
+  problemWithout,
+  type Fix,
+  type LintProblem,
+  type Rule,
+  type RuleContext,
+} from '../rule.ts';
 
 export const hostNetworkDns: Rule = {
   code: 'host-network-dns',
@@ -32,7 +39,7 @@ function dnsProblem(
   podSpec: MapNode,
   host: ScalarNode,
   service: ScalarNode | undefined,
-): Problem {
+): LintProblem {
   const policy = 'ClusterFirstWithHostNet';
   const message = l10n.t("Service names don't resolve with hostNetwork. Set dnsPolicy to {0}.", policy);
   const fix = (): Fix => ({

@@ -18,7 +18,7 @@ import { isCredentialName, isLiteralCredential, passwordInUrl } from '../program
 import { without, withoutItem, nearest } from '../fixes.ts';
 import { podFieldOf, withPodField } from '../objects/podFields.ts';
 import { podsOf, volumesOf } from '../pods.ts';
-import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 import { sameAs } from '../objects/variables.ts';
 
 export const envDuplicate: Rule = {
@@ -66,7 +66,7 @@ export const envReferenceUndefined: Rule = {
   },
 };
 
-function* undefinedInEnv({ file }: RuleContext, container: MapNode): Generator<Problem> {
+function* undefinedInEnv({ file }: RuleContext, container: MapNode): Generator<LintProblem> {
   // `envFrom` could define any variable.
   if (at(container, 'envFrom')) return;
   const items = mapsAt(container, 'env');
@@ -94,7 +94,7 @@ function* undefinedInEnv({ file }: RuleContext, container: MapNode): Generator<P
 }
 
 /** Checks `command` and `args`. Skips shells, because `$(…)` runs a command there. */
-function* undefinedInCommand({ file }: RuleContext, container: MapNode): Generator<Problem> {
+function* undefinedInCommand({ file }: RuleContext, container: MapNode): Generator<LintProblem> {
   if (at(container, 'envFrom')) return;
   const lists = [seqAt(container, 'command'), seqAt(container, 'args')];
   const words = lists.flatMap((list) => (list?.items ?? []).map(({ value }) => value));
@@ -135,7 +135,7 @@ function undefinedReference(
   name: string,
   message: string,
   environment: Environment | undefined,
-): Problem {
+): LintProblem {
   const written = text.indexOf(`$(${name})`, node.range.start);
   const inside = written >= 0 && written < node.range.end;
   const range: TextRange = inside ? { start: written, end: written + name.length + 3 } : tokenOf(node);

@@ -9,7 +9,7 @@ import { versionText } from '../../schema/versions.ts';
 import { decodedOf, type UnknownField } from '../schemaChecks/decode.ts';
 import { without } from '../fixes.ts';
 import {
-  type Location,
+  type FieldLocation,
   locationOf,
   isMisspelled,
   longerField,
@@ -17,7 +17,7 @@ import {
   otherKinds,
 } from '../schemaChecks/misplaced.ts';
 import { moveKey } from '../schemaChecks/move.ts';
-import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 import { missingRequired } from '../schemaChecks/required.ts';
 
 export const fieldIgnored: Rule = {
@@ -63,7 +63,7 @@ export const fieldRequired: Rule = {
 };
 
 /** Reports empty items (`- `) in lists whose items have required fields. */
-function* emptyItems(context: RuleContext): Generator<Problem> {
+function* emptyItems(context: RuleContext): Generator<LintProblem> {
   for (const { type, node } of context.parts) {
     for (const [name, of] of listsOf(type)) {
       const value = node.byKey.get(name)?.value;
@@ -101,7 +101,7 @@ for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job
   (podSpecs as Record<string, Path>)[kind] = ['spec', 'template', 'spec'];
 
 /** Reports a missing `containers` field. If its parent is missing too, reports the outermost missing field instead. */
-function* withoutContainers(context: RuleContext): Generator<Problem> {
+function* withoutContainers(context: RuleContext): Generator<LintProblem> {
   const { object, partial } = context;
   const path = podSpecs[object.kind];
   if (!path || (partial && (!isBare(context) || context.scope.kustomizations.listsAsPatch(context.file.uri))))
@@ -187,7 +187,11 @@ export const misplacedField: Rule = {
   },
 };
 
-function* fixes({ file, object }: RuleContext, unknown: UnknownField, location: Location): Generator<Fix> {
+function* fixes(
+  { file, object }: RuleContext,
+  unknown: UnknownField,
+  location: FieldLocation,
+): Generator<Fix> {
   const { typed, entry } = unknown;
   const { text } = file.manifest;
   if (!typed.node.entries.includes(entry)) return;
@@ -234,7 +238,7 @@ export function isMisplaced(unknown: UnknownField): boolean {
   return locationOf(typed, entry) !== undefined;
 }
 
-function problem(unknown: UnknownField, context: RuleContext): Problem {
+function problem(unknown: UnknownField, context: RuleContext): LintProblem {
   const { kind } = context.object;
   const { typed, entry } = unknown;
   const name = meant(unknown);

@@ -4,7 +4,7 @@ import { integerIn, isTrue, textIn } from '../../schema/given.ts';
 import type { ManifestFile } from '../../workspace/file.ts';
 import { withKey, withoutItem } from '../fixes.ts';
 import { hostPortsOf, podsOf } from '../pods.ts';
-import { problemAt, type Problem, type Rule } from '../rule.ts';
+import { problemAt, type LintProblem, type Rule } from '../rule.ts';
 
 export const hostNetworkPortDuplicate: Rule = {
   code: 'host-network-port-duplicate',
@@ -141,7 +141,7 @@ export const portRepeated: Rule = {
   },
 };
 
-function duplicate(file: ManifestFile, node: ScalarNode, before: ScalarNode, message: string): Problem {
+function duplicate(file: ManifestFile, node: ScalarNode, before: ScalarNode, message: string): LintProblem {
   return problemAt(node, message, {
     related: [{ uri: file.uri, range: tokenOf(before), message: l10n.t('First defined here') }],
   });

@@ -4,7 +4,7 @@ import { mapAt, type MapNode, scalarAt, seqAt, stringAt, type YamlNode } from '.
 import { given, isTrue, textIn } from '../../schema/given.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { without } from '../fixes.ts';
-import { isPatch, problemAt, problemWithout, type Problem, type Rule } from '../rule.ts';
+import { isPatch, problemAt, problemWithout, type LintProblem, type Rule } from '../rule.ts';
 
 export const jobPolicyInvalid: Rule = {
   code: 'job-policy-invalid',
@@ -60,7 +60,7 @@ export const jobSelector: Rule = {
   },
 };
 
-function* ofCronJob(text: string, spec: MapNode): Generator<Problem> {
+function* ofCronJob(text: string, spec: MapNode): Generator<LintProblem> {
   const written = isTrue(spec, 'manualSelector') ? given(spec, 'manualSelector') : undefined;
   if (written) {
     const message = l10n.t("{0} isn't allowed in a {1}.", 'manualSelector', 'CronJob');
@@ -70,7 +70,7 @@ function* ofCronJob(text: string, spec: MapNode): Generator<Problem> {
   if (selector) yield notGenerated(text, spec, selector);
 }
 
-function* manual(spec: MapNode, partial: boolean): Generator<Problem> {
+function* manual(spec: MapNode, partial: boolean): Generator<LintProblem> {
   if (partial) return;
   const selector = given(spec, 'selector');
   if (!selector) {
@@ -82,7 +82,7 @@ function* manual(spec: MapNode, partial: boolean): Generator<Problem> {
   }
 }
 
-function* generated(text: string, spec: MapNode, name: string | undefined): Generator<Problem> {
+function* generated(text: string, spec: MapNode, name: string | undefined): Generator<LintProblem> {
   const labels = templateLabels(spec);
   const added = generatedLabels(name);
   for (const [key, value] of added) {
@@ -103,7 +103,7 @@ function* generated(text: string, spec: MapNode, name: string | undefined): Gene
 
 const templateLabels = (spec: MapNode): MapNode | undefined => mapAt(spec, 'template', 'metadata', 'labels');
 
-function notGenerated(text: string, spec: MapNode, selector: YamlNode): Problem {
+function notGenerated(text: string, spec: MapNode, selector: YamlNode): LintProblem {
   const message = l10n.t('Remove the selector: Kubernetes generates it.');
   return problemAt(selector, message, { fixes: () => [without(text, spec, 'selector', true)] });
 }

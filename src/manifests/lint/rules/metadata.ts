@@ -6,7 +6,7 @@ import { given, textIn } from '../../schema/given.ts';
 import { knownKind } from '../../schema/kinds.ts';
 import { changeMaybe, without } from '../fixes.ts';
 import { isMisspelled } from '../schemaChecks/misplaced.ts';
-import { problemAt, problemWithout, type Problem, type Rule } from '../rule.ts';
+import { problemAt, problemWithout, type LintProblem, type Rule } from '../rule.ts';
 
 const most = 256 * 1024;
 
@@ -52,7 +52,7 @@ export const nameInvalid: Rule = {
   },
 };
 
-function* fault(node: ScalarNode | undefined, check: Check, kind: string): Generator<Problem> {
+function* fault(node: ScalarNode | undefined, check: Check, kind: string): Generator<LintProblem> {
   const value = node?.value;
   const reason = node && typeof value === 'string' && value !== '' ? check(value) : undefined;
   if (!node || reason === undefined) return;
@@ -62,7 +62,7 @@ function* fault(node: ScalarNode | undefined, check: Check, kind: string): Gener
 }
 
 /** Checks a `generateName`, which can end with a dash because random characters are appended. */
-function* generated(node: ScalarNode | undefined, check: Check, kind: string): Generator<Problem> {
+function* generated(node: ScalarNode | undefined, check: Check, kind: string): Generator<LintProblem> {
   const value = node?.value;
   if (!node || typeof value !== 'string' || value === '') return;
   const whole = value.length > 1 && value.endsWith('-') ? `${value.slice(0, -2)}a` : value;

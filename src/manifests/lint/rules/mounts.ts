@@ -3,7 +3,7 @@ import type { TextEdit } from '../../../base/text.ts';
 import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
 import {
   at,
-  type Json,
+  type JsonValue,
   type MapNode,
   mapsAt,
   pathOf,
@@ -98,7 +98,7 @@ function* fixes(
   }
 }
 
-function claimTemplate(name: string, block: boolean): Json {
+function claimTemplate(name: string, block: boolean): JsonValue {
   return {
     metadata: { name },
     spec: {
@@ -109,7 +109,7 @@ function claimTemplate(name: string, block: boolean): Json {
   };
 }
 
-function addTo(text: string, map: MapNode, key: string, item: Json): TextEdit[] {
+function addTo(text: string, map: MapNode, key: string, item: JsonValue): TextEdit[] {
   const list = seqAt(map, key);
   if (list) return insertItem(text, list, item);
   return at(map, key) ? putIn(text, map, [key], [item]) : insertKey(text, map, key, [item]);

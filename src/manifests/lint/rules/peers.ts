@@ -15,7 +15,7 @@ import { setOf, type SetView } from '../../yaml/objects.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
 import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
 import { nearest } from '../fixes.ts';
-import type { Problem, Rule, RuleContext } from '../rule.ts';
+import type { LintProblem, Rule, RuleContext } from '../rule.ts';
 import { governedBy, isHeadless } from '../objects/services.ts';
 import { known } from '../programs/startScript.ts';
 
@@ -60,7 +60,7 @@ interface Host {
   readonly rest: string;
 }
 
-function* hostProblems(context: RuleContext, node: ScalarNode, value: string): Generator<Problem> {
+function* hostProblems(context: RuleContext, node: ScalarNode, value: string): Generator<LintProblem> {
   const { text } = context.file.manifest;
   let from = node.range.start;
   for (const [written, set = '', ordinal = '', service = '', rest = ''] of value.matchAll(host)) {

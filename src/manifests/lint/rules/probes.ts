@@ -3,7 +3,7 @@ import type { TextEdit } from '../../../base/text.ts';
 import { insertItem, insertKey, putIn, setScalar } from '../../yaml/edits.ts';
 import {
   at,
-  type Json,
+  type JsonValue,
   mapAt,
   type MapNode,
   mapsAt,
@@ -95,7 +95,7 @@ export const readinessProbeMissing: Rule = {
   },
 };
 
-function probeFor(container: ContainerView): Json | undefined {
+function probeFor(container: ContainerView): JsonValue | undefined {
   const facts = imageFacts(container.image);
   if (facts?.system === 'postgres') {
     return { exec: { command: ['pg_isready', '-h', '127.0.0.1'] }, timeoutSeconds: 5 };

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
 import { insertDocumentBefore, putIn, removeKey, setScalar } from '../../yaml/edits.ts';
-import { type Json, mapAt, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
+import { type JsonValue, mapAt, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { objectNameFault } from '../../schema/formats/names.ts';
 import { kinds } from '../../schema/kinds.ts';
 import type { Reference } from '../../schema/references.ts';
@@ -16,7 +16,7 @@ import {
   problemAt,
   relatedObject,
   type Fix,
-  type Problem,
+  type LintProblem,
   type Rule,
   type RuleContext,
 } from '../rule.ts';
@@ -110,7 +110,11 @@ export const referenceMissing: Rule = {
   },
 };
 
-function missing(context: RuleContext, named: NamedObject, live: ReturnType<typeof namesInCluster>): Problem {
+function missing(
+  context: RuleContext,
+  named: NamedObject,
+  live: ReturnType<typeof namesInCluster>,
+): LintProblem {
   const { reference, kind, name, holder, field } = named;
   const meant = meantBy(context, named);
   const message = live?.complete
@@ -219,7 +223,7 @@ function* referenceFixes(
 }
 
 /** Builds the missing object, if the reference provides enough information. */
-function newObject(context: RuleContext, named: NamedObject): Json | undefined {
+function newObject(context: RuleContext, named: NamedObject): JsonValue | undefined {
   const { kind, name, namespace } = named;
   switch (kind) {
     case 'Service':
@@ -235,7 +239,7 @@ function newObject(context: RuleContext, named: NamedObject): Json | undefined {
 }
 
 /** Returns a Secret or ConfigMap with an empty value for each referenced key. */
-function skeleton(all: readonly NamedObject[], { kind, name, namespace }: NamedObject): Json {
+function skeleton(all: readonly NamedObject[], { kind, name, namespace }: NamedObject): JsonValue {
   const keys = all
     .filter((one) => one.kind === kind && one.name === name)
     .flatMap((one) => one.keys.flatMap((map) => scalarAt(map, 'key')?.text ?? []));

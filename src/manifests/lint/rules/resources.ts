@@ -9,7 +9,7 @@ import { isInPod } from '../../schema/typed.ts';
 import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../objects/amounts.ts';
 import { scalarText, without, nearest } from '../fixes.ts';
 import { isSidecar, type PodParts, podsOf } from '../pods.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type Rule } from '../rule.ts';
+import { problemAt, problemWithout, type Fix, type LintProblem, type Rule } from '../rule.ts';
 
 export const podResources: Rule = {
   code: 'pod-resources',
@@ -46,7 +46,7 @@ export const podResources: Rule = {
   },
 };
 
-function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Generator<Problem> {
+function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Generator<LintProblem> {
   for (const container of pod.containers) {
     const resources = mapAt(container.node, 'resources');
     for (const { name, node, amount } of resources ? amountsOf(resources, 'limits').values() : []) {
@@ -59,7 +59,7 @@ function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Gener
   }
 }
 
-function tooLittle(node: Parameters<typeof problemAt>[0], name: string): Problem {
+function tooLittle(node: Parameters<typeof problemAt>[0], name: string): LintProblem {
   return problemAt(node, l10n.t('Must be at least the combined {0} of all containers.', name));
 }
 
@@ -175,7 +175,7 @@ export const resourceNameUnknown: Rule = {
   },
 };
 
-function* unknownIn(owner: MapNode, field: string, ofPod: boolean): Generator<Problem> {
+function* unknownIn(owner: MapNode, field: string, ofPod: boolean): Generator<LintProblem> {
   const known: readonly string[] = ofPod ? ofPods : ofContainers;
   const map = mapAt(owner, field);
   for (const entry of map?.byKey.values() ?? []) {

@@ -8,7 +8,14 @@ import type { KeysOf, Scope } from '../../workspace/scope.ts';
 import { clusterRights, serviceAccount } from '../programs/accounts.ts';
 import { type Agent, agentsOf, beforeContainers } from '../programs/agents.ts';
 import { changeTo, withoutItem, nearest } from '../fixes.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import {
+  problemAt,
+  problemWithout,
+  type Fix,
+  type LintProblem,
+  type Rule,
+  type RuleContext,
+} from '../rule.ts';
 
 // The verbs for ordinary requests (pkg/endpoints/request/requestinfo.go), and the special verbs that some resources support.
 const usualVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
@@ -70,7 +77,7 @@ function* unknown(
   key: string,
   text: string,
   meantBy: (word: string) => string | undefined,
-): Generator<Problem> {
+): Generator<LintProblem> {
   const words = textsIn(map, key);
   for (const node of words) {
     const meant = meantBy(node.value);

@@ -11,7 +11,7 @@ import {
   tokenOf,
 } from '../../yaml/nodes.ts';
 import { within } from '../../schema/typed.ts';
-import { problemAt, type Fix, type Problem, type Rule } from '../rule.ts';
+import { problemAt, type Fix, type LintProblem, type Rule } from '../rule.ts';
 
 export const membersNotSpread: Rule = {
   code: 'members-not-spread',
@@ -96,7 +96,7 @@ const places = [
   ['TopologySpreadConstraint', 'topologyKey'],
 ] as const;
 
-function* inField(node: ReturnType<typeof scalarAt>): Generator<Problem> {
+function* inField(node: ReturnType<typeof scalarAt>): Generator<LintProblem> {
   const meant = node && typeof node.value === 'string' ? successors.get(node.value) : undefined;
   if (!node || meant === undefined) return;
   yield problemAt(node, messageFor(node.text, meant), {

@@ -3,7 +3,7 @@ import { addTo } from '../../../base/multiMap.ts';
 import { insertDocumentAfter, putIn, removeItem, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
-  type Json,
+  type JsonValue,
   mapAt,
   type MapNode,
   mapsAt,
@@ -21,7 +21,14 @@ import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { agentsOf, beforeContainers, isSystemAgent } from '../programs/agents.ts';
 import { hardened, notDropped, type Profile, type Violation, violations } from '../objects/podSecurity.ts';
 import { imageFacts } from '../../../systems/images.ts';
-import { problemAt, problemWithout, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import {
+  problemAt,
+  problemWithout,
+  type Fix,
+  type LintProblem,
+  type Rule,
+  type RuleContext,
+} from '../rule.ts';
 
 export const apiTokenUnused: Rule = {
   code: 'api-token-unused',
@@ -221,7 +228,7 @@ export const networkPolicyMissing: Rule = {
   },
 };
 
-function policyFor(view: SetView, name: string): Json {
+function policyFor(view: SetView, name: string): JsonValue {
   const ports = view.containers.flatMap((container) =>
     container.ports.flatMap(({ port, protocol = 'TCP' }) => (port === undefined ? [] : [{ protocol, port }])),
   );
@@ -282,7 +289,7 @@ function problemOf(
   podSpec: MapNode,
   found: readonly [Violation, ...Violation[]],
   { profile, node: enforced, uri }: Enforced,
-): Problem {
+): LintProblem {
   const { file } = context;
   const [first] = found;
   const texts = [

@@ -24,7 +24,7 @@ import {
   problemWithout,
   relatedAt,
   type Fix,
-  type Problem,
+  type LintProblem,
   type Rule,
   type RuleContext,
 } from '../rule.ts';
@@ -45,7 +45,7 @@ export const selectorMismatch: Rule = {
   },
 };
 
-function* mismatch(context: RuleContext, spec: MapNode): Generator<Problem> {
+function* mismatch(context: RuleContext, spec: MapNode): Generator<LintProblem> {
   const selector = mapAt(spec, 'selector');
   const template = mapAt(spec, 'template');
   if (!selector || !template) return;

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { insertDocumentAfter, putIn, inSteps, removing } from '../../yaml/edits.ts';
-import { entryOf, type Json, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
+import { entryOf, type JsonValue, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
 import { addressFault, addressOf, strictSince } from '../../schema/formats/address.ts';
 import { given, textIn, textsIn } from '../../schema/given.ts';
 import { type ServiceParts, servicesOf } from '../../schema/service.ts';
 import { changeMaybe, without, withoutItem } from '../fixes.ts';
-import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 
 export const clusterIpInvalid: Rule = {
   code: 'cluster-ip-invalid',
@@ -23,7 +23,7 @@ export const clusterIpInvalid: Rule = {
   },
 };
 
-function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<Problem> {
+function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<LintProblem> {
   for (const [i, node] of clusterIPs.entries()) {
     const { value } = node;
     if (value === 'None' && i === 0) {
@@ -42,7 +42,7 @@ function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<Problem> {
   }
 }
 
-function* differentLists({ node, clusterIPs }: ServiceParts, text: string): Generator<Problem> {
+function* differentLists({ node, clusterIPs }: ServiceParts, text: string): Generator<LintProblem> {
   const one = textIn(node, 'clusterIP');
   const [first, , third] = textsIn(node, 'clusterIPs');
   if (first && one !== undefined && one !== first.value) {
@@ -57,7 +57,7 @@ function* differentLists({ node, clusterIPs }: ServiceParts, text: string): Gene
     yield problemAt(third, l10n.t('Must have at most two cluster IPs, one of each IP family.'));
 }
 
-function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator<Problem> {
+function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator<LintProblem> {
   const sizes = clusterIPs.map(({ value }) => addressOf(value)?.bytes.length);
   const second = clusterIPs[1];
   if (second && sizes[0] === sizes[1]) {
@@ -111,7 +111,7 @@ export const ipFamiliesInvalid: Rule = {
   },
 };
 
-function* duplicateFamilies(text: string, spec: MapNode): Generator<Problem> {
+function* duplicateFamilies(text: string, spec: MapNode): Generator<LintProblem> {
   const seen = new Set<string>();
   for (const family of textsIn(spec, 'ipFamilies')) {
     if (seen.has(family.value)) {
@@ -200,13 +200,13 @@ function fixes({ file, object, document }: RuleContext, spec: MapNode): readonly
 }
 
 /** Returns a copy of a headless Service. The copy has a different name and gets a cluster IP. */
-function clientService(root: MapNode, spec: MapNode): Json | undefined {
-  const object = toJs(root) as Record<string, Json>;
-  const metadata = object['metadata'] as Record<string, Json> | undefined;
+function clientService(root: MapNode, spec: MapNode): JsonValue | undefined {
+  const object = toJs(root) as Record<string, JsonValue>;
+  const metadata = object['metadata'] as Record<string, JsonValue> | undefined;
   const name = metadata?.['name'];
   if (typeof name !== 'string' || !entryOf(spec)) return undefined;
   const rest = Object.fromEntries(
-    Object.entries(object['spec'] as Record<string, Json>).filter(
+    Object.entries(object['spec'] as Record<string, JsonValue>).filter(
       ([key]) => key !== 'clusterIP' && key !== 'clusterIPs' && key !== 'publishNotReadyAddresses',
     ),
   );

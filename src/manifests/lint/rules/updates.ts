@@ -17,9 +17,9 @@ import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { agentsOf, beforeContainers, isNetworkAgent } from '../programs/agents.ts';
 import { changeTo } from '../fixes.ts';
 import { imageFacts } from '../../../systems/images.ts';
-import { problemAt, problemWithout, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, problemWithout, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 import { autoscalerOf, membersOf, replicasOf } from '../objects/sets.ts';
-import { known, type Known } from '../programs/startScript.ts';
+import { known, type SystemContainer } from '../programs/startScript.ts';
 
 /** A pod keeps the old revision if its ordinal is less than `start` + `partition` (`stateful_set_control.go`). */
 export const partitionHoldsBack: Rule = {
@@ -112,7 +112,7 @@ export const startOrder: Rule = {
 const healthyTogether = new Set(['etcd', 'elasticsearch', 'opensearch']);
 
 /** Returns whether the readiness probe can succeed only after other members have started. */
-function needsOthers(one: Known): boolean {
+function needsOthers(one: SystemContainer): boolean {
   const { container, facts } = one;
   if (facts.system === 'zookeeper') return probesQuorum(one);
   const path = scalarAt(container.node, 'readinessProbe', 'httpGet', 'path')?.text ?? '';
@@ -124,7 +124,7 @@ function needsOthers(one: Known): boolean {
 }
 
 /** A member of an ensemble reports its mode only while it is part of a quorum. */
-function probesQuorum({ set, container }: Known): boolean {
+function probesQuorum({ set, container }: SystemContainer): boolean {
   const members = membersOf(set);
   const script = scalarsIn(at(container.node, 'readinessProbe', 'exec'))
     .map(({ text }) => text)
@@ -284,7 +284,7 @@ export const agentUpdatePace: Rule = {
   },
 };
 
-function* tooMany(most: ScalarNode): Generator<Problem> {
+function* tooMany(most: ScalarNode): Generator<LintProblem> {
   const percent = /^(\d{1,3})%$/.exec(most.text)?.[1];
   if (percent === undefined || Number(percent) < 50) return;
   yield problemAt(
@@ -296,7 +296,7 @@ function* tooMany(most: ScalarNode): Generator<Problem> {
   );
 }
 
-function* oneByOne({ set, file }: RuleContext, most: ScalarNode | undefined): Generator<Problem> {
+function* oneByOne({ set, file }: RuleContext, most: ScalarNode | undefined): Generator<LintProblem> {
   const spec = set?.spec;
   if (!spec || (most && most.value !== null && most.value !== 1)) return;
   // With maxSurge, the old pod runs until the new one is ready.

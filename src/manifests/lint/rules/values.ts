@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { mapAt, type ScalarNode, type YamlNode } from '../../yaml/nodes.ts';
 import type { InRange } from '../../schema/constraints/constraint.ts';
-import { type Choice, enums } from '../../schema/enums.ts';
+import { type EnumValues, enums } from '../../schema/enums.ts';
 import { meantQuantity } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
-import { type Range, ranges } from '../../schema/ranges.ts';
+import { type NumberRange, ranges } from '../../schema/ranges.ts';
 import { checkOf } from '../schemaChecks/constraints.ts';
 import { boundsOf, decodedOf, type Mismatch, type Expected } from '../schemaChecks/decode.ts';
 import { fitFixes } from '../schemaChecks/fit.ts';
 import { changeMaybe, without, nearest } from '../fixes.ts';
-import { problemAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 
 export const valueQuoted: Rule = {
   code: 'value-quoted',
@@ -65,7 +65,7 @@ export const valueUnknown: Rule = {
   },
 };
 
-function* unknown(node: ScalarNode, { values, notEmpty, later }: Choice): Generator<Problem> {
+function* unknown(node: ScalarNode, { values, notEmpty, later }: EnumValues): Generator<LintProblem> {
   const { value } = node;
   if (typeof value !== 'string' || (value === '' && !notEmpty)) return;
   const since = later?.[value];
@@ -255,7 +255,7 @@ export const numberOutOfRange: Rule = {
 };
 
 /** Reports numbers that don't fit the field's Go type. */
-function* undecodable({ object }: RuleContext): Generator<Problem> {
+function* undecodable({ object }: RuleContext): Generator<LintProblem> {
   for (const mismatch of decodedOf(object).mismatches) {
     const { node, expected } = mismatch;
     if (node.kind !== 'scalar' || typeof node.value !== 'number') continue;
@@ -268,7 +268,7 @@ function* undecodable({ object }: RuleContext): Generator<Problem> {
   }
 }
 
-function* outOfRange({ parts }: RuleContext): Generator<Problem> {
+function* outOfRange({ parts }: RuleContext): Generator<LintProblem> {
   for (const { type, node } of parts) {
     for (const [name, range] of Object.entries(ranges[type] ?? {}))
       yield* problemsOf(node.byKey.get(name)?.value, range);
@@ -276,7 +276,7 @@ function* outOfRange({ parts }: RuleContext): Generator<Problem> {
 }
 
 /** Reports out-of-range numbers. `value` can be a single number or a list. */
-function* problemsOf(value: YamlNode | undefined, range: Range): Generator<Problem> {
+function* problemsOf(value: YamlNode | undefined, range: NumberRange): Generator<LintProblem> {
   const nodes = value?.kind === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
   for (const node of nodes) {
     if (node.kind !== 'scalar') continue;
@@ -286,31 +286,31 @@ function* problemsOf(value: YamlNode | undefined, range: Range): Generator<Probl
   }
 }
 
-function isOutside({ value }: ScalarNode, { min, max, orZero }: Range): boolean {
+function isOutside({ value }: ScalarNode, { min, max, orZero }: NumberRange): boolean {
   if (typeof value !== 'number' || !Number.isInteger(value) || (value === 0 && orZero)) return false;
   return value < min || value > (max ?? Infinity);
 }
 
-function problemOf(node: ScalarNode, range: Range): Problem {
+function problemOf(node: ScalarNode, range: NumberRange): LintProblem {
   if (range.lax) return problemAt(node, laxMessage(range.lax), { severity: 'warning' });
   return problemAt(node, messageOf(node, range), { fixes: () => fixes(node, range) });
 }
 
-function messageOf({ text }: ScalarNode, { min, max, octal }: Range): string {
+function messageOf({ text }: ScalarNode, { min, max, octal }: NumberRange): string {
   if (octal) return l10n.t('Invalid file mode {0}. Use 0 to 0777 (octal, with a leading 0).', text);
   return max === undefined
     ? l10n.t('Must be at least {0}.', min)
     : l10n.t('Must be between {0} and {1}.', min, max);
 }
 
-function laxMessage(lax: NonNullable<Range['lax']>): string {
+function laxMessage(lax: NonNullable<NumberRange['lax']>): string {
   return lax === 'one-second'
     ? l10n.t('Negative value: Kubernetes uses 1 second instead.')
     : l10n.t('Negative value: Kubernetes keeps all old revisions.');
 }
 
 /** Suggests `0644` for `644`. */
-function fixes(node: ScalarNode, { octal }: Range): readonly Fix[] {
+function fixes(node: ScalarNode, { octal }: NumberRange): readonly Fix[] {
   if (!octal || node.style !== 'plain' || !/^[0-7]{3}$/.test(node.text)) return [];
   const edits = [{ range: node.range, text: `0${node.text}` }];
   return [{ title: l10n.t('Change to {0} (octal)', `0${node.text}`), edits, preferred: true }];

@@ -19,7 +19,7 @@ import { agentOf, isNetworkAgent } from '../programs/agents.ts';
 import { databasesOf, writableMounts } from '../objects/claims.ts';
 import { changeTo, without, withoutItem } from '../fixes.ts';
 import { type PodParts, podsOf } from '../pods.ts';
-import { problemAt, relatedAt, type Fix, type Problem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, relatedAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
@@ -300,7 +300,7 @@ function mountedBy({ all }: PodParts): ReadonlySet<string> {
   return new Set(mounts.map(({ map }) => scalarAt(map, 'name')?.text ?? ''));
 }
 
-function unused(name: ScalarNode, message: string, map: MapNode, text: string): Problem {
+function unused(name: ScalarNode, message: string, map: MapNode, text: string): LintProblem {
   return problemAt(name, message, { tags: ['unnecessary'], fixes: () => withoutItem(text, map) });
 }
 

@@ -5,7 +5,7 @@ import {
   scalarAt,
   seqAt,
   toJs,
-  type Json,
+  type JsonValue,
   type MapNode,
   type YamlNode,
 } from '../../yaml/nodes.ts';
@@ -18,7 +18,7 @@ import type {
   OneOf,
   Requires,
   Unique,
-  Values,
+  FieldValues,
 } from '../../schema/constraints/constraint.ts';
 import { constraints } from '../../schema/constraints/constraints.ts';
 import { defaultOf } from '../../schema/defaults.ts';
@@ -28,19 +28,19 @@ import { requiredFields } from '../../schema/required.ts';
 import { unordered } from '../../schema/same.ts';
 import { within, type Typed } from '../../schema/typed.ts';
 import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from '../fixes.ts';
-import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from '../rule.ts';
+import { isPatch, problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 import { missingRequired } from './required.ts';
 
 export type Checker<C extends Constraint> = (
   constraint: C,
   part: Typed,
   context: RuleContext,
-) => Iterable<Problem>;
+) => Iterable<LintProblem>;
 
 /** Returns a check for all constraints that have the property `key`. */
 export function checkOf<C extends Constraint>(key: string, check: Checker<C>) {
   const own = constraints.filter((constraint): constraint is C => key in constraint);
-  return function* (context: RuleContext): Generator<Problem> {
+  return function* (context: RuleContext): Generator<LintProblem> {
     for (const constraint of own) {
       const { type, when, whole, since, until, path } = constraint;
       if (whole && context.partial) continue;
@@ -100,7 +100,7 @@ export const requires: Checker<Requires> = function* (constraint, part, context)
             text,
             other.node,
             other.name,
-            value as Json,
+            value as JsonValue,
             i === 0 && (fix !== undefined || reports !== 'field'),
           ),
         ),
@@ -119,7 +119,7 @@ function requirement(
   { field, is }: Requires,
   node: MapNode,
   other: string,
-  values: Values | undefined,
+  values: FieldValues | undefined,
 ): string {
   if (field !== undefined) {
     const own = described(field, is && [scalarAt(node, field)?.text ?? '']);
@@ -279,7 +279,7 @@ function numberAt({ value, unset }: Other, partial: boolean): number | undefined
  * Returns whether a field has one of the `values`. The value `''` matches a missing field. Without `values`, the field only has
  * to be set.
  */
-function applies(node: MapNode, field: string, values: Values | undefined): boolean {
+function applies(node: MapNode, field: string, values: FieldValues | undefined): boolean {
   return values ? hasOne(given(node, field), values) : isSet(node, field);
 }
 
@@ -292,13 +292,13 @@ function isFilled(node: YamlNode): boolean {
   return node.kind === 'seq' ? node.items.length > 0 : !(node.kind === 'scalar' && node.value === '');
 }
 
-function conflicts({ value, unset }: Other, values: true | Values): boolean {
+function conflicts({ value, unset }: Other, values: true | FieldValues): boolean {
   if (values === true) return value !== undefined && isFilled(value);
   return value ? hasOne(value, values) : unset !== undefined && values.includes(unset);
 }
 
 /** Returns the entries of `values` that match the field's value or, if the field is missing, its default. */
-function current({ value, unset }: Other, values: Values): Values {
+function current({ value, unset }: Other, values: FieldValues): FieldValues {
   return values.filter((one) => (value ? hasOne(value, [one]) : one === unset));
 }
 
@@ -306,7 +306,7 @@ function current({ value, unset }: Other, values: Values): Values {
  * Returns whether a field has one of the `wanted` values. If `wanted` is true, any value except an empty list matches, even an empty
  * string.
  */
-function satisfies(node: YamlNode | undefined, wanted: true | Values): boolean {
+function satisfies(node: YamlNode | undefined, wanted: true | FieldValues): boolean {
   if (wanted !== true) return hasOne(node, wanted);
   return node !== undefined && (node.kind !== 'seq' || node.items.length > 0);
 }
@@ -315,17 +315,17 @@ function satisfies(node: YamlNode | undefined, wanted: true | Values): boolean {
  * Returns whether a value is among `values`. For a list, one matching item is enough. A map always matches, because another rule reports
  * the type mismatch.
  */
-function hasOne(node: YamlNode | undefined, values: Values): boolean {
+function hasOne(node: YamlNode | undefined, values: FieldValues): boolean {
   if (!node) return values.includes('');
   if (node.kind === 'seq') return node.items.some(({ value }) => hasOne(value, values));
   return node.kind !== 'scalar' || node.value === null || values.includes(node.value);
 }
 
-function described(field: string, values: Values | undefined): string {
+function described(field: string, values: FieldValues | undefined): string {
   return values === undefined ? field : `${field}: ${alternatives(values)}`;
 }
 
-function alternatives(values: Values): string {
+function alternatives(values: FieldValues): string {
   return values.filter((value) => value !== '').join(l10n.t(' or ')) || '""';
 }
 
@@ -333,7 +333,7 @@ function listed(fields: readonly string[]): string {
   return fields.length > 6 ? `${fields.slice(0, 6).join(', ')} …` : fields.join(', ');
 }
 
-function setTo(text: string, node: MapNode, field: string, value: Json, preferred: boolean): Fix {
+function setTo(text: string, node: MapNode, field: string, value: JsonValue, preferred: boolean): Fix {
   const written = scalarAt(node, field);
   return written?.text && (value === null || typeof value !== 'object')
     ? { ...changeTo(written, value), preferred }

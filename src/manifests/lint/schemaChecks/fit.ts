@@ -1,7 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../../base/text.ts';
 import { putIn, endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../../yaml/edits.ts';
-import { entryOf, toJs, type Json, type MapNode, type ScalarNode, type SeqNode } from '../../yaml/nodes.ts';
+import {
+  entryOf,
+  toJs,
+  type JsonValue,
+  type MapNode,
+  type ScalarNode,
+  type SeqNode,
+} from '../../yaml/nodes.ts';
 import { fieldsOf } from '../../schema/fields.ts';
 import type { Mismatch } from './decode.ts';
 import type { Fix } from '../rule.ts';
@@ -85,7 +92,7 @@ function mapToList(text: string, map: MapNode, { field, typed }: Mismatch): read
   }
   // `env: {A: 1}` becomes `env: [{name: A, value: "1"}]`.
   if (field.type !== 'EnvVar' || hasComment(text, map)) return [];
-  const items: Json[] = [];
+  const items: JsonValue[] = [];
   for (const [name, { value }] of map.byKey) {
     if (value.kind !== 'scalar') return [];
     items.push(value.value === null ? { name } : { name, value: value.text });
@@ -130,7 +137,7 @@ function nextStart(text: string, at: number): number {
 /** Merges a list of maps into a map, if their keys are unique. */
 function listToMap(text: string, seq: SeqNode, { field, typed }: Mismatch): readonly Fix[] {
   if (field.holds === 'list' || hasComment(text, seq)) return [];
-  const whole: Record<string, Json> = {};
+  const whole: Record<string, JsonValue> = {};
   for (const { value, alias } of seq.items) {
     if (value.kind !== 'map' || alias) return [];
     for (const [key, entry] of value.byKey) {

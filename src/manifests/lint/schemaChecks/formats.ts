@@ -17,7 +17,7 @@ import { given } from '../../schema/given.ts';
 import { held, type Typed } from '../../schema/typed.ts';
 import { removal, type Checker } from './constraints.ts';
 import { changeMaybe, without, withoutItem, nearest } from '../fixes.ts';
-import { problemAt, type Problem, type Fix } from '../rule.ts';
+import { problemAt, type LintProblem, type Fix } from '../rule.ts';
 import { setKey } from '../../yaml/edits.ts';
 
 export const format: Checker<Format> = function* (constraint, part, context) {
@@ -34,7 +34,7 @@ function* invalidValues(
   part: Typed,
   field: string,
   manifest: string,
-): Generator<Problem> {
+): Generator<LintProblem> {
   const { format: check, empty, rejectedSince } = constraint;
   for (const { node, text } of textsOf(part, field)) {
     const fault = text === '' && !empty ? undefined : check(text, part);
@@ -59,7 +59,12 @@ function* invalidValues(
   }
 }
 
-function* invalidKeys(constraint: Format, part: Typed, field: string, manifest: string): Generator<Problem> {
+function* invalidKeys(
+  constraint: Format,
+  part: Typed,
+  field: string,
+  manifest: string,
+): Generator<LintProblem> {
   const map = mapAt(part.node, field);
   for (const entry of map?.byKey.values() ?? []) {
     const { key, keyRange } = entry;

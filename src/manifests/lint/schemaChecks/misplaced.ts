@@ -4,7 +4,7 @@ import {
   type MapEntry,
   type MapNode,
   type Path,
-  type Step,
+  type PathStep,
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
@@ -13,11 +13,11 @@ import { held, type Typed } from '../../schema/typed.ts';
 import { decodedOf } from './decode.ts';
 import { nearest } from '../fixes.ts';
 
-export interface Location {
+export interface FieldLocation {
   /** The path from the document's root. If a list has several items, `[]` replaces the index. */
   readonly path: string;
   /** The path of the map that should contain the field. Undefined if several maps qualify. */
-  readonly steps: readonly Step[] | undefined;
+  readonly steps: readonly PathStep[] | undefined;
 }
 
 /** Maps a wrong field name (`Type.key`) to the correct one, for mistakes that aren't simple typos. */
@@ -90,19 +90,19 @@ export function longerField(type: string, key: string): string | undefined {
   return alike.length === 1 ? alike[0] : undefined;
 }
 
-const locations = new WeakMap<MapEntry, { readonly location: Location | undefined }>();
+const locations = new WeakMap<MapEntry, { readonly location: FieldLocation | undefined }>();
 
 /**
  * Finds a location where the field is valid. Searches the ancestors of `typed` first, then its descendants, then the rest of
  * the object.
  */
-export function locationOf(typed: Typed, entry: MapEntry): Location | undefined {
+export function locationOf(typed: Typed, entry: MapEntry): FieldLocation | undefined {
   let known = locations.get(entry);
   if (!known) locations.set(entry, (known = { location: findLocation(typed, entry.key) }));
   return known.location;
 }
 
-function findLocation(typed: Typed, key: string): Location | undefined {
+function findLocation(typed: Typed, key: string): FieldLocation | undefined {
   for (let owner = typed.owner; owner; owner = owner.owner) {
     if (!fieldsOf(owner.type)?.has(key)) continue;
     const steps = stepsOf(owner.node);
@@ -138,7 +138,7 @@ function namesBelow(type: string): ReadonlySet<string> {
 }
 
 /** Finds the nearest map below `typed` that can have the field. Existing maps take precedence over missing ones. */
-function below(typed: Typed, key: string): Location | undefined {
+function below(typed: Typed, key: string): FieldLocation | undefined {
   const amount = /^(?:cpu|memory|storage|ephemeral-storage)$/.test(key);
   if (!amount && !namesBelow(typed.type).has(key)) return undefined;
   const steps = stepsOf(typed.node);
@@ -189,7 +189,7 @@ function candidateOf(
   return { type: field.type, node: only, steps: steps && its, path: formatPath(its) };
 }
 
-function elsewhere(typed: Typed, key: string): Location | undefined {
+function elsewhere(typed: Typed, key: string): FieldLocation | undefined {
   for (let owner = typed.owner; owner; owner = owner.owner) {
     const location = below(owner, key);
     if (!location) continue;

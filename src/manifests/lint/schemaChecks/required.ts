@@ -1,11 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import { putIn } from '../../yaml/edits.ts';
-import { at, type YamlNode, mapAt, mapsAt, stringAt, type Json, type MapNode } from '../../yaml/nodes.ts';
+import {
+  at,
+  type YamlNode,
+  mapAt,
+  mapsAt,
+  stringAt,
+  type JsonValue,
+  type MapNode,
+} from '../../yaml/nodes.ts';
 import { given, integerIn, textsIn } from '../../schema/given.ts';
 import type { Typed } from '../../schema/typed.ts';
 import { withKey, freeName, textsUnder } from '../fixes.ts';
 import { isMisspelled } from './misplaced.ts';
-import { isPatch, problemAt, problemWithout, type Fix, type Problem, type RuleContext } from '../rule.ts';
+import { isPatch, problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 import { imageOf } from '../../../systems/images.ts';
 import { groupOfResource } from '../../schema/apiGroups.ts';
 import { asName, labelFault } from '../../schema/formats/names.ts';
@@ -17,7 +25,7 @@ export function* missingRequired(
   part: Typed,
   fields: readonly string[],
   suggest?: Suggest,
-): Generator<Problem> {
+): Generator<LintProblem> {
   const { node } = part;
   for (const field of fields) {
     const path = field.split('.');
@@ -50,7 +58,7 @@ function suggested(
   return edits.length === 0 ? [] : [{ ...fix, edits }];
 }
 
-type Suggest = (part: Typed, context: RuleContext) => Json | undefined;
+type Suggest = (part: Typed, context: RuleContext) => JsonValue | undefined;
 
 /** Suggested values for missing fields, by `Type.field`. They are derived from the rest of the manifest. */
 const suggestions: Readonly<Record<string, Suggest>> = {

@@ -1,10 +1,10 @@
-import type { Json, YamlNode } from '../../yaml/nodes.ts';
-import type { Range } from '../ranges.ts';
+import type { JsonValue, YamlNode } from '../../yaml/nodes.ts';
+import type { NumberRange } from '../ranges.ts';
 import type { Typed } from '../typed.ts';
 import type { Version, Versioned } from '../versions.ts';
 
 /** The values to match against a field. An empty string also matches a missing field. */
-export type Values = readonly (string | number | boolean)[];
+export type FieldValues = readonly (string | number | boolean)[];
 
 interface Base extends Versioned {
   /** The Kubernetes type, as in the API reference: `Toleration`. */
@@ -35,7 +35,7 @@ export interface OneOf extends Base {
  * Conditions on other fields, keyed by field path. `true` matches any value, and a list matches any value in the list. A path can start
  * with the type of an enclosing part: `PodSpec.hostNetwork`.
  */
-export type Others = Readonly<Record<string, true | Values>>;
+export type Others = Readonly<Record<string, true | FieldValues>>;
 
 /**
  * If `field` is set, the fields in `requires` must be set, too. Without `field`, the constraint applies to every part of the type. For a
@@ -44,10 +44,10 @@ export type Others = Readonly<Record<string, true | Values>>;
 export interface Requires extends Base {
   readonly field?: string;
   /** Limits the constraint to these values of the field. */
-  readonly is?: Values;
+  readonly is?: FieldValues;
   readonly requires: Others;
   /** Returns the value that a quick fix gives to the missing field. */
-  readonly fix?: (part: Typed) => Json | undefined;
+  readonly fix?: (part: Typed) => JsonValue | undefined;
   /** If present, the API server reports the error at `field`, not at the missing field. */
   readonly reports?: 'field';
 }
@@ -55,7 +55,7 @@ export interface Requires extends Base {
 /** `field` can't be combined with the fields in `forbids`. */
 export interface Forbids extends Base {
   readonly field: string;
-  readonly is?: Values;
+  readonly is?: FieldValues;
   readonly forbids: Others;
   /** True if an empty string or list also counts as set. */
   readonly empty?: true;
@@ -116,7 +116,7 @@ export interface AtMost extends Base {
 /** A number must be in a range if a condition is met. Ranges without a condition are in `ranges`. */
 export interface InRange extends Base {
   readonly field: string;
-  readonly range: Range;
+  readonly range: NumberRange;
 }
 
 /** A condition that the API server enforces on the fields of one type. */

@@ -60,7 +60,7 @@ function bytesOf(groups: string): number[] | undefined {
 }
 
 /** A range of addresses: `10.0.0.0/8`. */
-export interface Range {
+export interface AddressRange {
   readonly bytes: readonly number[];
   /** The length of the prefix in bits. */
   readonly length: number;
@@ -68,7 +68,7 @@ export interface Range {
 }
 
 /** Parses a range like `ParseCIDRSloppy` in k8s.io/utils. */
-export function rangeOf(text: string): Range | undefined {
+export function rangeOf(text: string): AddressRange | undefined {
   const [, ip = '', bits = ''] = /^([^/]*)\/([0-9]+)$/.exec(text) ?? [];
   const address = addressOf(ip);
   const written = Number(bits);
@@ -91,7 +91,7 @@ function bitsBeyond(bytes: readonly number[], length: number): boolean {
 }
 
 /** Returns whether `inner` is a smaller range within `outer`. */
-export function isWithin(inner: Range, outer: Range): boolean {
+export function isWithin(inner: AddressRange, outer: AddressRange): boolean {
   if (inner.bytes.length !== outer.bytes.length || inner.length <= outer.length) return false;
   return inner.bytes.every(
     (byte, i) => (byte & maskAt(i, outer.length)) === ((outer.bytes[i] ?? 0) & maskAt(i, outer.length)),
@@ -99,7 +99,7 @@ export function isWithin(inner: Range, outer: Range): boolean {
 }
 
 /** Formats an IPv4 range without host bits. Returns undefined for IPv6. */
-export function maskedText({ bytes, length }: Range): string | undefined {
+export function maskedText({ bytes, length }: AddressRange): string | undefined {
   if (bytes.length !== 4) return undefined;
   return `${bytes.map((byte, i) => byte & maskAt(i, length)).join('.')}/${length}`;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ClusterNames } from '../../../../src/manifests/language/sources.ts';
+import type { ClusterNameLookup } from '../../../../src/manifests/language/sources.ts';
 import { accepting, labels, offered } from './support.ts';
 
 const set = (spec: string, container = '', pod = ''): string => `apiVersion: apps/v1
@@ -201,7 +201,7 @@ describe('completing values', () => {
   });
 
   test('offers names from a connected cluster', async () => {
-    const cluster: ClusterNames = {
+    const cluster: ClusterNameLookup = {
       names: async (kind) =>
         kind === 'StorageClass' ? ['fast'] : kind === 'Namespace' ? ['prod'] : undefined,
       keys: async () => ['tls.crt'],

@@ -1,5 +1,5 @@
 import { complete } from '../../../../src/manifests/language/complete.ts';
-import type { Completion, ClusterNames } from '../../../../src/manifests/language/sources.ts';
+import type { Completion, ClusterNameLookup } from '../../../../src/manifests/language/sources.ts';
 import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
 import { hoverAt } from '../../../../src/manifests/language/hover.ts';
 import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
@@ -18,7 +18,7 @@ export function marked(text: string): { readonly text: string; readonly offset: 
 export interface Around {
   readonly others?: readonly string[];
   readonly fields?: boolean;
-  readonly cluster?: ClusterNames;
+  readonly cluster?: ClusterNameLookup;
 }
 
 let last = parse('');

@@ -8,7 +8,7 @@ import {
   scalarAt,
   seqAt,
   toJs,
-  type Json,
+  type JsonValue,
   type MapNode,
 } from '../../../../src/manifests/yaml/nodes.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
@@ -225,7 +225,7 @@ const word = fc.oneof(
   ),
   fc.string({ maxLength: 6 }),
 );
-const json: Arbitrary<Json> = fc.letrec<{ any: Json; map: Json; list: Json }>((tie) => ({
+const json: Arbitrary<JsonValue> = fc.letrec<{ any: JsonValue; map: JsonValue; list: JsonValue }>((tie) => ({
   any: fc.oneof({ depthSize: 'small' }, word, fc.integer(), fc.boolean(), tie('map'), tie('list')),
   map: fc.dictionary(fc.constantFrom('k', 'l', 'm', 'name', 'a.b/c'), tie('any'), {
     maxKeys: 3,
@@ -262,7 +262,7 @@ test('inserts a value that can be read back, and changes nothing else', () => {
       const made = edits.putIn(text, root(text), [key, 'new'], value);
       const after = applyEdits(text, made);
       checkRest(text, made, after);
-      const expected = toJs(root(text)) as Record<string, Record<string, Json> | null>;
+      const expected = toJs(root(text)) as Record<string, Record<string, JsonValue> | null>;
       assert.deepEqual(toJs(root(after)), { ...expected, [key]: { ...expected[key], new: value } }, after);
     }),
     { numRuns: rounds(500, 10_000) },

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { insertItem, putIn, inSteps } from '../../../yaml/edits.ts';
 import {
-  type Json,
+  type JsonValue,
   mapAt,
   type MapNode,
   mapsAt,
@@ -32,7 +32,7 @@ import {
   problemWithout,
   relatedObject,
   type Fix,
-  type Problem,
+  type LintProblem,
   type Rule,
   type RuleContext,
 } from '../../rule.ts';
@@ -56,7 +56,7 @@ function* missingLogs(
   set: SetView,
   container: ContainerView,
   agent: string,
-): Generator<Problem> {
+): Generator<LintProblem> {
   const mounted = container.mounts.flatMap(({ name }) => {
     const volume = set.volumes.find((one) => one.name !== undefined && one.name === name?.value);
     return volume?.hostPath === undefined ? [] : [{ path: volume.hostPath, node: volume.node }];
@@ -86,7 +86,7 @@ function pathNode(volume: YamlNode): YamlNode | undefined {
 
 function mountLogs({ file, object }: RuleContext, set: SetView, container: ContainerView): Fix {
   const name = freeVolumeName('log', set);
-  const volume: Json = { name, hostPath: { path: '/var/log' } };
+  const volume: JsonValue = { name, hostPath: { path: '/var/log' } };
   const index = set.containers.indexOf(container);
   const edits = inSteps(file.manifest.text, object, [
     (text, root) => appendTo(text, root, ['spec', 'template', 'spec'], 'volumes', volume),
@@ -252,7 +252,7 @@ export const tolerationMasterOnly: Rule = {
         tags: ['deprecated'],
         fixes: () => {
           const list = seqAt(node, 'tolerations');
-          const value = toJs(old) as { readonly [field: string]: Json };
+          const value = toJs(old) as { readonly [field: string]: JsonValue };
           if (!list) return [];
           const edits = insertItem(context.file.manifest.text, list, { ...value, key: newTaint });
           return [{ title: l10n.t('Also tolerate {0}', newTaint), edits, preferred: true }];
@@ -289,7 +289,7 @@ function selectsNodes({ podSpec }: SetView): boolean {
 function tolerationFixes(text: string, set: SetView): readonly Fix[] {
   const { podSpec } = set;
   if (!podSpec) return [];
-  const fix = (title: string, tolerations: Json): Fix => ({
+  const fix = (title: string, tolerations: JsonValue): Fix => ({
     title,
     edits: putIn(text, podSpec, ['tolerations'], tolerations, beforeContainers(set)),
   });

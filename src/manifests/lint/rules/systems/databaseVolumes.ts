@@ -1,7 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../../base/text.ts';
 import { insertKey, putIn, setScalar, type EditStep, inSteps } from '../../../yaml/edits.ts';
-import { at, type Json, mapAt, type MapNode, scalarAt, type ScalarNode, seqAt } from '../../../yaml/nodes.ts';
+import {
+  at,
+  type JsonValue,
+  mapAt,
+  type MapNode,
+  scalarAt,
+  type ScalarNode,
+  seqAt,
+} from '../../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../../yaml/objects.ts';
 import { beforeContainers, appendTo, freeVolumeName } from '../../programs/agents.ts';
 import { type Database, databasesOf, isFleeting, writableMounts } from '../../objects/claims.ts';
@@ -21,7 +29,7 @@ import {
   claimMounts,
   folderPath,
   known,
-  type Known,
+  type SystemContainer,
   literal,
 } from '../../programs/startScript.ts';
 import { sameAs } from '../../objects/variables.ts';
@@ -101,7 +109,7 @@ export const dataAtVolumeRoot: Rule = {
 };
 
 /** Returns the data directory. Returns undefined if the image creates a subdirectory for its data. */
-function dataPathOf({ container, facts }: Known): string | undefined {
+function dataPathOf({ container, facts }: SystemContainer): string | undefined {
   const [image] = facts.dataPaths;
   if (facts.system === 'mysql') return image;
   if (facts.system === 'kafka') {
@@ -118,8 +126,8 @@ function dataPathOf({ container, facts }: Known): string | undefined {
 
 function* subdirectoryFixes(
   text: string,
-  { container }: Known,
-  mount: Known['container']['node'],
+  { container }: SystemContainer,
+  mount: SystemContainer['container']['node'],
   facts: ImageFacts,
 ): Generator<Fix> {
   if (facts.system === 'postgres') {
@@ -177,7 +185,7 @@ export const fsGroupMissing: Rule = {
   },
 };
 
-function userOf({ set, container }: Known): number | undefined {
+function userOf({ set, container }: SystemContainer): number | undefined {
   const value =
     scalarAt(container.node, 'securityContext', 'runAsUser')?.value ??
     scalarAt(set.podSpec, 'securityContext', 'runAsUser')?.value;
@@ -278,7 +286,7 @@ function keepsSomething({ volumes, claimTemplates }: SetView, { container }: Dat
 
 function kept({ object, file }: RuleContext, set: SetView, { container }: Database, folder: string): Fix {
   const name = freeVolumeName('data', set);
-  const template: Json = {
+  const template: JsonValue = {
     metadata: { name },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } },
   };

@@ -9,7 +9,7 @@ import {
   addVariable,
   claimMounts,
   known,
-  type Known,
+  type SystemContainer,
   knowsVariables,
   likelySecret,
   problemOfEnv,
@@ -83,7 +83,7 @@ export const mysqlUserIncomplete: Rule = {
 function incompleteUser({
   container,
   facts,
-}: Known): { readonly present: EnvView; readonly missing: string } | undefined {
+}: SystemContainer): { readonly present: EnvView; readonly missing: string } | undefined {
   const prefixes = facts.system === 'mariadb' ? ['MARIADB', 'MYSQL'] : ['MYSQL'];
   const name = variable(container, ...prefixes.map((prefix) => `${prefix}_USER`));
   const password = variable(
@@ -162,7 +162,7 @@ function majorOf(image: string): number | undefined {
   return /(?:^|\/)postgres(?::latest|:alpine)?$/.test(image) ? 18 : undefined;
 }
 
-function wrongMount(one: Known, major: number) {
+function wrongMount(one: SystemContainer, major: number) {
   const mounts = claimMounts(one);
   const expected = major >= 18 ? root : old;
   if (mounts.some(({ path }) => path === expected)) return undefined;

@@ -16,7 +16,7 @@ import { beforeContainers } from '../../programs/agents.ts';
 import { withoutItem, nearest } from '../../fixes.ts';
 import type { ImageFacts } from '../../../../systems/images.ts';
 import { problemAt, relatedObject, type Fix, type Rule } from '../../rule.ts';
-import { known, type Known, startScriptRuns } from '../../programs/startScript.ts';
+import { known, type SystemContainer, startScriptRuns } from '../../programs/startScript.ts';
 
 /** See `file_env` in the entrypoints. */
 export const envAndFile: Rule = {
@@ -137,7 +137,7 @@ function isMisspelled(name: string, meant: string): boolean {
 }
 
 /** Returns whether anything else in the pod refers to the variable. */
-function isUsed({ set, container }: Known, name: string, own: ScalarNode): boolean {
+function isUsed({ set, container }: SystemContainer, name: string, own: ScalarNode): boolean {
   const pattern = wholeWord(name);
   const parts = scalarsIn(set.podSpec ?? container.node);
   return parts.some((part) => part !== own && pattern.test(part.text) && !isKey(part));

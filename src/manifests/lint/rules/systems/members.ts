@@ -18,7 +18,7 @@ import { problemAt, problemWithout, type Fix, type Rule } from '../../rule.ts';
 import {
   addVariable,
   known,
-  type Known,
+  type SystemContainer,
   knowsVariables,
   literal,
   problemOfEnv,
@@ -50,7 +50,7 @@ export const elasticsearchMmap: Rule = {
 };
 
 /** Returns whether the pod configures memory mapping, or could configure it in a file. */
-function isConfigured({ set, container }: Known): boolean {
+function isConfigured({ set, container }: SystemContainer): boolean {
   if (
     container.mounts.some(({ node }) =>
       /elasticsearch\.yml$|\/config\/?$/.test(scalarAt(node, 'mountPath')?.text ?? ''),
@@ -141,13 +141,13 @@ export const zookeeperSameId: Rule = {
 };
 
 /** Returns whether the set runs a multi-server ZooKeeper ensemble using the official image's entrypoint. */
-function isEnsemble({ set, container }: Known): boolean {
+function isEnsemble({ set, container }: SystemContainer): boolean {
   if (!/(?:^|\/)zookeeper(?::|@|$)/.test(container.image ?? '') || (replicasOf(set) ?? 1) < 2) return false;
   if (at(container.node, 'command') || at(container.node, 'args') || !knowsVariables(container)) return false;
   return container.env.some(({ name }) => name === 'ZOO_SERVERS');
 }
 
-function idFixes(text: string, { set, container }: Known): readonly Fix[] {
+function idFixes(text: string, { set, container }: SystemContainer): readonly Fix[] {
   const id = container.env.find(({ name }) => name === 'ZOO_MY_ID')?.node;
   const servers = variableIn(set.object.node, container.node, set, 'ZOO_SERVERS');
   if (servers?.style === 'literal' || servers?.style === 'folded') return [];

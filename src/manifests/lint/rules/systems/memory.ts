@@ -5,14 +5,14 @@ import { serverOf } from '../../../../systems/server.ts';
 import { insertItem, insertKey, setScalar } from '../../../yaml/edits.ts';
 import { at, mapAt, seqAt, toJs } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
-import { amountsOf, type Amount } from '../../objects/amounts.ts';
+import { amountsOf, type ResourceAmount } from '../../objects/amounts.ts';
 import { addVariable, known, knowsVariables, serverIn, startScriptRuns } from '../../programs/startScript.ts';
 import { problemAt, type Fix, type Rule } from '../../rule.ts';
 
 /** A server needs at least this share of its container's memory beside its heap, for threads, code and buffers. */
 const BESIDE_HEAP = 0.1;
 
-function memoryLimit({ node }: ContainerView): (Amount & { readonly mebibytes: number }) | undefined {
+function memoryLimit({ node }: ContainerView): (ResourceAmount & { readonly mebibytes: number }) | undefined {
   const resources = mapAt(node, 'resources');
   const limit = resources && amountsOf(resources, 'limits').get('memory');
   const mebibytes = Number((limit?.amount ?? 0n) / 10n ** 9n / 2n ** 20n);

@@ -4,7 +4,7 @@ import { insertItem, putIn, setScalar, inSteps } from '../../../yaml/edits.ts';
 import {
   at,
   scalarsIn,
-  type Json,
+  type JsonValue,
   type MapNode,
   mapsAt,
   scalarAt,
@@ -16,7 +16,13 @@ import type { ContainerView } from '../../../yaml/objects.ts';
 import { freeName, textsUnder } from '../../fixes.ts';
 import { mongoProblems } from '../../programs/mongo.ts';
 import { problemAt, type Fix, type Rule } from '../../rule.ts';
-import { commandLine, known, type Known, startScriptRuns, variable } from '../../programs/startScript.ts';
+import {
+  commandLine,
+  known,
+  type SystemContainer,
+  startScriptRuns,
+  variable,
+} from '../../programs/startScript.ts';
 import { sameAs } from '../../objects/variables.ts';
 
 /** See docker-library/mongo#475 and #504. */
@@ -77,7 +83,7 @@ export const mongoKeyFileMode: Rule = {
 /** Adds an init container that copies the key file and makes the copy readable only by mongod's user. */
 function copyKey(
   text: string,
-  { set, container, facts }: Known,
+  { set, container, facts }: SystemContainer,
   mount: MapNode,
   path: string,
 ): readonly Fix[] {
@@ -98,7 +104,7 @@ function copyKey(
     scalarAt(podSpec, 'securityContext', 'runAsUser');
   // If `runAsUser` is set, that user already owns the copy.
   const owner = user ? '' : ` && chown ${facts.uid}:${facts.gid} ${path}`;
-  const initContainer: Json = {
+  const initContainer: JsonValue = {
     name: init,
     image: container.image ?? '',
     command: ['sh', '-c', `cp -f ${from} ${path} && chmod 400 ${path}${owner}`],
@@ -118,7 +124,7 @@ function copyKey(
   return [{ title: l10n.t('Use an init container to copy the key'), edits, preferred: true }];
 }
 
-function addTo(text: string, map: MapNode | undefined, key: string, item: Json): readonly TextEdit[] {
+function addTo(text: string, map: MapNode | undefined, key: string, item: JsonValue): readonly TextEdit[] {
   const list = seqAt(map, key);
   if (list) return insertItem(text, list, item);
   return map ? putIn(text, map, [key], [item]) : [];
@@ -126,7 +132,7 @@ function addTo(text: string, map: MapNode | undefined, key: string, item: Json):
 
 /** If a file is mounted from a Secret, returns the mount and the volume. */
 function secretAt(
-  { set, container }: Known,
+  { set, container }: SystemContainer,
   path: string,
 ): { readonly mount: MapNode; readonly volume: MapNode } | undefined {
   for (const { node, name } of container.mounts) {

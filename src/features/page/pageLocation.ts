@@ -4,10 +4,10 @@ import { isSetRow, type Row } from '../../views/rows/rows.ts';
 import type { PageQuery } from './page.ts';
 
 /** A page and its selected member. Without a subject, it is the map of all nodes. */
-export type Place = Pick<PageQuery, 'subject' | 'selected'>;
+export type PageLocation = Pick<PageQuery, 'subject' | 'selected'>;
 
 /** Returns the page that shows a row. A pod whose set is unknown is shown on the page of its node. */
-export function placeOf(row: Row): Place | undefined {
+export function pageLocationOf(row: Row): PageLocation | undefined {
   if (isSetRow(row)) return { subject: row.set };
   switch (row.kind) {
     case 'ordinal':

@@ -4,7 +4,7 @@ import { UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import type { Clock } from '../../base/timers.ts';
 import { memberAt, podsByNode, podsByOrdinal, positionOf, type Member } from '../../state/members/member.ts';
-import { isOutage, placementOn } from '../../state/members/placement.ts';
+import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { compareNames } from '../../domain/names.ts';
 import { setKinds } from '../../state/objects/refs.ts';
 import type { ForwardSetRow } from '../../views/rows/rows.ts';

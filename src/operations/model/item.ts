@@ -1,6 +1,6 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import type { Json, RawObject } from '../../kube/api/types.ts';
-import { matchesLabels } from '../../state/members/placement.ts';
+import { matchesLabels } from '../../state/needs/placement.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { targetNode } from '../../state/objects/trim.ts';
 import type { ObjectRef, StepObject } from '../plan/protocol.ts';

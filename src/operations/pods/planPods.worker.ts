@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { isOutage, placementOn } from '../../state/members/placement.ts';
+import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { compareNames, parseOrdinal } from '../../domain/names.ts';

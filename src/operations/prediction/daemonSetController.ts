@@ -1,4 +1,4 @@
-import { isOutage, placementOn } from '../../state/members/placement.ts';
+import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { revisionOf, scaled, type PodItem } from '../model/item.ts';
 import type { Template } from './revisions.ts';

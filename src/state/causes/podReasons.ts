@@ -1,5 +1,5 @@
 import type { Pod, Warning } from '../objects/objects.ts';
-import { isNetworkTaint, isOutage } from '../members/placement.ts';
+import { isNetworkTaint, isOutage } from '../needs/placement.ts';
 import {
   effectiveState,
   isAvailable,

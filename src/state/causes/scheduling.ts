@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { exclusionsOf, isOutage } from '../members/placement.ts';
+import { exclusionsOf, isOutage } from '../needs/placement.ts';
 import { isNodeReady } from '../members/podState.ts';
 import type { Findings, VolumeFacts } from '../objects/findings.ts';
 import type { Node, PlacementSpec } from '../objects/objects.ts';

@@ -4,7 +4,7 @@ import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { podsByNode } from './member.ts';
 import type { MemberState } from './memberState.ts';
 import { vacancyReasons, type MemberSources, type MemberStatus } from './memberStatus.ts';
-import { isOutage, placementOn } from './placement.ts';
+import { isOutage, placementOn } from '../needs/placement.ts';
 import { networkReason } from '../causes/networkReasons.ts';
 import { explainPod, creationFailure } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';

@@ -1,7 +1,7 @@
 import type { Reason } from '../causes/reason.ts';
 import type { ExcludedNodes, PlacementPreview, Listing } from '../objects/lookups.ts';
 import type { Node, PlacementSpec } from '../objects/objects.ts';
-import { isOutage, placementOn } from './placement.ts';
+import { isOutage, placementOn } from '../needs/placement.ts';
 import { placementSpec } from '../objects/trim.ts';
 
 const MAX_NAMES = 500;

@@ -3,7 +3,7 @@ import { problemRow } from './childRows.ts';
 import { formatKey } from './keys.ts';
 import { compareNames } from '../../domain/names.ts';
 import type { Node, Pod, SetObject, Meta } from '../../state/objects/objects.ts';
-import { placementOn } from '../../state/members/placement.ts';
+import { placementOn } from '../../state/needs/placement.ts';
 import { isUpdated } from '../../state/members/rollout.ts';
 import { networkReason } from '../../state/causes/networkReasons.ts';
 import { explainPod, terminatingClaim } from '../../state/causes/podReasons.ts';

@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeMembers } from '../../../src/state/members/nodeMembers.ts';
 import type { DaemonSet, Node, Pod } from '../../../src/state/objects/objects.ts';
-import { placementOn } from '../../../src/state/members/placement.ts';
+import { placementOn } from '../../../src/state/needs/placement.ts';
 import { trimDaemonSet, trimNode, trimPod } from '../../../src/state/objects/trim.ts';
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { notReadyLabel } from '../../../dev/cluster/kwok.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { MEMBER_ORDER, nodeMembers, type NodeMembers } from '../../../../src/state/members/nodeMembers.ts';
 import type { DaemonSet, Node, Pod, Warning } from '../../../../src/state/objects/objects.ts';
-import { placementOn } from '../../../../src/state/members/placement.ts';
+import { placementOn } from '../../../../src/state/needs/placement.ts';
 import { NOW, daemonSet, node, pod, warning, warningsOf } from '../support.ts';
 import { fc } from '../../../support/fastCheck.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { placementOn } from '../../../../src/state/members/placement.ts';
+import { placementOn } from '../../../../src/state/needs/placement.ts';
 import { placementSpec } from '../../../../src/state/objects/trim.ts';
 import { node } from '../support.ts';
 

@@ -5,6 +5,7 @@ import { visibleLine } from '../../base/visible.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { containerStatus } from '../../state/members/podState.ts';
 import { compareNames } from '../../domain/names.ts';
+import { hasClaim } from '../../state/needs/claims.ts';
 import type { ContainerFacts } from '../../state/objects/objects.ts';
 import type { Usage } from '../../state/objects/usage.ts';
 import { present } from '../../views/text/present.ts';
@@ -72,7 +73,7 @@ export function claimFact(row: Row): readonly Fact[] {
 export function volumeLines({ spec }: Json<V1Pod>): readonly string[] {
   return (spec?.volumes ?? []).flatMap(({ name = '', ...sources }) => {
     const [source = '', value] = Object.entries(sources)[0] ?? [];
-    if (source === 'persistentVolumeClaim' || name.startsWith('kube-api-access-')) return [];
+    if (hasClaim(sources) || name.startsWith('kube-api-access-')) return [];
     const fields = (value ?? {}) as Readonly<Record<string, unknown>>;
     const from = ['name', 'secretName', 'path', 'driver', 'server']
       .map((field) => fields[field])

@@ -6,6 +6,7 @@ import { onAbort } from '../../base/waiting.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import { readPod } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
+import { claimOfVolume } from '../../state/needs/claims.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { Space } from '../../state/objects/usage.ts';
 import { podGone } from '../../state/session/stream.ts';
@@ -60,9 +61,9 @@ export async function measureWithDf(
   });
 }
 
-function mountsOf({ spec, status }: V1Pod, claim: string): readonly Mount[] {
+function mountsOf({ metadata, spec, status }: V1Pod, claim: string): readonly Mount[] {
   const volumes = (spec?.volumes ?? [])
-    .filter(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim)
+    .filter((volume) => claimOfVolume(metadata?.name ?? '', volume) === claim)
     .map(({ name }) => name);
   const running = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])]
     .filter(({ state }) => state?.running)

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
+import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { managerOf } from '../../state/objects/managers.ts';
 import { applyOrder } from '../delete/deleteOrder.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
@@ -207,7 +208,7 @@ async function withRecreation(
   if (fields.length === 0) return undefined;
   const valuesIn = (spec: object): object =>
     Object.fromEntries(fields.map((field) => [field, (spec as RawObject)[field]]));
-  const [oldNames, names] = [claimNames(old), claimNames({ ...old, ...valuesIn(next) })];
+  const [oldNames, names] = [claimTemplateNames(old), claimTemplateNames({ ...old, ...valuesIn(next) })];
   const rest = await tryMutable(
     snapshot,
     { ...object, namespace: object.namespace ?? defaultNamespace },
@@ -286,10 +287,6 @@ async function tryMutable(
   if (!trial.after) return trial;
   const kept = volumesOf(trial.after).filter(({ name }) => !added.some((one) => one.name === name));
   return { ...trial, after: withVolumes(trial.after, kept) };
-}
-
-function claimNames({ volumeClaimTemplates }: Json<V1StatefulSetSpec>): readonly string[] {
-  return (volumeClaimTemplates ?? []).flatMap(({ metadata }) => metadata?.name ?? []);
 }
 
 /** Returns whether a pod template is invalid without these claim templates. */

@@ -1,5 +1,6 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import type { Json, RawObject } from '../../kube/api/types.ts';
+import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { targetNode } from '../../state/objects/trim.ts';
@@ -138,14 +139,13 @@ export function itemOf(itemType: Type, raw: RawObject): Item {
 }
 
 function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
-  const { volumes = [], nodeName, terminationGracePeriodSeconds: seconds } = spec;
-  const ephemeralClaims = volumes.flatMap(({ name, ephemeral }) => (ephemeral ? `${item.name}-${name}` : []));
+  const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
   return {
     ...item,
     node: targetNode(spec),
-    claims: [...volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []), ...ephemeralClaims],
-    ephemeralClaims,
+    claims: claimsOfPod(item.name, spec),
+    ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     hostNetwork: spec.hostNetwork ?? false,
     hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
     // Protobuf lists omit zeros.

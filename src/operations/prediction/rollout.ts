@@ -1,5 +1,6 @@
 import { memo } from '../../base/memo.ts';
-import { claimName, parseOrdinal } from '../../domain/names.ts';
+import { parseOrdinal } from '../../domain/names.ts';
+import { claimTemplateNames, volumesOfOrdinal } from '../../state/needs/claims.ts';
 import {
   controllerOf,
   isPod,
@@ -84,15 +85,11 @@ export class Rollout {
     // The server adds a random suffix to the name of a DaemonSet's pod.
     const name = node === undefined ? `${set.name}-${position}` : `${set.name}-*`;
     const { metadata, spec } = this.templateOf(label) ?? this.template;
-    const claims = claimTemplatesOf(set).map((one) => ({
-      name: one,
-      persistentVolumeClaim: { claimName: claimName(one, set.name, Number(position)) },
-    }));
-    const others = spec?.volumes?.filter((one) => !claims.some(({ name }) => name === one.name)) ?? [];
+    const volumes = volumesOfOrdinal(set.name, Number(position), claimTemplatesOf(set), spec);
     const labels = { ...metadata?.labels, 'controller-revision-hash': label };
     const pod = {
       metadata: { namespace: set.namespace, name, labels, ownerReferences: [{ ...set, controller: true }] },
-      spec: { ...spec, volumes: [...claims, ...others], nodeName: node },
+      spec: { ...spec, volumes, nodeName: node },
     };
     const revision = this.revisions.find((one) => one.label === label)?.name ?? label;
     const created = model.create(types.Pod, pod, {
@@ -130,7 +127,7 @@ export class Rollout {
 }
 
 export function claimTemplatesOf({ raw }: SetItem): readonly string[] {
-  return (raw.spec?.volumeClaimTemplates ?? []).flatMap(({ metadata }) => metadata?.name ?? []);
+  return claimTemplateNames(raw.spec);
 }
 
 /** Returns whether a controller counts a pod as available. */

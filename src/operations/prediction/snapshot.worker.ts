@@ -11,7 +11,7 @@ import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { trimNode } from '../../state/objects/trim.ts';
-import { NODE, nodeSelector } from '../../state/store/protobufMessages.ts';
+import { NODE, nodeSelector, VOLUME } from '../../state/store/protobufMessages.ts';
 import type { Named, NamedSet, ObjectRef } from '../plan/protocol.ts';
 import { hasType, isPod, itemOf, metadataItem, nameKey, types } from '../model/item.ts';
 import type { Item, PodItem, SetItem, Type } from '../model/item.ts';
@@ -39,14 +39,7 @@ const POD: Message = {
   2: [
     'spec',
     {
-      1: [
-        'volumes',
-        {
-          1: ['name', 'string'],
-          2: ['', { 10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }], 29: ['ephemeral', {}] }],
-        },
-        'repeated',
-      ],
+      1: ['volumes', VOLUME, 'repeated'],
       4: ['terminationGracePeriodSeconds', 'number'],
       10: ['nodeName', 'string'],
       11: ['hostNetwork', 'boolean'],

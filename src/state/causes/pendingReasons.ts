@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { claimObstacle } from '../needs/claims.ts';
 import type { Findings } from '../objects/findings.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
 import { found } from './cause.ts';
@@ -6,6 +7,8 @@ import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
 import { latestReason, sinceText, type PodSources } from './sources.ts';
 import { schedulingReason } from './scheduling.ts';
+
+const WAITS_FOR_CLAIM = /unbound immediate|binding volumes|waiting for ephemeral volume controller/;
 
 /** Returns why a pod isn't scheduled. Problems with claims come first, because the scheduler reports only that a claim isn't bound. */
 export function pendingReasons(pod: Pod, sources: PodSources, now: number): readonly Reason[] {
@@ -15,9 +18,10 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
     return [found('scheduling-gated', findings?.gates?.slice(0, 1), condition.message)];
   const message = condition?.message;
   // Without a message, the scheduler has selected a node, and waits for the volumes (WaitForFirstConsumer).
-  const waitsForClaim = message === undefined || /unbound immediate|binding volumes/.test(message);
+  const waitsForClaim = message === undefined || WAITS_FOR_CLAIM.test(message);
   const claims = pod.claims
     .flatMap((name) => sources.claim(pod.meta.namespace, name) ?? [])
+    .filter((claim) => !isOfPredecessor(claim, pod))
     .flatMap((claim) =>
       claimReason(claim, { pod, findings, waitsForClaim, isImmediate: message !== undefined }, sources, now),
     );
@@ -29,6 +33,12 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   const explained =
     findings && (scaleUp(findings, now) ?? schedulingReason(message, findings, sources.nodes));
   return [explained ?? scheduler];
+}
+
+/** A re-created pod has the name of its predecessor, whose ephemeral claims take a moment to go. */
+function isOfPredecessor({ meta }: Claim, pod: Pod): boolean {
+  const isEphemeral = pod.ephemeralClaims?.includes(meta.name) ?? false;
+  return isEphemeral && meta.owner?.uid !== pod.meta.uid;
 }
 
 function silentScheduler({ meta }: Pod, findings: Findings | undefined, now: number): readonly Reason[] {
@@ -54,13 +64,13 @@ interface Waiting {
 }
 
 function claimReason(claim: Claim, waiting: Waiting, sources: PodSources, now: number): readonly Reason[] {
+  const obstacle = claimObstacle(claim);
+  if (obstacle) return [obstacle];
   const { phase, meta } = claim;
-  const { name } = meta;
-  const deleting = meta.deleting !== undefined;
-  if (deleting || phase === 'Lost') return [{ code: 'claim', name, phase, deleting }];
   if (phase === 'Bound') return [];
   const [failure] = latestReason(sources.warningsOf(meta.uid), () => true);
-  if (failure?.code === 'event') return [{ code: 'claim', name, phase, deleting, message: failure.message }];
+  if (failure?.code === 'event')
+    return [{ code: 'claim', name: meta.name, phase, deleting: false, message: failure.message }];
   return waiting.waitsForClaim ? unboundReason(claim, waiting, now) : [];
 }
 

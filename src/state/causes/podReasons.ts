@@ -240,7 +240,7 @@ function nodeReasons(pod: Pod, lookup: PodSources['node']): readonly Reason[] {
 
 /**
  * Finds a claim that is being deleted while one of the pods keeps it alive. Unscheduled pods don't protect their claims, and
- * it's too late to warn about terminating pods.
+ * it's too late to warn about terminating pods. Ephemeral claims go with their pod anyway.
  */
 export function terminatingClaim(
   members: readonly { readonly pod?: Pod | undefined }[],
@@ -249,7 +249,9 @@ export function terminatingClaim(
   for (const { pod } of members) {
     if (pod?.nodeName === undefined || pod.meta.deleting !== undefined) continue;
     const name = pod.claims.find(
-      (claim) => sources.claim(pod.meta.namespace, claim)?.meta.deleting !== undefined,
+      (claim) =>
+        sources.claim(pod.meta.namespace, claim)?.meta.deleting !== undefined &&
+        !pod.ephemeralClaims?.includes(claim),
     );
     if (name !== undefined) return { terminatingClaim: name };
   }

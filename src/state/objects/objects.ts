@@ -186,7 +186,10 @@ export interface Pod {
   readonly conditions: readonly Condition[];
   readonly containers: readonly ContainerFacts[];
   readonly ports: readonly PortFacts[];
+  /** The names of its claims, including `ephemeralClaims`. */
   readonly claims: readonly string[];
+  /** The claims that are deleted with the pod. Absent if there are none. */
+  readonly ephemeralClaims?: readonly string[];
 }
 
 export interface Node {

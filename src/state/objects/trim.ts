@@ -17,6 +17,7 @@ import type {
 } from '@kubernetes/client-node';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
 import { intern, internValue } from './intern.ts';
 import { managerOf, ROLE_LABELS } from './managers.ts';
 import { isNetworkPlugin } from './network.ts';
@@ -365,15 +366,6 @@ const POD_LABELS = [
   ...ROLE_LABELS,
 ];
 
-const NO_CLAIMS: readonly string[] = Object.freeze([]);
-
-function claimNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
-  const volumes = spec?.volumes?.filter((volume) => volume.persistentVolumeClaim) ?? [];
-  return volumes.length === 0
-    ? NO_CLAIMS
-    : volumes.map((volume) => volume.persistentVolumeClaim?.claimName ?? '');
-}
-
 export function trimPod(raw: unknown): Pod {
   const pod = raw as Json<V1Pod>;
   const { spec, status } = pod;
@@ -388,10 +380,12 @@ export function trimPod(raw: unknown): Pod {
     conditions: trimPodConditions(status?.conditions),
     containers: trimContainers(pod),
     ports: trimPorts(spec),
-    claims: claimNames(spec),
+    claims: claimsOfPod(meta.name, spec),
     nodeName: spec?.nodeName ? node : undefined,
     targetNode: node,
   };
+  const ephemeralClaims = ephemeralClaimsOfPod(meta.name, spec);
+  if (ephemeralClaims.length > 0) trimmed.ephemeralClaims = ephemeralClaims;
   if (spec?.hostNetwork) trimmed.hostNetwork = true;
   const startedAt = time(status?.startTime);
   if (startedAt !== undefined && trimmed.phase === 'Pending') trimmed.startedAt = startedAt;

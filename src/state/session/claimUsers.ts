@@ -1,10 +1,11 @@
-import type { V1CronJob, V1Job, V1OwnerReference, V1Pod, V1StatefulSetSpec } from '@kubernetes/client-node';
+import type { V1CronJob, V1Job, V1OwnerReference, V1Pod } from '@kubernetes/client-node';
 import { ifForbidden } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
-import { claimBase, parseOrdinal } from '../../domain/names.ts';
+import { claimsOfPod, workloadUsesClaim } from '../needs/claims.ts';
+import { VOLUME } from '../store/protobufMessages.ts';
 
 /** A pod that uses volume claims, or a workload whose next pod will use them. */
 export interface ClaimUser {
@@ -17,16 +18,12 @@ export interface ClaimUser {
 }
 
 const OWNER: Message = { 1: ['kind', 'string'], 4: ['uid', 'string'], 5: ['apiVersion', 'string'] };
-const SOURCE: Message = {
-  10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }],
-  29: ['ephemeral', {}],
-};
 const POD: Message = {
   1: [
     'metadata',
     { 1: ['name', 'string'], 5: ['uid', 'string'], 13: ['ownerReferences', OWNER, 'repeated'] },
   ],
-  2: ['spec', { 1: ['volumes', { 1: ['name', 'string'], 2: ['', SOURCE] }, 'repeated'] }],
+  2: ['spec', { 1: ['volumes', VOLUME, 'repeated'] }],
 };
 
 /**
@@ -46,9 +43,7 @@ export async function podsWithClaims(
 function podUser(raw: unknown): ClaimUser | undefined {
   const pod = raw as V1Pod;
   const { name = '', uid = '', ownerReferences: owners = [] } = pod.metadata ?? {};
-  const claims = (pod.spec?.volumes ?? []).flatMap((volume) =>
-    volume.ephemeral ? `${name}-${volume.name}` : (volume.persistentVolumeClaim?.claimName ?? []),
-  );
+  const claims = claimsOfPod(name, pod.spec);
   return claims.length === 0 ? undefined : { kind: 'Pod', name, uid, owners, claims };
 }
 
@@ -87,19 +82,6 @@ function workloadUser(kind: string, raw: unknown, names: readonly string[]): Cla
   );
   if (isFinished || metadata.deletionTimestamp) return undefined;
   const spec = kind === 'CronJob' ? (raw as V1CronJob).spec?.jobTemplate.spec : (raw as V1Job).spec;
-  const claims = spec ? names.filter(isMountedBy(name, spec)) : [];
+  const claims = spec ? names.filter((claim) => workloadUsesClaim(name, spec, claim)) : [];
   return claims.length === 0 ? undefined : { kind, name, uid, owners, claims };
-}
-
-/** A StatefulSet also mounts the claims of its current ordinals. They replace volumes of the same name (`updateStorage` in its controller). */
-function isMountedBy(workload: string, spec: Partial<V1StatefulSetSpec>): (claim: string) => boolean {
-  const { replicas = 1, ordinals: { start = 0 } = {}, volumeClaimTemplates = [] } = spec;
-  const templates = volumeClaimTemplates.map(({ metadata }) => metadata?.name ?? '');
-  const volumes = (spec.template?.spec?.volumes ?? []).filter(({ name }) => !templates.includes(name));
-  return (claim) =>
-    volumes.some((volume) => volume.persistentVolumeClaim?.claimName === claim) ||
-    templates.some((template) => {
-      const ordinal = parseOrdinal(claimBase(template, workload), claim) ?? -1;
-      return ordinal >= start && ordinal < start + replicas;
-    });
 }

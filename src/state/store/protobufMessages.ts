@@ -85,16 +85,18 @@ export const nodeSelector: Message = {
   ],
 };
 
+/** The fields that src/state/needs/claims.ts reads. */
+export const VOLUME: Message = {
+  1: ['name', 'string'],
+  2: ['', { 10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }], 29: ['ephemeral', {}] }],
+};
+
 export const POD: Message = {
   1: ['metadata', { ...metadata, 14: ['finalizers', 'string', 'repeated'] }],
   2: [
     'spec',
     {
-      1: [
-        'volumes',
-        { 2: ['', { 10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }] }] },
-        'repeated',
-      ],
+      1: ['volumes', VOLUME, 'repeated'],
       2: ['containers', container, 'repeated'],
       10: ['nodeName', 'string'],
       11: ['hostNetwork', 'boolean'],

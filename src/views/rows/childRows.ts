@@ -25,12 +25,15 @@ export function childRowsOfPod(
 ): readonly Row[] {
   const namespace = member?.set.meta.namespace ?? pod?.meta.namespace ?? '';
   const claims = claimRows(parent, namespace, member, claimsOf(member, pod), sources).map((row) =>
-    row.kind === 'claim' && pod?.claims.includes(row.name)
-      ? { ...row, mountedBy: podRef(pod, sources.view) }
-      : row,
+    row.kind === 'claim' && pod?.claims.includes(row.name) ? withPod(row, pod, sources.view) : row,
   );
   const containers = pod ? containerRows(parent, pod, sources.view) : [];
   return [...claims, ...containers, ...warningRows(parent, member?.set, pod, claims, sources)];
+}
+
+function withPod(row: ClaimRow, pod: Pod, target: ClusterRef): ClaimRow {
+  const isEphemeral = pod.ephemeralClaims?.includes(row.name);
+  return { ...row, mountedBy: podRef(pod, target), ...(isEphemeral && { isEphemeral }) };
 }
 
 /** Returns the claims that the pod mounts, and those defined by the set's claim templates. Some may not exist yet. */

@@ -183,6 +183,8 @@ export interface ClaimRow extends RowBase, ClusterRef {
   readonly retained?: string;
   /** The pod above this row, if it mounts the claim. */
   readonly mountedBy?: PodRef;
+  /** Set if the claim belongs to a generic ephemeral volume, and is deleted with that pod. */
+  readonly isEphemeral?: true;
   readonly fullness?: Fullness;
 }
 

@@ -153,7 +153,15 @@ function foldText({ set, of, count }: FoldRow): RowText {
 function claimText(row: ClaimRow): RowText {
   const { fullness } = row;
   const deleting = row.deleting ? l10n.t('being deleted') : '';
-  const description = join(row.phase, deleting, fullnessText(fullness), row.size, row.storageClass);
+  const ephemeral = row.isEphemeral ? l10n.t('ephemeral') : '';
+  const description = join(
+    row.phase,
+    deleting,
+    fullnessText(fullness),
+    row.size,
+    row.storageClass,
+    ephemeral,
+  );
   return {
     noun: l10n.t('Claim'),
     label: row.name,

@@ -91,6 +91,8 @@ export interface PodOptions {
   readonly deleting?: boolean;
   readonly created?: number;
   readonly claims?: readonly string[];
+  /** The names of generic ephemeral volumes. */
+  readonly ephemeral?: readonly string[];
   readonly status?: object;
   readonly labels?: object;
   readonly resources?: object;
@@ -125,7 +127,10 @@ export function pod(name: string, owner: StatefulSet | DaemonSet, options: PodOp
           ...options.container,
         },
       ],
-      volumes: claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
+      volumes: [
+        ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
+        ...(options.ephemeral ?? []).map((volume) => ({ name: volume, ephemeral: {} })),
+      ],
     },
     status: {
       phase,

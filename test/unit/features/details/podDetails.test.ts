@@ -22,6 +22,7 @@ test('lists the DNS names of a pod and of the Services that select it', () => {
 test('names the source of each volume, except for claims and the service account token', () => {
   const volumes = [
     { name: 'data', persistentVolumeClaim: { claimName: 'data-web-0' } },
+    { name: 'scratch', ephemeral: {} },
     { name: 'tls', secret: { secretName: 'web-tls' } },
     { name: 'tmp', emptyDir: {} },
     { name: 'kube-api-access-x7', projected: {} },

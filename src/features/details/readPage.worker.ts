@@ -6,6 +6,7 @@ import { visible, visibleLine, withoutControls } from '../../base/visible.ts';
 import { apiPath, podPath } from '../../kube/api/paths.ts';
 import { getObject } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { crashedContainer } from '../../state/causes/containerReasons.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import type { NodeMemberRow, NodePodRow, OrdinalRow } from '../../views/rows/rows.ts';
 import { join } from '../../views/text/rowText.ts';
@@ -142,9 +143,9 @@ export function readPod(pod: Pod, from: PageSources): Pick<MemberDetails, 'facts
   return { facts: [...facts, ...fact(l10n.t('Log'), log.problem)], log: log.value };
 }
 
-function readCrashLog({ meta, containers }: Pod, { session, reads }: PageSources): Read<Fact | undefined> {
-  const crashed = containers.filter(({ exitCode, lastExitCode }) => exitCode ?? lastExitCode);
-  const container = crashed.find(({ ready }) => !ready) ?? crashed[0];
+function readCrashLog(pod: Pod, { session, sources, reads }: PageSources): Read<Fact | undefined> {
+  const { meta } = pod;
+  const container = crashedContainer(pod, sources.now);
   if (!container) return {};
   const { name, state, restarts } = container;
   // A container that waits for its restart still has the log of its last run.

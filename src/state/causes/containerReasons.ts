@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { previousExit } from '../members/podState.ts';
+import { previousExit, podState } from '../members/podState.ts';
 import type { Findings } from '../objects/findings.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
 import { causeOf, found } from './cause.ts';
@@ -81,6 +81,18 @@ export function loopingContainer({ containers, meta }: Pod, now: number): Contai
       lasted < 2 * MAX_EVENT_INTERVAL || now - meta.created < restarts * 6 * LIMITS.restartLoop;
     return isFrequent && lasted < LIMITS.restartLoop && now < lastFinished + 2 * lasted + 60_000;
   });
+}
+
+/**
+ * Chooses the container whose log explains a pod, for both its row and its page. That is the one whose exit the pod's state blames, else one
+ * that keeps restarting, else one that has failed before. `now` is in ms since 1970.
+ */
+export function crashedContainer(pod: Pod, now: number): ContainerFacts | undefined {
+  const reasons = podState(pod, now, 0).reasons.filter((reason) => reason.code === 'container');
+  const blamed = reasons.find(({ ended }) => ended);
+  if (blamed) return pod.containers.find(({ name }) => name === blamed.name);
+  const failed = pod.containers.filter(({ exitCode, lastExitCode }) => (exitCode ?? lastExitCode ?? 0) !== 0);
+  return loopingContainer(pod, now) ?? failed.find(({ ready }) => !ready) ?? failed[0];
 }
 
 export function restartLoop(container: ContainerFacts, evidence: Evidence): Reason {

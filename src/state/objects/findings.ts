@@ -22,8 +22,8 @@ export interface Findings {
   readonly provisioners?: Readonly<Record<string, { readonly name: string; readonly hasAnswered: boolean }>>;
   /** The workload that has one of the pod's host ports. */
   readonly portUser?: { readonly port: number; readonly name: string } | undefined;
-  /** The line of a container's output that explains its last exit. */
-  readonly log?: { readonly container: string; readonly restarts: number; readonly text: string } | undefined;
+  /** The line of a container's output that explains its last exit. `run` is the restart count during the run that has ended. */
+  readonly log?: { readonly container: string; readonly run: number; readonly text: string } | undefined;
   /** How long (ms) each init container took in a ready pod of the same set. */
   readonly usualInit?: Readonly<Record<string, number>>;
 }

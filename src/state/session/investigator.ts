@@ -9,10 +9,10 @@ import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { apiPath, podPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { loopingContainer } from '../causes/containerReasons.ts';
+import { crashedContainer } from '../causes/containerReasons.ts';
 import { errorLine } from '../causes/messages.ts';
 import { LIMITS } from '../causes/limits.ts';
-import { isUnhealthy, readySince } from '../members/podState.ts';
+import { readySince } from '../members/podState.ts';
 import type { Findings, VolumeFacts } from '../objects/findings.ts';
 import type { Pod, SetObject, Warning } from '../objects/objects.ts';
 import { placementSpec, time, trimTerm, trimWarning } from '../objects/trim.ts';
@@ -162,21 +162,19 @@ export class Investigator {
   }
 
   async #crashLog(pod: Pod, now: number): Promise<Findings['log']> {
-    const hasExited = pod.containers
-      .filter(isUnhealthy)
-      .find((one) => (one.exitCode ?? one.lastExitCode) !== undefined);
-    const container = hasExited ?? loopingContainer(pod, now);
+    const container = crashedContainer(pod, now);
     if (!container || [container.reason, container.lastReason].includes('OOMKilled')) return undefined;
     const { name, restarts, state } = container;
+    const run = state === 'running' ? restarts - 1 : restarts;
     const known = this.#session.store.findingsOf(pod.meta.uid)?.log;
-    if (known?.container === name && known.restarts === restarts) return known;
+    if (known?.container === name && known.run === run) return known;
     // A container that waits for its restart still has the log of its last run.
     const query = { container: name, previous: state === 'running', ...LOG_QUERY };
     const path = podPath(pod.meta, 'log');
     const text = await this.#try(path, () => this.#session.client.text({ path, query, timeout: TIMEOUT_MS }));
     // The kubelet answers with this text if the container was just removed.
     if (text === undefined || text.startsWith('unable to retrieve container logs')) return known;
-    return { container: name, restarts, text: errorLine(text) ?? '' };
+    return { container: name, run, text: errorLine(text) ?? '' };
   }
 
   async #usualInit({ meta }: Pod): Promise<NonNullable<Findings['usualInit']>> {

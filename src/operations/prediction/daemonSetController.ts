@@ -1,7 +1,7 @@
+import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { revisionOf, scaled, type PodItem } from '../model/item.ts';
-import type { Template } from './revisions.ts';
 import { isAvailable, type Rollout } from './rollout.ts';
 
 // Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
@@ -36,12 +36,7 @@ function hasSurge({ set }: Rollout): boolean {
 /** Returns the host port that keeps a successor from starting next to a pod (kubernetes/kubernetes#106417). */
 export function contestedPort(rollout: Rollout, pod: PodItem): number | undefined {
   if (!hasSurge(rollout) || !isAvailable(pod) || revisionOf(pod) === rollout.update) return undefined;
-  const portsOf = ({ spec }: Template = {}): readonly number[] =>
-    (spec?.containers ?? [])
-      .flatMap(({ ports = [] }) => ports)
-      .flatMap(({ hostPort, containerPort }) => (spec?.hostNetwork ? containerPort : hostPort) ?? []);
-  const used = portsOf(rollout.templateOf(revisionOf(pod)));
-  return portsOf(rollout.template).find((port) => used.includes(port));
+  return sharedHostPort(rollout.template.spec, rollout.templateOf(revisionOf(pod))?.spec);
 }
 
 function manage(rollout: Rollout, { name, shouldRun, keep, pods }: NodeState, surges: boolean): void {

@@ -1,6 +1,7 @@
 import type { V1HorizontalPodAutoscaler, V1PodDisruptionBudget } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
+import { referencesOf } from '../../state/needs/references.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { isNetworkPlugin } from '../../state/objects/network.ts';
 import type { ClaimUser } from '../../state/session/claimUsers.ts';
@@ -609,22 +610,9 @@ function readsAtStart(
   { raw }: SetItem,
   { kind, name, keys }: { kind: string; name: string; keys: readonly string[] },
 ): boolean {
-  const { containers = [], initContainers = [], volumes = [] } = raw.spec?.template?.spec ?? {};
-  const isSecret = kind === 'Secret';
-  const mounted = volumes.filter(
-    ({ secret, configMap }) => (isSecret ? secret?.secretName : configMap?.name) === name,
-  );
-  return [...containers, ...initContainers].some(
-    ({ env = [], envFrom = [], volumeMounts = [] }) =>
-      envFrom.some((one) => (isSecret ? one.secretRef : one.configMapRef)?.name === name) ||
-      env.some(({ valueFrom = {} }) => {
-        const ref = isSecret ? valueFrom.secretKeyRef : valueFrom.configMapKeyRef;
-        return ref?.name === name && keys.includes(ref.key ?? '');
-      }) ||
-      volumeMounts.some(
-        (mount) => (mount.subPath ?? mount.subPathExpr) && mounted.some((one) => one.name === mount.name),
-      ),
-  );
+  return referencesOf(raw.spec?.template?.spec)
+    .filter((reference) => reference.isReadOnce && reference.kind === kind && reference.name === name)
+    .some(({ key }) => key === undefined || keys.includes(key));
 }
 
 function* autoscalers({ effects, model }: Prediction): Iterable<Risk> {

@@ -13,16 +13,16 @@ import { crashedContainer } from '../causes/containerReasons.ts';
 import { errorLine } from '../causes/messages.ts';
 import { LIMITS } from '../causes/limits.ts';
 import { readySince } from '../members/podState.ts';
+import { sharedHostPort } from '../needs/hostPorts.ts';
+import { volumeTermsOf } from '../needs/volumeNodes.ts';
 import type { Findings, VolumeFacts } from '../objects/findings.ts';
 import type { Pod, SetObject, Warning } from '../objects/objects.ts';
-import { placementSpec, time, trimTerm, trimWarning } from '../objects/trim.ts';
+import { placementSpec, time, trimWarning } from '../objects/trim.ts';
 import type { Session } from './session.ts';
 
 const TIMEOUT_MS = 3_000;
 /** Enough for a stack trace and the lines before it. */
 const LOG_QUERY = { tailLines: 80, limitBytes: 128 * 1024 };
-/** Old volumes have their zone as a label instead of a node affinity. */
-const ZONE_LABELS = ['topology.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/zone'];
 
 type Query = Readonly<Record<string, string | number | boolean>>;
 
@@ -100,17 +100,7 @@ export class Investigator {
     for (const claim of claims) {
       const name = this.#session.store.claim(namespace, claim)?.volume;
       const volume = name && (await this.#get<V1PersistentVolume>('persistentvolumes', { name }));
-      if (!volume) continue;
-      const zones = ZONE_LABELS.map((key) => volume.metadata?.labels?.[key])
-        .find(Boolean)
-        ?.split('__');
-      const byLabel =
-        zones && ZONE_LABELS.map((key) => ({ matchExpressions: [{ key, operator: 'In', values: zones }] }));
-      volumes.push({
-        name,
-        claim,
-        terms: volume.spec?.nodeAffinity?.required?.nodeSelectorTerms?.map(trimTerm) ?? byLabel,
-      });
+      if (volume) volumes.push({ name, claim, terms: volumeTermsOf(volume) });
     }
     return volumes;
   }
@@ -138,11 +128,10 @@ export class Investigator {
       targetNode ??
       this.#session.store.podsOf(meta.owner?.uid ?? '').find(({ nodeName }) => nodeName)?.nodeName;
     if (node === undefined) return undefined;
-    const wanted = portsOf(raw);
     const fieldSelector = `spec.nodeName=${node},status.phase!=Failed,status.phase!=Succeeded`;
     for (const other of (await this.#list<V1Pod>('v1', 'pods', undefined, { fieldSelector })) ?? []) {
-      const port = portsOf(other).find((one) => wanted.includes(one));
-      if (port) return { port: parseInt(port), name: workloadOf(other, meta.namespace) };
+      const port = sharedHostPort(other.spec, raw.spec);
+      if (port) return { port, name: workloadOf(other, meta.namespace) };
     }
     return undefined;
   }
@@ -253,12 +242,6 @@ export class Investigator {
       return undefined;
     }
   }
-}
-
-function portsOf({ spec }: Json<V1Pod>): readonly string[] {
-  return (spec?.containers ?? []).flatMap(({ ports = [] }) =>
-    ports.flatMap(({ hostPort, protocol }) => (hostPort ? `${hostPort}/${protocol}` : [])),
-  );
 }
 
 /** Returns the name of a pod's set, or else its own. Adds its namespace unless that is `here`. */

@@ -1,0 +1,26 @@
+import type { V1PodSpec } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
+
+type PodSpec = Json<V1PodSpec>;
+
+interface HostPort {
+  readonly port: number;
+  readonly protocol: string;
+}
+
+/** Returns a host port that keeps two pods from sharing a node. Accepts the specs of pods and of templates. */
+export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undefined): number | undefined {
+  const taken = hostPortsOf(other);
+  const isTaken = ({ port, protocol }: HostPort): boolean =>
+    taken.some((one) => one.port === port && one.protocol === protocol);
+  return hostPortsOf(spec).find(isTaken)?.port;
+}
+
+/** With hostNetwork, the API server sets `hostPort` only in pods, not in templates (`defaultHostNetworkPorts` in pkg/apis/core/v1). */
+function hostPortsOf(spec: PodSpec | undefined): readonly HostPort[] {
+  const ports = (spec?.containers ?? []).flatMap((container) => container.ports ?? []);
+  return ports.flatMap(({ hostPort, containerPort, protocol = 'TCP' }) => {
+    const port = spec?.hostNetwork ? containerPort : hostPort;
+    return port ? { port, protocol } : [];
+  });
+}

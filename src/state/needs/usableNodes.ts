@@ -1,0 +1,155 @@
+import * as l10n from '@vscode/l10n';
+import { ZONE } from '../../domain/names.ts';
+import { found } from '../causes/cause.ts';
+import type { Reason } from '../causes/reason.ts';
+import { reasonText } from '../causes/reasonText.ts';
+import { isNodeReady } from '../members/podState.ts';
+import type { VolumeFacts } from '../objects/findings.ts';
+import type { Node, PlacementSpec } from '../objects/objects.ts';
+import { exclusionsOf, isOutage } from './placement.ts';
+import { canReach, guessLocation } from './volumeNodes.ts';
+
+export type UsableNodes =
+  /** `nodes` is never empty. `evidence` says where a volume is, followed by the scheduler's message. */
+  | { readonly type: 'usable'; readonly nodes: readonly Node[]; readonly evidence: string }
+  /** `causeOf(obstacle)` returns the texts. */
+  | { readonly type: 'blocked'; readonly obstacle: Reason };
+
+const CORDON = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' };
+
+/**
+ * Returns the nodes that a pod may use: those that reach its volumes, that it selects, and whose taints it tolerates. If there are none,
+ * returns the first of these steps that leaves no node. Ignores what depends on other pods, such as resources, ports and pod affinity.
+ * The pod doesn't have to exist.
+ * @param placement the result of `placementSpec` for the pod's spec
+ * @param nodes all nodes of the cluster; must not be empty
+ * @param message the scheduler's message for the evidence, or '' if there is none
+ */
+export function usableNodes(
+  placement: PlacementSpec,
+  volumes: readonly VolumeFacts[],
+  nodes: readonly Node[],
+  message: string,
+): UsableNodes {
+  const reachable = nodes.filter((node) => volumes.every(({ terms }) => canReach(node, terms)));
+  if (reachable.length === 0) return blockedBy(unreachableVolume(volumes, nodes));
+
+  const exclusions = new Map(reachable.map((node) => [node, exclusionsOn(placement, node)]));
+  const selected = reachable.filter((node) => exclusions.get(node)?.every(isTaint));
+  const bound = volumes.find(({ terms }) => terms);
+  if (selected.length === 0) {
+    const selectable = nodes.filter((node) => exclusionsOn(placement, node).every(isTaint));
+    if (bound && selectable.length > 0) return blockedBy(excludedVolume(volumes, selectable, message));
+    return blockedBy(found('label-missing', [unmetLabel([...exclusions.values()])], message));
+  }
+
+  const evidence = [bound && volumeText(bound), message].filter(Boolean).join(' ');
+  const tolerated = selected.filter((node) => exclusions.get(node)?.length === 0);
+  if (tolerated.length === 0) return blockedBy(blockedReason(selected, exclusions, evidence));
+  return { type: 'usable', nodes: tolerated, evidence };
+}
+
+function blockedBy(obstacle: Reason): UsableNodes {
+  return { type: 'blocked', obstacle };
+}
+
+function isTaint({ code }: Reason): boolean {
+  return code === 'taint';
+}
+
+function exclusionsOn(placement: PlacementSpec, node: Node): readonly Reason[] {
+  // The taint follows `unschedulable` with a delay.
+  const hasTaint = node.taints.some(({ key }) => key === CORDON.key);
+  return exclusionsOf(
+    placement,
+    node.unschedulable && !hasTaint ? { ...node, taints: [...node.taints, CORDON] } : node,
+  );
+}
+
+const claimOf = ({ claim }: VolumeFacts) => ({ kind: 'PersistentVolumeClaim', name: claim }) as const;
+
+function volumeText(volume: VolumeFacts): string {
+  const { type, name } = guessLocation(volume.terms);
+  return type === 'node'
+    ? l10n.t('Volume {0} of claim {1} is on node {2}.', volume.name, volume.claim, name)
+    : l10n.t('Volume {0} of claim {1} is in zone {2}.', volume.name, volume.claim, name);
+}
+
+function excludedVolume(
+  volumes: readonly VolumeFacts[],
+  selectable: readonly Node[],
+  message: string,
+): Reason {
+  const excluded = volumes.find(({ terms }) => !selectable.some((node) => canReach(node, terms)));
+  if (!excluded) return volumesApart(volumes);
+  const { type, name } = guessLocation(excluded.terms);
+  return found(
+    'volume-excluded',
+    [`${type} ${name}`],
+    `${volumeText(excluded)} ${message}`,
+    claimOf(excluded),
+  );
+}
+
+function volumesApart(volumes: readonly VolumeFacts[]): Reason {
+  return found(
+    'volumes-apart',
+    [],
+    volumes.flatMap((volume) => (volume.terms ? volumeText(volume) : [])).join(' '),
+  );
+}
+
+function unreachableVolume(volumes: readonly VolumeFacts[], nodes: readonly Node[]): Reason {
+  const lost = volumes.find(({ terms }) => !nodes.some((node) => canReach(node, terms)));
+  if (!lost) return volumesApart(volumes);
+  const { type, name } = guessLocation(lost.terms);
+  const evidence = `${volumeText(lost)} ${l10n.t('No node matches its node affinity.')}`;
+  const places = name.split(', ');
+  const there = nodes.find(({ meta }) =>
+    places.includes(type === 'node' ? meta.name : (meta.labels[ZONE] ?? '')),
+  );
+  if (there)
+    return found('volume-label-missing', [there.meta.name], evidence, {
+      kind: 'Node',
+      name: there.meta.name,
+    });
+  return found(type === 'node' ? 'volume-node-gone' : 'volume-zone-empty', [name], evidence, claimOf(lost));
+}
+
+/** Returns the requirement that the best node doesn't meet, such as `disk=nvme`. */
+function unmetLabel(exclusions: readonly (readonly Reason[])[]): string {
+  const unmet = exclusions.map((all) => all.filter(({ code }) => code !== 'taint'));
+  const [reason] = unmet.reduce((best, one) => (one.length < best.length ? one : best));
+  const text =
+    reason?.code === 'nodeSelector'
+      ? `${reason.key}=${reason.want}`
+      : reason?.code === 'nodeAffinity'
+        ? reason.expression
+        : '';
+  return text.replace(/^[^/ =]*\//, '') || 'nodeAffinity';
+}
+
+/** Names what keeps a pod from the nodes that it selects. A temporary state is more likely the cause than a taint that is there on purpose. */
+function blockedReason(
+  nodes: readonly Node[],
+  exclusions: ReadonlyMap<Node, readonly Reason[]>,
+  evidence: string,
+): Reason {
+  const taintsOf = (node: Node) => (exclusions.get(node) ?? []).filter((reason) => reason.code === 'taint');
+  const isTemporary = ({ key }: { key: string }): boolean => key.startsWith('node.');
+  const rank = (node: Node): number => {
+    const lasting = taintsOf(node).filter((taint) => !isTemporary(taint));
+    return lasting.length + (lasting.some(({ key }) => key.startsWith('node-role.kubernetes.io/')) ? 10 : 0);
+  };
+  const node = nodes.reduce((best, one) => (rank(one) < rank(best) ? one : best));
+  const { name } = node.meta;
+  const object = { kind: 'Node', name } as const;
+  const taints = taintsOf(node);
+  const lasting = taints.find((taint) => !isTemporary(taint));
+  const all = `${l10n.t('Node {0}: {1}.', name, taints.map(reasonText).join(', '))} ${evidence}`;
+  if (!lasting && (!isNodeReady(node) || isOutage(taints)))
+    return found('node-not-ready', [name], all, object);
+  if (!lasting && node.unschedulable) return found('node-cordoned', [name], all, object);
+  const { key = '', value = '' } = lasting ?? taints[0] ?? {};
+  return found('taint', [[key.slice(key.indexOf('/') + 1), value].filter(Boolean).join('=')], all, object);
+}

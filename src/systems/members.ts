@@ -206,5 +206,12 @@ function mayBeConfigured(server: Server, container: Fields, pod: Fields, claims:
 
 /** Exporters of metrics don't count. */
 function hasSidecar({ containers }: Fields): boolean {
-  return itemsOf(containers).filter((one) => !String(fieldsOf(one)['image']).includes('exporter')).length > 1;
+  return itemsOf(containers).filter((container) => !isProbablyExporter(container)).length > 1;
+}
+
+/** This is a guess, because no field says what a container does. Only the image's own name counts, not its registry, folder or tag. */
+function isProbablyExporter(container: unknown): boolean {
+  const image = String(fieldsOf(container)['image']);
+  const [name = ''] = image.slice(image.lastIndexOf('/') + 1).split(/[:@]/);
+  return name.includes('exporter');
 }

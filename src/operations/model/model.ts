@@ -3,6 +3,7 @@ import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
+import { canReach, volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.ts';
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { FieldChange } from './explainChange.ts';
@@ -112,6 +113,12 @@ export class Model {
   /** Returns the claims of a pod that exist. */
   claimsOf({ namespace, claims }: PodItem): readonly Item[] {
     return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
+  }
+
+  /** Returns where a claim's volume can be used. A volume that wasn't read is assumed to be reachable from all nodes. */
+  volumeTermsOf(claim: Item): VolumeTerms {
+    const volume = this.named(types.Volume, undefined, volumeOf(claim) ?? '');
+    return volume && volumeTermsOf(volume.raw);
   }
 
   /** Returns the names of the claims that prevent a pod from starting. */
@@ -267,13 +274,20 @@ export class Model {
     if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
     if (controllerOf(pod)?.kind === 'StatefulSet' && this.isClosed(pod.node)) {
       for (const claim of this.claimsOf(pod))
-        if (isLocal(this.named(types.Volume, undefined, volumeOf(claim) ?? '')))
-          this.stranded.set(claim, pod);
+        if (this.#isReachableOnlyFrom(pod.node, claim)) this.stranded.set(claim, pod);
     }
     for (const { uid } of pod.owners) {
       const owner = this.items.get(uid);
       if (owner && isSet(owner)) this.active.add(owner);
     }
+  }
+
+  /** Returns whether no other node can reach a claim's volume. Only a list of all nodes can prove that. */
+  #isReachableOnlyFrom(nodeName: string | undefined, claim: Item): boolean {
+    const { nodes, hasAllNodes } = this.state;
+    const terms = this.volumeTermsOf(claim);
+    if (!terms || !hasAllNodes) return false;
+    return ![...nodes].some(([name, node]) => node && name !== nodeName && canReach(node, terms));
   }
 
   /** Deletes the dependents that have no other owner. An owner that wasn't read is assumed to stay. */
@@ -359,16 +373,6 @@ const TERMINATED: Fate = { isDeleted: true, isGone: true, cause: 'terminating' }
 /** Returns the name of a claim's volume: undefined if it has none, and '' if it is unknown. */
 export function volumeOf(claim: Item | undefined): string | undefined {
   return (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.spec?.volumeName;
-}
-
-/** Storage drivers tie a volume to its node with the host name, or with their own label, such as `topology.topolvm.io/node`. */
-function isLocal(volume: Item | undefined): boolean {
-  const terms = (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec?.nodeAffinity?.required;
-  return (terms?.nodeSelectorTerms ?? []).some(({ matchExpressions = [], matchFields = [] }) =>
-    [...matchExpressions, ...matchFields].some(
-      ({ key = '', values = [] }) => values.length === 1 && /(?:name|node|nodeid)$/i.test(key),
-    ),
-  );
 }
 
 export function reclaimPolicyOf(volume: Item | undefined): string | undefined {

@@ -48,9 +48,11 @@ async function loadAffected(
   const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
   // A volume can tie a pod to a node that takes no new pods.
   const closed = deleted.filter(isPod).filter(({ node }) => model.isClosed(node));
-  const claims = [...deleted.filter(isClaim), ...closed.flatMap((pod) => model.claimsOf(pod))];
+  const closedClaims = closed.flatMap((pod) => model.claimsOf(pod));
+  const claims = [...deleted.filter(isClaim), ...closedClaims];
+  const needsAllNodes = hasDaemonSet || closedClaims.some((claim) => model.volumeTermsOf(claim));
   await Promise.all([
-    snapshot.loadNodes(hasDaemonSet ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))]),
+    snapshot.loadNodes(needsAllNodes ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))]),
     snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
     rollouts.length > 0 && snapshot.loadVersion(),
     ...[...scopes].map((namespace) => namespace !== undefined && snapshot.loadNamespace(namespace)),

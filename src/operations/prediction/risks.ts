@@ -4,10 +4,12 @@ import type { Json } from '../../kube/api/types.ts';
 import { referencesOf } from '../../state/needs/references.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { isNetworkPlugin } from '../../state/objects/network.ts';
+import { placementSpec } from '../../state/objects/trim.ts';
 import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import { isVoter } from '../../systems/members.ts';
 import { serverOf } from '../../systems/server.ts';
 import { changeText, namesText, objectLabel, objectsText } from '../model/changeText.ts';
+import { explainChange } from '../model/explainChange.ts';
 import { riskLevels } from '../plan/protocol.ts';
 import type { Availability, Effect, Operation, Risk, Step } from '../plan/protocol.ts';
 import { parseOrdinal } from '../../domain/names.ts';
@@ -636,11 +638,12 @@ function* autoscalers({ effects, model }: Prediction): Iterable<Risk> {
 }
 
 /** A DaemonSet deletes its pods on all nodes that no longer match at once. */
-function isPlacementChange({ kind, changes = [] }: Effect): boolean {
-  return (
-    kind === 'DaemonSet' &&
-    changes.some(({ path }) => /nodeSelector|affinity|nodeName|tolerations/.test(path))
-  );
+function isPlacementChange({ model, set, template }: Rollout): boolean {
+  const before = model.state.items.get(set.uid);
+  if (set.kind !== 'DaemonSet' || !before || !isSet(before)) return false;
+  const from = placementSpec(before.raw.spec?.template?.spec);
+  const to = placementSpec(template.spec);
+  return explainChange({ spec: from }, { spec: to }).length > 0;
 }
 
 function* unchecked({ model, effects, rollouts }: Prediction): Iterable<Risk> {
@@ -649,7 +652,7 @@ function* unchecked({ model, effects, rollouts }: Prediction): Iterable<Risk> {
     [types.Pod.resource]: 'data',
     [types.Claim.resource]: gone.some((item) => !isPod(item) || item.claims.length > 0) && 'data',
     [types.Volume.resource]: effects.some(({ losesData }) => losesData) && 'data',
-    [types.Node.resource]: effects.some(isPlacementChange) && 'availability',
+    [types.Node.resource]: rollouts.some(isPlacementChange) && 'availability',
     [types.Budget.resource]: model.timeline.some(({ change }) => change < 0) && 'availability',
   };
   // Other kinds rarely depend on pods.

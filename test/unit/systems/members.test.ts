@@ -65,7 +65,8 @@ test('recognizes separate servers, even beside an exporter', () => {
 test("isn't certain if a script, a file or a sidecar could set up replication", () => {
   for (const more of [{ command: ['/start.sh'] }, { volumeMounts: [{ name: 'scripts' }] }])
     assert.equal(membership(container('postgres', {}, more)), 'probably separate', JSON.stringify(more));
-  assert.equal(membership(container('postgres'), container('patroni')), 'probably separate');
+  for (const image of ['patroni', 'exporters.example.com/patroni', 'patroni:4-with-exporter'])
+    assert.equal(membership(container('postgres'), container(image)), 'probably separate', image);
   // Rebuilds with these names come from operators, or contain Patroni.
   for (const image of ['timescale/timescaledb-ha', 'example.com/operator/postgresql'])
     assert.equal(membership(container(image)), 'probably separate');

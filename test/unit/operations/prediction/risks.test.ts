@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { losesData, summaryOf } from '../../../../src/operations/plan/planText.ts';
+import { node } from '../../state/support.ts';
 import {
   codesOf,
   item,
@@ -117,6 +118,32 @@ test("warns if the nodes that a DaemonSet's new selector excludes can't be liste
   assert.partialDeepStrictEqual(predicted([set], change, { unchecked }).risks, [
     { code: 'unchecked', level: 'availability' },
   ]);
+});
+
+test("doesn't mistake other fields of a DaemonSet for its placement", () => {
+  const set = item('DaemonSet', 'agent', {}, { spec: { template: templateWith({ image: 'agent:1' }) } });
+  const unchecked = [{ resource: 'nodes', namespace: undefined, isForbidden: true }];
+  const change = patch('apply', { template: { metadata: { annotations: { 'cpu-affinity': 'on' } } } });
+  assert.partialDeepStrictEqual(predicted([set], change, { unchecked }).risks, [
+    { code: 'unchecked', level: 'detail' },
+  ]);
+});
+
+test('a volume is local if no other node can reach it, whatever its label is called', () => {
+  const labelsOf = (disk: string) => ({ 'example.com/disk': disk, 'example.com/rackname': 'a' });
+  const nodes = new Map([
+    ['n1', { ...node('n1', { labels: labelsOf('one') }), unschedulable: true }],
+    ['n2', node('n2', { labels: labelsOf('two') })],
+  ]);
+  const warnsWith = (key: string, value: string): boolean => {
+    const matchExpressions = [{ key, operator: 'In', values: [value] }];
+    const spec = { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } };
+    const volume = item('Volume', 'pv-db-0', {}, { spec });
+    const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes: true });
+    return codesOf(plan).includes('local-volume');
+  };
+  assert.equal(warnsWith('example.com/disk', 'one'), true);
+  assert.equal(warnsWith('example.com/rackname', 'a'), false);
 });
 
 test('warns about emptyDir volumes only if a StatefulSet has no other storage', () => {

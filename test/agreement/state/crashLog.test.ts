@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { kwokObject } from '../../../dev/cluster/kwok.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
-import { TestWorker } from '../../support/worker.ts';
+import { eventually, TestWorker } from '../../support/worker.ts';
 import { noClaims, Scenario } from '../operations/scenarioSupport.ts';
 
 // The statuses and logs of the kubelet are fakes.
@@ -49,7 +50,7 @@ for (const { name, situation, statuses, crashed } of [
 ]) {
   test(`the cause and the page quote the same container if ${situation}`, async (t) => {
     const containers = NAMES.map((container) => ({ name: container, image: 'db:1' }));
-    const set = await here.create(name, { spec: noClaims, pod: { containers } });
+    await here.create(name, { spec: noClaims, pod: { containers } });
     const pod = `${name}-0`;
     const logs = await Promise.all(NAMES.map((container) => logOf(pod, container)));
     await cluster.apply(kwokObject('Logs', { name: pod, namespace }, { logs }));
@@ -60,6 +61,10 @@ for (const { name, situation, statuses, crashed } of [
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
     t.after(() => worker.dispose());
     await worker.client.show('pages', true);
+    const set = await eventually('the set', async () => {
+      const sets = await worker.client.request(stateRequests.sets);
+      return sets.find((one) => one.name === name);
+    });
     await new TestPage(worker, set, { selected: pod }).until(({ problem, selected }) => {
       assert.deepEqual(selected?.log?.lines, [`FATAL: output of ${crashed}`]);
       assert.match(problem?.evidence ?? '', new RegExp(`output of ${crashed}`));

@@ -60,12 +60,14 @@ test('a missing storage class has the same cause as in a claim template', async 
 });
 
 test('the claim has a row, is on the page, can be measured, and goes with its pod', async (t) => {
-  const set = await here.create('cache', withEphemeralVolume(claimSpec));
+  await here.create('cache', withEphemeralVolume({ ...claimSpec, storageClassName: 'standard' }));
   const worker = await openView(t);
   const row = await untilRow(worker, 'cache-0-scratch', /^Bound/);
   assert.ok(row.kind === 'claim' && row.mountedBy && row.member === undefined);
 
-  await new TestPage(worker, set, { selected: 'cache-0' }).until((page) => {
+  const member = await untilRow(worker, 'cache-0', /^/);
+  assert.ok(member.kind === 'ordinal');
+  await new TestPage(worker, member.set, { selected: 'cache-0' }).until((page) => {
     assert.match(selectedText(page), /^Claim cache-0-scratch: Bound · .* · ephemeral$/m);
     assert.match(selectedText(page), /^IP addresses/m);
     assert.doesNotMatch(selectedText(page), /^Volumes/m);

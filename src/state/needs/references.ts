@@ -2,7 +2,7 @@ import type { V1Container, V1PodSpec, V1Volume } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 
 /** An object in the pod's namespace that a pod refers to. For claims, see claims.ts. */
-export interface PodReference {
+interface PodReference {
   readonly kind: 'ConfigMap' | 'Secret';
   readonly name: string;
   /** The key that a variable has its value from. Undefined for `envFrom` and volumes. */

@@ -9,7 +9,7 @@ import type { Node, PlacementSpec } from '../objects/objects.ts';
 import { exclusionsOf, isOutage } from './placement.ts';
 import { canReach, guessLocation } from './volumeNodes.ts';
 
-export type UsableNodes =
+type UsableNodes =
   /** `nodes` is never empty. `evidence` says where a volume is, followed by the scheduler's message. */
   | { readonly type: 'usable'; readonly nodes: readonly Node[]; readonly evidence: string }
   /** `causeOf(obstacle)` returns the texts. */

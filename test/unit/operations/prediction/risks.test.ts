@@ -121,7 +121,8 @@ test("warns if the nodes that a DaemonSet's new selector excludes can't be liste
 });
 
 test("doesn't mistake other fields of a DaemonSet for its placement", () => {
-  const set = item('DaemonSet', 'agent', {}, { spec: { template: templateWith({ image: 'agent:1' }) } });
+  const template = { metadata: {}, ...templateWith({ image: 'agent:1' }) };
+  const set = item('DaemonSet', 'agent', {}, { spec: { template } });
   const unchecked = [{ resource: 'nodes', namespace: undefined, isForbidden: true }];
   const change = patch('apply', { template: { metadata: { annotations: { 'cpu-affinity': 'on' } } } });
   assert.partialDeepStrictEqual(predicted([set], change, { unchecked }).risks, [

@@ -1,8 +1,9 @@
 import { hasCode } from '../base/errors.ts';
+import type { Operation } from '../operations/model/operation.ts';
 import { namedOperation } from '../operations/plan/namedOperation.ts';
 import { makePlan } from '../operations/plan/plan.worker.ts';
 import { losesData, planText, refusalOf } from '../operations/plan/planText.ts';
-import type { Operation, Plan } from '../operations/plan/protocol.ts';
+import type { Plan } from '../operations/plan/protocol.ts';
 import { types } from '../operations/model/item.ts';
 import { connect } from './connect.ts';
 import { UsageError, type Options } from './options.ts';

@@ -2,7 +2,7 @@ import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { clustersInUse, type Cluster } from '../../dev/cluster/cluster.ts';
 import type { Listed } from '../../dev/cluster/objects.ts';
 import type { Json } from '../../src/kube/api/types.ts';
-import type { Operation } from '../../src/operations/plan/protocol.ts';
+import type { Operation } from '../../src/operations/model/operation.ts';
 import { eventually } from '../support/worker.ts';
 
 // Waits for what the controllers report, never for a period of time.

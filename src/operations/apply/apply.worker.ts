@@ -8,7 +8,8 @@ import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/type
 import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { applyOrder } from '../delete/deleteOrder.ts';
+import { applyOrder } from '../model/deleteOrder.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { explainChange } from '../model/explainChange.ts';
 import type { StepOf } from '../plan/protocol.ts';
 import { FIELD_MANAGER, readSame, retryOnConflict } from '../plan/requests.worker.ts';
@@ -18,7 +19,6 @@ import {
   hasClientSideFields,
   migratedEntries,
 } from './clientSideFields.worker.ts';
-import type { ApplyOutcome } from './protocol.ts';
 import { isDefinition, Provided, written } from './provided.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;

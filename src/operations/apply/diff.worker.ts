@@ -4,9 +4,10 @@ import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { tryAll, type ApplyOptions, type Attempt } from './apply.worker.ts';
 import { LAST_APPLIED } from './clientSideFields.worker.ts';
-import type { ApplyOutcome, Comparison } from './protocol.ts';
+import type { Comparison } from './protocol.ts';
 
 /**
  * Compares each live object with the result of a server-side dry run.

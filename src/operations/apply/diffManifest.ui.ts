@@ -4,10 +4,11 @@ import { notify, withStatus } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { conflictLines, failureOf } from './applyOutcomes.ts';
 import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
-import { type ApplyOutcome, applyRequests } from './protocol.ts';
+import { applyRequests } from './protocol.ts';
 
 export interface FindingsDeps {
   /** Shows the server's errors in the document, unless it was edited after the request. */

@@ -4,7 +4,8 @@ import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
-import type { Risk, Step } from '../plan/protocol.ts';
+import type { Risk } from '../model/consequences.ts';
+import type { Step } from '../plan/protocol.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { written } from './provided.ts';
 

@@ -7,9 +7,9 @@ import type { ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { objectLabel } from '../model/changeText.ts';
+import type { OperationOf } from '../model/operation.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
 import { losesData } from '../plan/planText.ts';
-import type { OperationOf } from '../plan/protocol.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
 export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {

@@ -7,9 +7,10 @@ import type { Api } from '../../kube/api/api.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, getObject, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
-import type { StepObject, StepOf } from '../plan/protocol.ts';
+import type { StepObject } from '../model/refs.ts';
+import type { StepOf } from '../plan/protocol.ts';
 import { pathOf } from '../plan/requests.worker.ts';
-import { isWorkload } from './deleteOrder.ts';
+import { isWorkload } from '../model/deleteOrder.ts';
 
 type Deletion = Pick<StepOf<'delete'>, 'object' | 'orphan'>;
 

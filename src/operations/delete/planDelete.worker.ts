@@ -4,17 +4,20 @@ import { objectPath } from '../../kube/api/discovery.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { written } from '../apply/provided.ts';
 import { namesText } from '../model/changeText.ts';
+import { claimTemplatesOf, isTemplateClaim } from '../model/claimTemplates.ts';
+import type { Risk } from '../model/consequences.ts';
+import { missingError } from '../model/missingError.ts';
+import type { OperationOf } from '../model/operation.ts';
 import type { Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Risk, Step } from '../plan/protocol.ts';
+import type { Step } from '../plan/protocol.ts';
 import { hasUnknownContents, isSnapshot } from '../prediction/effects.ts';
 import { hasType, isClaim, isPod, isSet, itemOf, stepObject, types } from '../model/item.ts';
 import type { Item, SetItem } from '../model/item.ts';
 import type { ClusterState } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
-import { claimTemplatesOf } from '../prediction/rollout.ts';
-import { isTemplateClaim, retainedOwners, simulate } from '../prediction/simulate.ts';
-import { missingError, type Snapshot } from '../prediction/snapshot.worker.ts';
-import { deleteOrder } from './deleteOrder.ts';
+import { retainedOwners, simulate } from '../prediction/simulate.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { deleteOrder } from '../model/deleteOrder.ts';
 
 /** Plans to delete objects in the order of their dependencies, and the claims that their StatefulSets have created at any ordinal. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { compareNames, parsePodName } from '../../domain/names.ts';
 import type { FieldChange } from './explainChange.ts';
-import type { ObjectRef } from '../plan/protocol.ts';
+import type { ObjectRef } from './refs.ts';
 
 const MAX_CHANGES = 4;
 const MAX_NAMES = 8;

@@ -3,7 +3,7 @@ import type { Json, RawObject } from '../../kube/api/types.ts';
 import { matchesLabels } from '../../state/members/placement.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { targetNode } from '../../state/objects/trim.ts';
-import type { ObjectRef, StepObject } from '../plan/protocol.ts';
+import type { ObjectRef, StepObject } from './refs.ts';
 
 export interface OwnerRef {
   readonly uid: string;
@@ -179,4 +179,9 @@ export function selects(selector: Json<V1LabelSelector> | undefined, { labels }:
 /** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */
 export function scaled(value: number | string, total: number, round = Math.ceil): number {
   return typeof value === 'number' ? value : round((parseInt(value) * total) / 100);
+}
+
+/** Returns whether a controller counts a pod as available. */
+export function isAvailable(pod: PodItem | undefined): boolean {
+  return pod !== undefined && pod.isReady && !pod.isTerminating;
 }

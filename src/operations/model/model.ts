@@ -5,10 +5,11 @@ import type { Json, RawObject } from '../../kube/api/types.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
+import type { Cause } from './consequences.ts';
 import type { FieldChange } from './explainChange.ts';
-import type { Cause, ObjectRef } from '../plan/protocol.ts';
 import { controllerOf, groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
+import type { ObjectRef } from './refs.ts';
 
 /** A kind of object that couldn't be read completely. */
 export interface Unchecked {

@@ -6,8 +6,9 @@ import { typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectsText } from '../model/changeText.ts';
+import type { Risk } from '../model/consequences.ts';
+import type { OperationOf } from '../model/operation.ts';
 import type { Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Risk } from '../plan/protocol.ts';
 import { controllerOf, metadataItem, stepObject, types, type Item } from '../model/item.ts';
 import { inParallel, type Snapshot } from '../prediction/snapshot.worker.ts';
 

@@ -9,12 +9,14 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
-import { definitionOf } from '../volumes/protocol.ts';
 import { objectLabel } from '../model/changeText.ts';
+import type { Risk } from '../model/consequences.ts';
+import type { Operation } from '../model/operation.ts';
+import { definitionOf } from '../model/savedSet.ts';
 import { kubectlText } from './kubectl.ui.ts';
 import { losesData, planText, refusalOf, summaryOf } from './planText.ts';
 import { planProgress, planRequests } from './protocol.ts';
-import type { Failure, Operation, Plan, PlannedCluster, Progress, Risk, RunResult } from './protocol.ts';
+import type { Failure, Plan, PlannedCluster, Progress, RunResult } from './protocol.ts';
 import { isSlow } from './steps.ts';
 
 export interface ConfirmDeps {

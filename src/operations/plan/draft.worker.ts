@@ -4,10 +4,12 @@ import { abortable } from '../../base/waiting.ts';
 import { accessReview } from '../../kube/api/typedClients.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { managerOf } from '../../state/objects/managers.ts';
-import type { ApplyOutcome } from '../apply/protocol.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import type { Risk } from '../model/consequences.ts';
 import { stepObject, type Item, type SetItem } from '../model/item.ts';
+import type { ObjectRef } from '../model/refs.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import type { KubectlCommand, ObjectRef, Risk, Step, StepOf } from './protocol.ts';
+import type { KubectlCommand, Step, StepOf } from './protocol.ts';
 import { permissionOn } from './steps.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */

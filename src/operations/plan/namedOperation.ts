@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import type { Operation } from './protocol.ts';
+import type { Operation } from '../model/operation.ts';
 
 /** An operation as a script or a language model names it. */
 export interface NamedOperation {

@@ -5,6 +5,8 @@ import { workloadsUsing } from '../../state/session/claimUsers.ts';
 import { planApply } from '../apply/planApply.worker.ts';
 import { planDebug } from '../debug/planDebug.worker.ts';
 import { planDelete } from '../delete/planDelete.worker.ts';
+import type { Availability, Effect, Risk } from '../model/consequences.ts';
+import type { Operation } from '../model/operation.ts';
 import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
@@ -24,16 +26,7 @@ import { planReplaceVolume } from '../volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
 import { isAllowed, type Draft } from './draft.worker.ts';
 import { emptiedNamespaces, isDerived } from './planText.ts';
-import type {
-  Availability,
-  Confirmed,
-  Effect,
-  KubectlCommand,
-  Operation,
-  Plan,
-  Risk,
-  Step,
-} from './protocol.ts';
+import type { Confirmed, KubectlCommand, Plan, Step } from './protocol.ts';
 import { permissionText, stepCommands, stepPermissions } from './steps.ts';
 
 /**

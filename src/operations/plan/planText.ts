@@ -1,7 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
 import { changeText, objectLabel, objectsText } from '../model/changeText.ts';
-import type { Effect, ObjectRef, Plan, Risk } from './protocol.ts';
+import type { Effect, Risk } from '../model/consequences.ts';
+import type { ObjectRef } from '../model/refs.ts';
+import type { Plan } from './protocol.ts';
 import { permissionText, stepText } from './steps.ts';
 
 /** Kinds that controllers derive from other objects. */

@@ -2,84 +2,13 @@ import type { V1EphemeralContainer, V1StatefulSet } from '@kubernetes/client-nod
 import type { ErrorData } from '../../base/errors.ts';
 import type { Json, ManifestObject, Permission, RawObject } from '../../kube/api/types.ts';
 import { notification, request } from '../../rpc/messages.ts';
-import type { ClusterRef, SetKind, SetRef } from '../../state/objects/refs.ts';
-import type { ApplyOutcome } from '../apply/protocol.ts';
-import type { SavedSet } from '../volumes/protocol.ts';
+import type { ClusterRef, SetRef } from '../../state/objects/refs.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import type { Effect, Risk, Availability } from '../model/consequences.ts';
+import type { Operation } from '../model/operation.ts';
+import type { ObjectRef, StepObject } from '../model/refs.ts';
 import type { FieldChange } from '../model/explainChange.ts';
-
-/** Names an object of a known kind. With a `uid`, a successor of the same name doesn't match. */
-export interface Named {
-  readonly namespace?: string | undefined;
-  readonly name: string;
-  readonly uid?: string | undefined;
-}
-
-export interface NamedSet extends Named {
-  readonly kind: SetKind;
-}
-
-export interface ObjectRef extends Named {
-  readonly apiVersion: string;
-  readonly kind: string;
-}
-
-/** A change that the user has asked for. It names no cluster, so all its objects are in the cluster of the request. */
-export type Operation = (
-  | { readonly type: 'scale'; readonly set: NamedSet; readonly replicas: number }
-  | { readonly type: 'restart'; readonly sets: readonly NamedSet[] }
-  /** `revision` is the name of a ControllerRevision. The default is the previous one. */
-  | { readonly type: 'rollBack'; readonly set: NamedSet; readonly revision?: string }
-  | { readonly type: 'hold'; readonly set: NamedSet }
-  | { readonly type: 'continue'; readonly set: NamedSet; readonly pods: 'next' | 'all' }
-  | { readonly type: 'unblock'; readonly set: NamedSet }
-  | { readonly type: 'deletePods'; readonly pods: readonly Named[]; readonly force?: boolean }
-  /** Without `pod`, the drill replaces each pod in turn. */
-  | { readonly type: 'drill'; readonly set: NamedSet; readonly pod?: Named }
-  /** Adds an ephemeral container that sees the processes and volumes of `container`. */
-  | { readonly type: 'debug'; readonly pod: Named; readonly container: string; readonly image: string }
-  | { readonly type: 'grow'; readonly set: NamedSet; readonly template: string; readonly size: string }
-  /** Gives the pod with this ordinal new, empty claims. */
-  | {
-      readonly type: 'replaceVolume';
-      readonly set: NamedSet;
-      readonly ordinal: number;
-      readonly claims: readonly Named[];
-    }
-  /** Completes or gives up an interrupted re-creation. */
-  | { readonly type: 'resume' | 'discard'; readonly saved: SavedSet }
-  | {
-      readonly type: 'apply';
-      readonly objects: readonly ManifestObject[];
-      /** The namespace of objects that don't name one. */
-      readonly namespace: string;
-      /** The linter's reasons why the objects can't work. */
-      readonly problems?: readonly string[];
-      /** The arguments with which kubectl reads the same objects, if there are any. */
-      readonly files?: readonly string[] | undefined;
-    }
-  | {
-      readonly type: 'delete';
-      readonly objects: readonly ManifestObject[];
-      readonly namespace: string;
-      /** `data` skips the objects whose deletion would delete data. `pods` deletes only sets, and nothing that they own. */
-      readonly keep: 'data' | 'pods' | 'nothing';
-    }
-  | { readonly type: 'cordon'; readonly nodes: readonly Named[]; readonly unschedulable: boolean }
-  /** Can be planned, but not run. */
-  | { readonly type: 'drain'; readonly node: string }
-) & {
-  /** First sets the reclaim policy of the volumes that would be deleted to `Retain`. */
-  readonly retainVolumes?: boolean;
-};
-
-export type OperationOf<T extends Operation['type']> = Operation & { readonly type: T };
-
-/** The object of a step. If it has a `generation`, the step fails after any change of the spec. */
-export interface StepObject extends ObjectRef {
-  /** The plural name in the API. */
-  readonly resource: string;
-  readonly generation?: number | undefined;
-}
+import type { SavedSet } from '../model/savedSet.ts';
 
 /** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
 export type KubectlCommand = readonly (string | { readonly to: string })[];
@@ -129,50 +58,6 @@ export type Step = {
 );
 
 export type StepOf<T extends Step['type']> = Step & { readonly type: T };
-
-/** Something that will have happened to an object when the controllers have reacted. A created object has no `uid`. */
-export interface Effect extends ObjectRef {
-  /** `recreate` means that a successor replaces a pod or StatefulSet. */
-  readonly action: 'create' | 'update' | 'recreate' | 'delete';
-  readonly losesData: boolean;
-  /** True if the effect waits for something that isn't ready. A risk says for what. */
-  readonly isDelayed?: true;
-  /** Why an object is deleted although no step names it. */
-  readonly cause?: Cause;
-  /** For a new pod, the name of its ControllerRevision, or `new` if that doesn't exist yet. */
-  readonly revision?: string;
-  /** The node of a DaemonSet's pod. */
-  readonly node?: string;
-  /** The changed fields. For a pod, those of its template. */
-  readonly changes?: readonly FieldChange[];
-}
-
-export type Cause =
-  | 'controller' // its StatefulSet or DaemonSet no longer needs it
-  | 'owner' // garbage collection
-  | 'namespace'
-  | 'definition' // its CustomResourceDefinition
-  | 'terminating' // it is already being deleted
-  | 'reclaim'; // the reclaim policy of a volume
-
-/** In the order of the dialog. A plan with a `refusal` can't run. A `detail` is shown only in the complete plan. */
-export const riskLevels = ['refusal', 'data', 'availability', 'other', 'detail'] as const;
-
-export interface Risk {
-  /** A stable code. docs/plans.md lists them. */
-  readonly code: string;
-  readonly level: (typeof riskLevels)[number];
-  readonly message: string;
-  /** The objects that a remedy applies to. */
-  readonly objects?: readonly ObjectRef[];
-}
-
-/** The number of ready pods of a set: `now`, and the `fewest` at any time during the change. */
-export interface Availability {
-  readonly set: ObjectRef;
-  readonly now: number;
-  readonly fewest: number;
-}
 
 export interface Plan {
   readonly steps: readonly Step[];

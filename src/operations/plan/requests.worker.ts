@@ -9,9 +9,10 @@ import type { Json, RawObject } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { types, type AnySet } from '../model/item.ts';
-import { merged } from '../prediction/simulate.ts';
-import { missingError } from '../prediction/snapshot.worker.ts';
-import type { StepObject, StepOf } from './protocol.ts';
+import { merged } from '../model/mergePatch.ts';
+import { missingError } from '../model/missingError.ts';
+import type { StepObject } from '../model/refs.ts';
+import type { StepOf } from './protocol.ts';
 
 // The requests that several steps share. They use raw JSON, because a step's object can be of any kind.
 

@@ -6,6 +6,8 @@ import { applyStep, FATAL } from '../apply/apply.worker.ts';
 import { addDebugContainer } from '../debug/planDebug.worker.ts';
 import { deleteObject, sendDeletion } from '../delete/deleteObject.worker.ts';
 import { retainClaims } from '../delete/retainClaims.worker.ts';
+import type { Effect } from '../model/consequences.ts';
+import type { Operation } from '../model/operation.ts';
 import { deletePod } from '../pods/deletePod.worker.ts';
 import { hasType, isClaim, nameKey, types } from '../model/item.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
@@ -14,17 +16,7 @@ import { growClaim, resize } from '../volumes/growClaim.worker.ts';
 import { recreateSet, tryCreation, type SavedSets } from '../volumes/recreateSet.worker.ts';
 import { objectLabel, objectsText } from '../model/changeText.ts';
 import { assess } from './plan.worker.ts';
-import type {
-  Effect,
-  Failure,
-  Operation,
-  Plan,
-  Progress,
-  Recovery,
-  RunResult,
-  Step,
-  StepOf,
-} from './protocol.ts';
+import type { Failure, Plan, Progress, Recovery, RunResult, Step, StepOf } from './protocol.ts';
 import { patchSame, readSame, releaseFields, untilObserved } from './requests.worker.ts';
 import { isSlow, stepText } from './steps.ts';
 

@@ -2,10 +2,11 @@ import * as l10n from '@vscode/l10n';
 import type { Permission } from '../../kube/api/types.ts';
 import { isSetKind, setKinds } from '../../state/objects/refs.ts';
 import { groupOf, types } from '../model/item.ts';
+import type { StepObject } from '../model/refs.ts';
+import { definitionOf, REPLACEABLE } from '../model/savedSet.ts';
 import { RETAIN } from '../prediction/simulate.ts';
-import { definitionOf, REPLACEABLE } from '../volumes/protocol.ts';
 import { objectLabel } from '../model/changeText.ts';
-import type { KubectlCommand, Step, StepObject, StepOf } from './protocol.ts';
+import type { KubectlCommand, Step, StepOf } from './protocol.ts';
 
 // What a step needs, and how to say it. prediction/simulate.ts has what it causes, and run.worker.ts how it runs.
 

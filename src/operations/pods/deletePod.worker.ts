@@ -4,7 +4,7 @@ import type { Api } from '../../kube/api/api.ts';
 import { readPod, typedClients } from '../../kube/api/typedClients.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { trimPod } from '../../state/objects/trim.ts';
-import type { Named } from '../plan/protocol.ts';
+import type { Named } from '../model/refs.ts';
 import { retryOnConflict } from '../plan/requests.worker.ts';
 
 /**

@@ -5,12 +5,13 @@ import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { compareNames, parseOrdinal } from '../../domain/names.ts';
 import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
+import { missingError } from '../model/missingError.ts';
+import type { OperationOf } from '../model/operation.ts';
 import { refused, type Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Step } from '../plan/protocol.ts';
-import { stepObject, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import type { Step } from '../plan/protocol.ts';
+import { stepObject, types, type Item, type PodItem, type SetItem, isAvailable } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
-import { isAvailable } from '../prediction/rollout.ts';
-import { missingError, type Snapshot } from '../prediction/snapshot.worker.ts';
+import type { Snapshot } from '../prediction/snapshot.worker.ts';
 
 export async function planDeletePods(
   snapshot: Snapshot,

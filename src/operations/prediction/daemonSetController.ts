@@ -1,8 +1,8 @@
 import { isOutage, placementOn } from '../../state/members/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { revisionOf, scaled, type PodItem } from '../model/item.ts';
+import { revisionOf, scaled, type PodItem, isAvailable } from '../model/item.ts';
 import type { Template } from './revisions.ts';
-import { isAvailable, type Rollout } from './rollout.ts';
+import type { Rollout } from './rollout.ts';
 
 // Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
 

@@ -1,8 +1,8 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
+import type { Availability, Effect } from '../model/consequences.ts';
 import type { FieldChange } from '../model/explainChange.ts';
-import type { Availability, Effect } from '../plan/protocol.ts';
 import {
   groupOf,
   hasType,

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { kafkaVariables } from '../../systems/kafka.ts';
 import { isVoter, listMismatchText, membershipOf, type Membership } from '../../systems/members.ts';
 import { firstValue, type Server } from '../../systems/server.ts';
-import type { Risk } from '../plan/protocol.ts';
+import type { Risk } from '../model/consequences.ts';
 import type { AnySet } from '../model/item.ts';
 import type { Outcome } from './simulate.ts';
 

@@ -1,5 +1,6 @@
 import { memo } from '../../base/memo.ts';
 import { claimName, parseOrdinal } from '../../domain/names.ts';
+import { claimTemplatesOf } from '../model/claimTemplates.ts';
 import {
   controllerOf,
   isPod,
@@ -127,13 +128,4 @@ export class Rollout {
     const known = [...this.#labels].find(([other]) => isSame(other))?.[1];
     return known ?? this.revisions.find((one) => isSame(one.template))?.label ?? NEW_REVISION;
   }
-}
-
-export function claimTemplatesOf({ raw }: SetItem): readonly string[] {
-  return (raw.spec?.volumeClaimTemplates ?? []).flatMap(({ metadata }) => metadata?.name ?? []);
-}
-
-/** Returns whether a controller counts a pod as available. */
-export function isAvailable(pod: PodItem | undefined): boolean {
-  return pod !== undefined && pod.isReady && !pod.isTerminating;
 }

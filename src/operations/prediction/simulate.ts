@@ -1,15 +1,17 @@
 import type { V1Deployment } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
-import { parseOrdinal } from '../../domain/names.ts';
+import { isTemplateClaim } from '../model/claimTemplates.ts';
 import { explainChange } from '../model/explainChange.ts';
-import type { ObjectRef, Step, StepOf } from '../plan/protocol.ts';
-import { definitionOf } from '../volumes/protocol.ts';
+import { merged } from '../model/mergePatch.ts';
+import type { ObjectRef } from '../model/refs.ts';
+import { definitionOf } from '../model/savedSet.ts';
+import type { Step, StepOf } from '../plan/protocol.ts';
 import { syncDaemonSet } from './daemonSetController.ts';
-import { controllerOf, hasType, isClaim, isPod, isSet, selects, types } from '../model/item.ts';
+import { controllerOf, hasType, isClaim, isPod, isSet, selects, types, isAvailable } from '../model/item.ts';
 import type { Item, PodItem, SetItem } from '../model/item.ts';
 import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
-import { claimTemplatesOf, isAvailable, Rollout } from './rollout.ts';
+import { Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
 
 /** The result of a simulation. */
@@ -231,27 +233,9 @@ class Simulation implements Outcome {
 
 export const RETAIN = { whenDeleted: 'Retain', whenScaled: 'Retain' };
 
-/** Returns whether a claim is named `<template>-<set>-<ordinal>`, for any ordinal. */
-export function isTemplateClaim(claim: string, set: SetItem, templates = claimTemplatesOf(set)): boolean {
-  return templates.some((template) => parseOrdinal(`${template}-${set.name}`, claim) !== undefined);
-}
-
 /** Returns the owners that a claim keeps in the step `retainClaims`. */
 export function retainedOwners(set: SetItem, claim: Item, others: readonly string[]): Item['owners'] {
   if (others.includes(claim.uid)) return [];
   const isOwn = isTemplateClaim(claim.name, set);
   return claim.owners.filter(({ uid, kind }) => uid !== set.uid && !(isOwn && kind === 'Pod'));
-}
-
-/** Applies a merge patch (RFC 7386). A map with `$patch: replace` replaces the old map. */
-export function merged(target: unknown, patch: unknown): unknown {
-  if (typeof patch !== 'object' || patch === null || Array.isArray(patch)) return patch;
-  const { $patch, ...fields } = patch as Record<string, unknown>;
-  if ($patch === 'replace') return fields;
-  const result = { ...(target as Record<string, unknown> | undefined) };
-  for (const [key, value] of Object.entries(fields)) {
-    if (value === null) delete result[key];
-    else result[key] = merged(result[key], value);
-  }
-  return result;
 }

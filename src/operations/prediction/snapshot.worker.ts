@@ -1,5 +1,4 @@
-import * as l10n from '@vscode/l10n';
-import { hasCode, UserError } from '../../base/errors.ts';
+import { hasCode } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
 import { listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
@@ -12,10 +11,11 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { trimNode } from '../../state/objects/trim.ts';
 import { NODE, nodeSelector } from '../../state/store/protobufMessages.ts';
-import type { Named, NamedSet, ObjectRef } from '../plan/protocol.ts';
 import { hasType, isPod, itemOf, metadataItem, nameKey, types } from '../model/item.ts';
 import type { Item, PodItem, SetItem, Type } from '../model/item.ts';
+import { missingError } from '../model/missingError.ts';
 import type { ClusterState, Unchecked } from '../model/model.ts';
+import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';
 
 /** The fields that `itemOf` reads. Field numbers: k8s.io/api/core/v1/generated.proto */
 const POD: Message = {
@@ -285,16 +285,4 @@ export async function inParallel<T>(all: readonly T[], run: (one: T) => Promise<
     for (const one of queue) await run(one);
   };
   await Promise.all(Array.from({ length: PARALLEL_REQUESTS }, work));
-}
-
-/** Returns the error for an object that doesn't exist, or that `successor` has replaced. */
-export function missingError({ kind, name, uid }: ObjectRef, successor: unknown): UserError {
-  if (uid === undefined)
-    return new UserError({ code: 'not-found', message: l10n.t("{0} {1} doesn't exist.", kind, name) });
-  return new UserError({
-    code: 'conflict',
-    message: successor
-      ? l10n.t('{0} {1} was replaced in the meantime. Your change was canceled.', kind, name)
-      : l10n.t('{0} {1} was deleted in the meantime.', kind, name),
-  });
 }

@@ -1,8 +1,9 @@
 import { claimName, parseOrdinal } from '../../domain/names.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { revisionOf, scaled, types, type Item, type PodItem } from '../model/item.ts';
-import { claimTemplatesOf, isAvailable, type Rollout } from './rollout.ts';
+import { claimTemplatesOf } from '../model/claimTemplates.ts';
+import { revisionOf, scaled, types, type Item, type PodItem, isAvailable } from '../model/item.ts';
+import type { Rollout } from './rollout.ts';
 
 // Follows pkg/controller/statefulset in Kubernetes 1.33 to 1.37.
 

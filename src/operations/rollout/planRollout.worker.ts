@@ -4,14 +4,24 @@ import { parseOrdinal } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { LAST_APPLIED } from '../apply/clientSideFields.worker.ts';
 import { namesText } from '../model/changeText.ts';
+import type { Risk } from '../model/consequences.ts';
+import type { OperationOf } from '../model/operation.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Risk, Step, StepOf } from '../plan/protocol.ts';
+import type { Step, StepOf } from '../plan/protocol.ts';
 import { kubectlPath } from '../plan/steps.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
-import { revisionOf, stepObject, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import {
+  revisionOf,
+  stepObject,
+  types,
+  type Item,
+  type PodItem,
+  type SetItem,
+  isAvailable,
+} from '../model/item.ts';
 import { isUnchecked, Model } from '../model/model.ts';
 import type { Template } from '../prediction/revisions.ts';
-import { isAvailable, Rollout } from '../prediction/rollout.ts';
+import { Rollout } from '../prediction/rollout.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 
 type Set = SetItem & Item;

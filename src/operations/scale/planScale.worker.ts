@@ -1,5 +1,5 @@
+import type { OperationOf } from '../model/operation.ts';
 import { patchSet, type Draft } from '../plan/draft.worker.ts';
-import type { OperationOf } from '../plan/protocol.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 
 export async function planScale(

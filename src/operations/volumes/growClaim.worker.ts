@@ -8,7 +8,8 @@ import type { Api } from '../../kube/api/api.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { trimWarning } from '../../state/objects/trim.ts';
-import type { Named, StepOf } from '../plan/protocol.ts';
+import type { Named } from '../model/refs.ts';
+import type { StepOf } from '../plan/protocol.ts';
 import { readSame } from '../plan/requests.worker.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;

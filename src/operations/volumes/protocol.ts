@@ -1,28 +1,5 @@
-import type { V1PodTemplateSpec, V1StatefulSet } from '@kubernetes/client-node';
-import type { Json } from '../../kube/api/types.ts';
 import { request } from '../../rpc/messages.ts';
-import type { SetRef } from '../../state/objects/refs.ts';
-
-/** A StatefulSet that is being re-created. It is stored until the set exists again. */
-export interface SavedSet {
-  /** The old set. */
-  readonly set: SetRef;
-  /** The new definition, as JSON. */
-  readonly manifest: string;
-  /** If a partition holds a rollout: the template of the pods below the partition. */
-  readonly heldTemplate?: Json<V1PodTemplateSpec> | undefined;
-  /** True if the new set starts with a new pod template and update strategy, because the old template mounts a removed claim template. */
-  readonly hasNewTemplate?: boolean;
-  /** When the old set was read (ms since 1970). */
-  readonly savedAt?: number;
-}
-
-export function definitionOf({ manifest }: SavedSet): Json<V1StatefulSet> {
-  return JSON.parse(manifest) as Json<V1StatefulSet>;
-}
-
-/** Immutable fields that can be changed by re-creating the StatefulSet, which then adopts the existing pods. */
-export const REPLACEABLE = ['serviceName', 'podManagementPolicy', 'volumeClaimTemplates'] as const;
+import type { SavedSet } from '../model/savedSet.ts';
 
 /** Worker to main: stores a set before it is deleted, or forgets it. */
 export const savedSetChanged = request<{ saved: SavedSet; isDone: boolean }, void>('set/saved');

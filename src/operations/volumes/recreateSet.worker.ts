@@ -8,7 +8,10 @@ import { getObject } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { retainClaims } from '../delete/retainClaims.worker.ts';
-import type { StepObject, StepOf } from '../plan/protocol.ts';
+import { missingError } from '../model/missingError.ts';
+import type { StepObject } from '../model/refs.ts';
+import { definitionOf, type SavedSet } from '../model/savedSet.ts';
+import type { StepOf } from '../plan/protocol.ts';
 import {
   FIELD_MANAGER,
   isOwnPatch,
@@ -19,9 +22,7 @@ import {
   untilObserved,
 } from '../plan/requests.worker.ts';
 import type { AnySet } from '../model/item.ts';
-import { missingError } from '../prediction/snapshot.worker.ts';
 import { bytes } from './growClaim.worker.ts';
-import { definitionOf, type SavedSet } from './protocol.ts';
 
 // Definitions are raw JSON. The generated clients would drop the fields that they don't know.
 

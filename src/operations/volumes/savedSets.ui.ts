@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { SavedSet } from './protocol.ts';
+import type { SavedSet } from '../model/savedSet.ts';
 
 const KEY = 'replacements';
 

@@ -1,9 +1,9 @@
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
+import type { Operation, OperationOf } from '../../../src/operations/model/operation.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
-import type { Operation, OperationOf } from '../../../src/operations/plan/protocol.ts';
 
 export interface Manifest {
   readonly apiVersion: string;

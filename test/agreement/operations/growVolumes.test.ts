@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import type { SavedSet } from '../../../src/operations/model/savedSet.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
-import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
 import { planProgress } from '../../../src/operations/plan/protocol.ts';
 import { perform, planOf, riskCodes, runPlan, savedSetsOf, stepLabels } from './commandSupport.ts';
 import { untilReady } from '../controllers.ts';

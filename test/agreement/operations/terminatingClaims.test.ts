@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import type { Operation } from '../../../src/operations/model/operation.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
@@ -9,7 +10,7 @@ import { fake } from '../../support/fakeVscode.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { commandDeps, keptNames, lostNames, planOf, riskCodes } from './commandSupport.ts';
 import { claim, deleting, statefulSet, written, type Manifest, type SetOptions } from './deleteSupport.ts';
-import { planRequests, type Operation } from '../../../src/operations/plan/protocol.ts';
+import { planRequests } from '../../../src/operations/plan/protocol.ts';
 import { untilReady } from '../controllers.ts';
 
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');

@@ -1,14 +1,9 @@
 import type { Settings } from '../../../src/host/settings.ts';
+import type { Risk } from '../../../src/operations/model/consequences.ts';
+import type { Operation } from '../../../src/operations/model/operation.ts';
+import type { StepObject } from '../../../src/operations/model/refs.ts';
 import { planRequests } from '../../../src/operations/plan/protocol.ts';
-import type {
-  Operation,
-  Plan,
-  PlanRequest,
-  Risk,
-  RunRequest,
-  RunResult,
-  StepObject,
-} from '../../../src/operations/plan/protocol.ts';
+import type { Plan, PlanRequest, RunRequest, RunResult } from '../../../src/operations/plan/protocol.ts';
 
 export const podObject = (name: string): StepObject => ({
   apiVersion: 'v1',

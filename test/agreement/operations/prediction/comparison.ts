@@ -1,4 +1,5 @@
-import type { Effect, Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Effect } from '../../../../src/operations/model/consequences.ts';
+import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import type { Live, View } from './observer.ts';
 
 // Compares a plan with what has happened. Each function returns the differences.

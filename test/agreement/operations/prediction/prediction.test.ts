@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
+import type { Operation } from '../../../../src/operations/model/operation.ts';
 import {
   planProgress,
   planRequests,
-  type Operation,
   type Plan,
   type RunResult,
 } from '../../../../src/operations/plan/protocol.ts';

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Effect } from '../../../../src/operations/model/consequences.ts';
 import { fake } from '../../../support/fakeVscode.ts';
 import type { Question } from '../../../../src/operations/plan/confirm.ui.ts';
-import type { Effect, Failure, Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Failure, Plan } from '../../../../src/operations/plan/protocol.ts';
 import { fakePlanner, planWith, podObject, risk } from '../support.ts';
 
 const { confirmPlan } = await import('../../../../src/operations/plan/confirm.ui.ts');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Effect, Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Effect } from '../../../../src/operations/model/consequences.ts';
+import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { types } from '../../../../src/operations/model/item.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
 import { codesOf, item, pod, predicted, restart, scale, statefulSet, templateWith } from './support.ts';

@@ -1,4 +1,5 @@
-import type { Operation, Plan, Step } from '../../../../src/operations/plan/protocol.ts';
+import type { Operation } from '../../../../src/operations/model/operation.ts';
+import type { Plan, Step } from '../../../../src/operations/plan/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../../src/operations/prediction/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../../src/operations/model/item.ts';
 import type { ClusterState } from '../../../../src/operations/model/model.ts';

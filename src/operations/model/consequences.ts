@@ -1,0 +1,46 @@
+import type { FieldChange } from './explainChange.ts';
+import type { ObjectRef } from './refs.ts';
+
+/** Something that will have happened to an object when the controllers have reacted. A created object has no `uid`. */
+export interface Effect extends ObjectRef {
+  /** `recreate` means that a successor replaces a pod or StatefulSet. */
+  readonly action: 'create' | 'update' | 'recreate' | 'delete';
+  readonly losesData: boolean;
+  /** True if the effect waits for something that isn't ready. A risk says for what. */
+  readonly isDelayed?: true;
+  /** Why an object is deleted although no step names it. */
+  readonly cause?: Cause;
+  /** For a new pod, the name of its ControllerRevision, or `new` if that doesn't exist yet. */
+  readonly revision?: string;
+  /** The node of a DaemonSet's pod. */
+  readonly node?: string;
+  /** The changed fields. For a pod, those of its template. */
+  readonly changes?: readonly FieldChange[];
+}
+
+export type Cause =
+  | 'controller' // its StatefulSet or DaemonSet no longer needs it
+  | 'owner' // garbage collection
+  | 'namespace'
+  | 'definition' // its CustomResourceDefinition
+  | 'terminating' // it is already being deleted
+  | 'reclaim'; // the reclaim policy of a volume
+
+/** In the order of the dialog. A plan with a `refusal` can't run. A `detail` is shown only in the complete plan. */
+export const riskLevels = ['refusal', 'data', 'availability', 'other', 'detail'] as const;
+
+export interface Risk {
+  /** A stable code. docs/plans.md lists them. */
+  readonly code: string;
+  readonly level: (typeof riskLevels)[number];
+  readonly message: string;
+  /** The objects that a remedy applies to. */
+  readonly objects?: readonly ObjectRef[];
+}
+
+/** The number of ready pods of a set: `now`, and the `fewest` at any time during the change. */
+export interface Availability {
+  readonly set: ObjectRef;
+  readonly now: number;
+  readonly fewest: number;
+}

@@ -1,0 +1,15 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import type { ObjectRef } from './refs.ts';
+
+/** Returns the error for an object that doesn't exist, or that `successor` has replaced. */
+export function missingError({ kind, name, uid }: ObjectRef, successor: unknown): UserError {
+  if (uid === undefined)
+    return new UserError({ code: 'not-found', message: l10n.t("{0} {1} doesn't exist.", kind, name) });
+  return new UserError({
+    code: 'conflict',
+    message: successor
+      ? l10n.t('{0} {1} was replaced in the meantime. Your change was canceled.', kind, name)
+      : l10n.t('{0} {1} was deleted in the meantime.', kind, name),
+  });
+}

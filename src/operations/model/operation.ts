@@ -1,0 +1,54 @@
+import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Named, NamedSet } from './refs.ts';
+import type { SavedSet } from './savedSet.ts';
+
+/** A change that the user has asked for. It names no cluster, so all its objects are in the cluster of the request. */
+export type Operation = (
+  | { readonly type: 'scale'; readonly set: NamedSet; readonly replicas: number }
+  | { readonly type: 'restart'; readonly sets: readonly NamedSet[] }
+  /** `revision` is the name of a ControllerRevision. The default is the previous one. */
+  | { readonly type: 'rollBack'; readonly set: NamedSet; readonly revision?: string }
+  | { readonly type: 'hold'; readonly set: NamedSet }
+  | { readonly type: 'continue'; readonly set: NamedSet; readonly pods: 'next' | 'all' }
+  | { readonly type: 'unblock'; readonly set: NamedSet }
+  | { readonly type: 'deletePods'; readonly pods: readonly Named[]; readonly force?: boolean }
+  /** Without `pod`, the drill replaces each pod in turn. */
+  | { readonly type: 'drill'; readonly set: NamedSet; readonly pod?: Named }
+  /** Adds an ephemeral container that sees the processes and volumes of `container`. */
+  | { readonly type: 'debug'; readonly pod: Named; readonly container: string; readonly image: string }
+  | { readonly type: 'grow'; readonly set: NamedSet; readonly template: string; readonly size: string }
+  /** Gives the pod with this ordinal new, empty claims. */
+  | {
+      readonly type: 'replaceVolume';
+      readonly set: NamedSet;
+      readonly ordinal: number;
+      readonly claims: readonly Named[];
+    }
+  /** Completes or gives up an interrupted re-creation. */
+  | { readonly type: 'resume' | 'discard'; readonly saved: SavedSet }
+  | {
+      readonly type: 'apply';
+      readonly objects: readonly ManifestObject[];
+      /** The namespace of objects that don't name one. */
+      readonly namespace: string;
+      /** The linter's reasons why the objects can't work. */
+      readonly problems?: readonly string[];
+      /** The arguments with which kubectl reads the same objects, if there are any. */
+      readonly files?: readonly string[] | undefined;
+    }
+  | {
+      readonly type: 'delete';
+      readonly objects: readonly ManifestObject[];
+      readonly namespace: string;
+      /** `data` skips the objects whose deletion would delete data. `pods` deletes only sets, and nothing that they own. */
+      readonly keep: 'data' | 'pods' | 'nothing';
+    }
+  | { readonly type: 'cordon'; readonly nodes: readonly Named[]; readonly unschedulable: boolean }
+  /** Can be planned, but not run. */
+  | { readonly type: 'drain'; readonly node: string }
+) & {
+  /** First sets the reclaim policy of the volumes that would be deleted to `Retain`. */
+  readonly retainVolumes?: boolean;
+};
+
+export type OperationOf<T extends Operation['type']> = Operation & { readonly type: T };

@@ -1,0 +1,24 @@
+import type { SetKind } from '../../state/objects/refs.ts';
+
+/** Names an object of a known kind. With a `uid`, a successor of the same name doesn't match. */
+export interface Named {
+  readonly namespace?: string | undefined;
+  readonly name: string;
+  readonly uid?: string | undefined;
+}
+
+export interface NamedSet extends Named {
+  readonly kind: SetKind;
+}
+
+export interface ObjectRef extends Named {
+  readonly apiVersion: string;
+  readonly kind: string;
+}
+
+/** The object of a step. If it has a `generation`, the step fails after any change of the spec. */
+export interface StepObject extends ObjectRef {
+  /** The plural name in the API. */
+  readonly resource: string;
+  readonly generation?: number | undefined;
+}

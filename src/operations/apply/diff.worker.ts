@@ -5,8 +5,8 @@ import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
-import { tryAll, type ApplyOptions, type Attempt } from './apply.worker.ts';
-import { LAST_APPLIED } from './clientSideFields.worker.ts';
+import { tryAll, type ApplyOptions, type Attempt } from '../steps/helpers/serverSideApply.worker.ts';
+import { LAST_APPLIED } from '../steps/helpers/clientSideFields.worker.ts';
 import type { Comparison } from './protocol.ts';
 
 /**

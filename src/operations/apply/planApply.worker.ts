@@ -15,18 +15,18 @@ import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import type { Draft } from '../plan/draft.worker.ts';
 import { explainChange } from '../model/explainChange.ts';
 import type { KubectlCommand, Step, StepOf } from '../plan/protocol.ts';
-import { FIELD_MANAGER } from '../plan/requests.worker.ts';
+import { FIELD_MANAGER } from '../steps/helpers/requests.worker.ts';
 import { hasType, stepObject, types, type AnySet } from '../model/item.ts';
 import type { Template } from '../prediction/revisions.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import { bytes } from '../volumes/growClaim.worker.ts';
+import { bytes } from '../steps/growClaim.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
-import { tryCreation } from '../volumes/recreateSet.worker.ts';
-import { tryAll, type Trial } from './apply.worker.ts';
+import { tryCreation } from '../steps/recreateSet.worker.ts';
+import { tryAll, type Trial } from '../steps/helpers/serverSideApply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
-import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.worker.ts';
+import { CLIENT_SIDE_MANAGER, hasClientSideFields } from '../steps/helpers/clientSideFields.worker.ts';
 import { ownerRisks } from './ownerRisks.worker.ts';
-import { Provided, written } from './provided.ts';
+import { Provided, written } from '../steps/helpers/provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {

@@ -8,7 +8,7 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { isAllowed, refused, type Draft } from '../plan/draft.worker.ts';
 import type { StepOf } from '../plan/protocol.ts';
-import { patchSame, readSame } from '../plan/requests.worker.ts';
+import { patchSame, readSame } from '../steps/helpers/requests.worker.ts';
 import { permissionOn } from '../plan/steps.ts';
 import { stepObject, types, type PodItem } from '../model/item.ts';
 import { Model } from '../model/model.ts';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { written } from '../apply/provided.ts';
+import { written } from '../steps/helpers/provided.ts';
 import { namesText } from '../model/changeText.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../model/claimTemplates.ts';
 import type { Risk } from '../model/consequences.ts';
@@ -15,7 +15,7 @@ import { hasType, isClaim, isPod, isSet, itemOf, stepObject, types } from '../mo
 import type { Item, SetItem } from '../model/item.ts';
 import type { ClusterState } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
-import { retainedOwners, simulate } from '../prediction/simulate.ts';
+import { retainedOwners, simulate } from '../prediction/simulate.worker.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { deleteOrder } from '../model/deleteOrder.ts';
 

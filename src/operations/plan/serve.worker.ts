@@ -8,13 +8,13 @@ import { everyMemberRow } from '../../views/rows/memberRows.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { present } from '../../views/text/present.ts';
 import { findSet, type Session } from '../../state/session/session.ts';
-import { replacePod, type Forwards } from '../pods/replacePod.worker.ts';
+import { replacePod, type Forwards } from '../steps/replacePod.worker.ts';
 import { isClaim } from '../model/item.ts';
 import { savedSetChanged } from '../volumes/protocol.ts';
 import { isConfirmed, makePlan } from './plan.worker.ts';
 import { refusalOf } from './planText.ts';
 import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
-import { readSet } from './requests.worker.ts';
+import { readSet } from '../steps/helpers/requests.worker.ts';
 import { runPlan, tryPlan, type Runner } from './run.worker.ts';
 
 /** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */

@@ -4,7 +4,7 @@ import { isSetKind, setKinds } from '../../state/objects/refs.ts';
 import { groupOf, types } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE } from '../model/savedSet.ts';
-import { RETAIN } from '../prediction/simulate.ts';
+import { RETAIN } from '../prediction/simulate.worker.ts';
 import { objectLabel } from '../model/changeText.ts';
 import type { KubectlCommand, Step, StepOf } from './protocol.ts';
 

@@ -25,7 +25,7 @@ import {
 } from '../model/model.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 
 /** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
 export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {

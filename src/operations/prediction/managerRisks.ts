@@ -5,7 +5,7 @@ import type { Operation } from '../model/operation.ts';
 import type { Step } from '../plan/protocol.ts';
 import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
 import type { Fate, Model } from '../model/model.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 
 /** What a change does to a managed object. `pods` means that only pods are replaced. */
 type Change = 'delete' | 'immutable' | 'replicas' | 'partition' | 'rollBack' | 'fields' | 'pods';

@@ -4,7 +4,7 @@ import { isVoter, listMismatchText, membershipOf, type Membership } from '../../
 import { firstValue, type Server } from '../../systems/server.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { AnySet } from '../model/item.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 
 /** Finds the StatefulSets whose system doesn't follow a new number of replicas. */
 export function* memberRisks({ model, rollouts }: Outcome): Iterable<Risk> {

@@ -1,7 +1,7 @@
 import type { Step } from '../plan/protocol.ts';
 import { hasType, isClaim, isPod, types } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
-import { simulate, type Outcome } from './simulate.ts';
+import { simulate, type Outcome } from './simulate.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 
 /**

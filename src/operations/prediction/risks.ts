@@ -30,7 +30,7 @@ import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
 import type { Rollout } from './rollout.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 import { lacksClaims, MAX_REPLICAS } from './statefulSetController.ts';
 
 /** What is known about a change. */

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { managerOf } from '../../state/objects/managers.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { LAST_APPLIED } from '../apply/clientSideFields.worker.ts';
+import { LAST_APPLIED } from '../steps/helpers/clientSideFields.worker.ts';
 import { namesText } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { OperationOf } from '../model/operation.ts';

@@ -16,8 +16,8 @@ import { isClaim, isPod, stepObject, types, type AnySet, type Item, type SetItem
 import { isUnchecked } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
-import { bytes, hasGrown, resize } from './growClaim.worker.ts';
-import { isHalfDone, retainsAll } from './recreateSet.worker.ts';
+import { bytes, hasGrown, resize } from '../steps/growClaim.worker.ts';
+import { isHalfDone, retainsAll } from '../steps/recreateSet.worker.ts';
 
 type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;

@@ -20,7 +20,7 @@ import { until } from '../../../dev/cluster/processes.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
 import { rounds } from '../../support/seed.ts';
-import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
+import { deletePod } from '../../../src/operations/steps/deletePod.worker.ts';
 
 const RECREATIONS = rounds(5, 100);
 const PORT = 27017;

@@ -10,7 +10,7 @@ import { seeded } from '../../support/random.ts';
 import { rounds, seed } from '../../support/seed.ts';
 import { simple } from '../operations/deleteSupport.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
-import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
+import { deletePod } from '../../../src/operations/steps/deletePod.worker.ts';
 
 const cluster = await exclusiveCluster();
 after(() => cluster.stop());

@@ -7,8 +7,8 @@ import type { ApplyOutcome } from '../../../src/operations/model/applyOutcome.ts
 import { eventually } from '../../support/worker.ts';
 import { claimTemplate, clientOf, statefulSet } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
-import { attempt, type ApplyOptions } from '../../../src/operations/apply/apply.worker.ts';
-import { deleteObject } from '../../../src/operations/delete/deleteObject.worker.ts';
+import { attempt, type ApplyOptions } from '../../../src/operations/steps/helpers/serverSideApply.worker.ts';
+import { deleteObject } from '../../../src/operations/steps/delete.worker.ts';
 import { applying, performWith, planWith, runSteps, verdicts } from './clientSupport.ts';
 import { keptNames, lostNames, riskCodes, stepLabels } from './commandSupport.ts';
 import { untilReady } from '../controllers.ts';

@@ -9,7 +9,7 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
 import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { effectsOn, keptNames, riskCodes } from './commandSupport.ts';
-import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
+import { deletePod } from '../../../src/operations/steps/deletePod.worker.ts';
 import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();

@@ -4,7 +4,7 @@ import { availabilityOf, effectsOf } from '../../../../src/operations/prediction
 import { itemOf, stepObject, types, type Item } from '../../../../src/operations/model/item.ts';
 import type { ClusterState } from '../../../../src/operations/model/model.ts';
 import { risksOf } from '../../../../src/operations/prediction/risks.ts';
-import { simulate } from '../../../../src/operations/prediction/simulate.ts';
+import { simulate } from '../../../../src/operations/prediction/simulate.worker.ts';
 import { planWith } from '../support.ts';
 
 /** Returns an object in namespace `shop`, whose UID is its name. */

@@ -10,7 +10,7 @@ import type { Json } from '../../kube/api/types.ts';
 import { trimWarning } from '../../state/objects/trim.ts';
 import type { Named } from '../model/refs.ts';
 import type { StepOf } from '../plan/protocol.ts';
-import { readSame } from '../plan/requests.worker.ts';
+import { readSame } from './helpers/requests.worker.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;
 

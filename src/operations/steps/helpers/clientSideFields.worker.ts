@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RawObject } from '../../kube/api/types.ts';
-import { merged } from '../model/mergePatch.ts';
+import type { RawObject } from '../../../kube/api/types.ts';
+import { merged } from '../../model/mergePatch.ts';
 
 // Server-side apply removes only the fields of its own manager. So we take over those of a client-side `kubectl apply`, like
 // `kubectl apply --server-side`. A dry run can't change managers first, so these functions work out what the server will remove.

@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
-import { UserError, type ErrorCode } from '../../base/errors.ts';
-import { poll } from '../../base/waiting.ts';
-import { MERGE_PATCH } from '../../kube/api/api.ts';
-import { forgetResources, objectPath } from '../../kube/api/discovery.ts';
-import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
-import type { ManifestObject, RawObject, FieldCause } from '../../kube/api/types.ts';
-import type { Client } from '../../kube/client.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
-import { applyOrder } from '../model/deleteOrder.ts';
-import type { ApplyOutcome } from '../model/applyOutcome.ts';
-import { explainChange } from '../model/explainChange.ts';
-import type { StepOf } from '../plan/protocol.ts';
-import { FIELD_MANAGER, readSame, retryOnConflict } from '../plan/requests.worker.ts';
+import { UserError, type ErrorCode } from '../../../base/errors.ts';
+import { poll } from '../../../base/waiting.ts';
+import { MERGE_PATCH } from '../../../kube/api/api.ts';
+import { forgetResources, objectPath } from '../../../kube/api/discovery.ts';
+import { getObject, ifExists, METADATA, typedClients } from '../../../kube/api/typedClients.ts';
+import type { ManifestObject, RawObject, FieldCause } from '../../../kube/api/types.ts';
+import type { Client } from '../../../kube/client.ts';
+import { ApiError } from '../../../kube/http/serverErrors.ts';
+import { applyOrder } from '../../model/deleteOrder.ts';
+import type { ApplyOutcome } from '../../model/applyOutcome.ts';
+import { explainChange } from '../../model/explainChange.ts';
+import type { StepOf } from '../../plan/protocol.ts';
+import { FIELD_MANAGER, readSame, retryOnConflict } from './requests.worker.ts';
 import {
   CLIENT_SIDE_MANAGER,
   equivalentPatch,

@@ -1,6 +1,6 @@
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
-import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
-import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import type { ManifestObject, RawObject } from '../../../kube/api/types.ts';
+import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 
 interface Definition {
   readonly spec?: {

@@ -9,7 +9,7 @@ import { allItems, getObject, METADATA, typedClients } from '../../kube/api/type
 import type { Json } from '../../kube/api/types.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { StepOf } from '../plan/protocol.ts';
-import { pathOf } from '../plan/requests.worker.ts';
+import { pathOf } from './helpers/requests.worker.ts';
 import { isWorkload } from '../model/deleteOrder.ts';
 
 type Deletion = Pick<StepOf<'delete'>, 'object' | 'orphan'>;

@@ -7,7 +7,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { getObject } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { retainClaims } from '../delete/retainClaims.worker.ts';
+import { retainClaims } from './retainClaims.worker.ts';
 import { missingError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, type SavedSet } from '../model/savedSet.ts';
@@ -20,7 +20,7 @@ import {
   readSame,
   releaseFields,
   untilObserved,
-} from '../plan/requests.worker.ts';
+} from './helpers/requests.worker.ts';
 import type { AnySet } from '../model/item.ts';
 import { bytes } from './growClaim.worker.ts';
 

@@ -1,18 +1,18 @@
 import type { V1ManagedFieldsEntry } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
-import { poll } from '../../base/waiting.ts';
-import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type Api } from '../../kube/api/api.ts';
-import { apiPath } from '../../kube/api/paths.ts';
-import { getObject, METADATA } from '../../kube/api/typedClients.ts';
-import type { Json, RawObject } from '../../kube/api/types.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { SetRef } from '../../state/objects/refs.ts';
-import { types, type AnySet } from '../model/item.ts';
-import { merged } from '../model/mergePatch.ts';
-import { missingError } from '../model/missingError.ts';
-import type { StepObject } from '../model/refs.ts';
-import type { StepOf } from './protocol.ts';
+import { UserError } from '../../../base/errors.ts';
+import { poll } from '../../../base/waiting.ts';
+import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type Api } from '../../../kube/api/api.ts';
+import { apiPath } from '../../../kube/api/paths.ts';
+import { getObject, METADATA } from '../../../kube/api/typedClients.ts';
+import type { Json, RawObject } from '../../../kube/api/types.ts';
+import { ApiError } from '../../../kube/http/serverErrors.ts';
+import type { SetRef } from '../../../state/objects/refs.ts';
+import { types, type AnySet } from '../../model/item.ts';
+import { merged } from '../../model/mergePatch.ts';
+import { missingError } from '../../model/missingError.ts';
+import type { StepObject } from '../../model/refs.ts';
+import type { StepOf } from '../../plan/protocol.ts';
 
 // The requests that several steps share. They use raw JSON, because a step's object can be of any kind.
 

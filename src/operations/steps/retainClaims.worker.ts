@@ -5,9 +5,9 @@ import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { StepOf } from '../plan/protocol.ts';
-import { patchSame, readSame, untilObserved } from '../plan/requests.worker.ts';
+import { patchSame, readSame, untilObserved } from './helpers/requests.worker.ts';
 import { itemOf, metadataItem, types, type SetItem } from '../model/item.ts';
-import { RETAIN, retainedOwners } from '../prediction/simulate.ts';
+import { RETAIN, retainedOwners } from '../prediction/simulate.worker.ts';
 
 /**
  * Ensures that deleting a set keeps its claims, and returns the set's generation. With `whenDeleted: Delete`, a StatefulSet owns its claims.

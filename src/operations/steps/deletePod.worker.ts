@@ -5,7 +5,7 @@ import { readPod, typedClients } from '../../kube/api/typedClients.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { trimPod } from '../../state/objects/trim.ts';
 import type { Named } from '../model/refs.ts';
-import { retryOnConflict } from '../plan/requests.worker.ts';
+import { retryOnConflict } from './helpers/requests.worker.ts';
 
 /**
  * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod for deletion. With `after`, it

@@ -5,9 +5,9 @@ import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
-import type { Step } from '../plan/protocol.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { written } from '../steps/helpers/provided.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 /** Finds the objects that the garbage collector deletes after they are applied, because none of their owners exists. */
 export async function ownerRisks(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Risk[]> {

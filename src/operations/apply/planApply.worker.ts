@@ -14,14 +14,15 @@ import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import type { Draft } from '../plan/draft.worker.ts';
 import { explainChange } from '../model/explainChange.ts';
-import type { KubectlCommand, Step, StepOf } from '../plan/protocol.ts';
+import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 import { FIELD_MANAGER } from '../steps/helpers/requests.worker.ts';
 import { hasType, stepObject, types, type AnySet } from '../model/item.ts';
 import type { Template } from '../prediction/revisions.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { bytes } from '../steps/growClaim.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
-import { tryCreation } from '../steps/recreateSet.worker.ts';
+import { tryCreation, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
 import { tryAll, type Trial } from '../steps/helpers/serverSideApply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
 import { CLIENT_SIDE_MANAGER, hasClientSideFields } from '../steps/helpers/clientSideFields.worker.ts';
@@ -30,7 +31,7 @@ import { Provided, written } from '../steps/helpers/provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {
-  readonly recreation?: StepOf<'recreateSet'>;
+  readonly recreation?: RecreateSetStep;
 }
 
 /** Plans to apply manifests with server-side apply. It has no steps if nothing would change. */
@@ -138,7 +139,7 @@ function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
   }));
 }
 
-function recreationRisk({ object }: StepOf<'recreateSet'>): Risk {
+function recreationRisk({ object }: RecreateSetStep): Risk {
   const message = l10n.t(
     'StatefulSet {0} is re-created without its pods, because immutable fields change. Existing claims keep their size. To change it, use Grow Volumes.',
     object.name,
@@ -229,7 +230,7 @@ async function withRecreation(
   if (!rest.after || !('warnings' in rest.outcome)) return { ...rest, object };
   const removed = oldNames.filter((name) => !names.includes(name));
   const podFields = podFieldsAtCreation(recreation(snapshot, set, {}).saved, rest.after, removed);
-  const stepWith = (values: object): StepOf<'recreateSet'> =>
+  const stepWith = (values: object): RecreateSetStep =>
     recreation(snapshot, set, { ...values, ...podFields });
   const first = stepWith(valuesIn(next));
   // Use the server's version, with its defaults.

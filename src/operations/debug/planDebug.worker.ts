@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
-import { dryRun, type Api } from '../../kube/api/api.ts';
+import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { isAllowed, refused, type Draft } from '../plan/draft.worker.ts';
-import type { StepOf } from '../plan/protocol.ts';
-import { patchSame, readSame } from '../steps/helpers/requests.worker.ts';
-import { permissionOn } from '../plan/steps.ts';
+import { addDebugContainer, type AddDebugContainerStep } from '../steps/addDebugContainer.worker.ts';
+import { permissionOn } from '../steps/helpers/permissions.ts';
+import { readSame } from '../steps/helpers/requests.worker.ts';
 import { stepObject, types, type PodItem } from '../model/item.ts';
 import { Model } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
@@ -39,20 +39,6 @@ export async function planDebug(snapshot: Snapshot, operation: OperationOf<'debu
   return rejection === undefined
     ? { steps: [step], risks, debugContainer: name }
     : refused('rejected', rejection);
-}
-
-/** @throws UserError like {@link patchSame} */
-export function addDebugContainer(
-  client: Api,
-  { object, container }: StepOf<'addDebugContainer'>,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const patch = { spec: { ephemeralContainers: [container] } };
-  return patchSame(client, object, () => patch, {
-    signal,
-    subresource: 'ephemeralcontainers',
-    isStrategic: true,
-  });
 }
 
 function unsupported({ nodes }: Snapshot, { name, node = '' }: PodItem, pod: Pod): string | undefined {
@@ -91,10 +77,7 @@ function nameIn({ status }: Pod, definition: object): string {
 }
 
 /** Asks admission with a dry run. A missing permission is left to the check that all plans have. */
-async function rejectionOf(
-  snapshot: Snapshot,
-  step: StepOf<'addDebugContainer'>,
-): Promise<string | undefined> {
+async function rejectionOf(snapshot: Snapshot, step: AddDebugContainerStep): Promise<string | undefined> {
   if (!(await isAllowed(snapshot, permissionOn(step.object, 'patch', 'ephemeralcontainers'))))
     return undefined;
   try {

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
+import type { DeleteStep } from '../steps/delete.worker.ts';
 import { written } from '../steps/helpers/provided.ts';
 import { namesText } from '../model/changeText.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../model/claimTemplates.ts';
@@ -9,15 +10,16 @@ import type { Risk } from '../model/consequences.ts';
 import { missingError } from '../model/missingError.ts';
 import type { OperationOf } from '../model/operation.ts';
 import type { Draft } from '../plan/draft.worker.ts';
-import type { Step } from '../plan/protocol.ts';
 import { hasUnknownContents, isSnapshot } from '../prediction/effects.ts';
 import { hasType, isClaim, isPod, isSet, itemOf, stepObject, types } from '../model/item.ts';
 import type { Item, SetItem } from '../model/item.ts';
 import type { ClusterState } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
-import { retainedOwners, simulate } from '../prediction/simulate.worker.ts';
+import { simulate } from '../prediction/simulate.worker.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { deleteOrder } from '../model/deleteOrder.ts';
+import { retainedOwners } from '../steps/retainClaims.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 /** Plans to delete objects in the order of their dependencies, and the claims that their StatefulSets have created at any ordinal. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
@@ -78,7 +80,7 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   return { steps: [...detached, ...deletions], risks };
 }
 
-function deletion(item: Item): Step & { readonly type: 'delete' } {
+function deletion(item: Item): DeleteStep {
   return { type: 'delete', object: { ...stepObject(item), generation: undefined } };
 }
 

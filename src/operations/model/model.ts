@@ -98,6 +98,11 @@ export class Model {
     }
   }
 
+  /** Returns the object with this UID, unless it is gone. */
+  find({ uid = '' }: ObjectRef): Item | undefined {
+    return this.items.get(uid);
+  }
+
   named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
     return this.#byName.get(nameKey({ ...type, namespace, name }));
   }
@@ -178,6 +183,14 @@ export class Model {
     for (const { uid } of owners) this.#dependents.add(uid, item);
   }
 
+  /** Lets the controller of a set react. Returns undefined if the set doesn't exist. */
+  activate(ref: ObjectRef): (SetItem & Item) | undefined {
+    const set = this.find(ref);
+    if (!set || !isSet(set)) return undefined;
+    this.active.add(set);
+    return set;
+  }
+
   /** Lets the controllers finish a deletion that began before the simulation. */
   follow(item: Item): void {
     if (item.isTerminating) this.#terminating.add(item);
@@ -193,6 +206,14 @@ export class Model {
     else this.#collect(item);
     for (const pod of this.usersOf(item)) this.follow(pod);
     this.#deleteContents(item);
+  }
+
+  /** Like {@link delete}. Controllers other than those of sets aren't simulated, and are assumed to create a successor. */
+  deletePod(pod: PodItem): void {
+    this.delete(pod);
+    const controller = controllerOf(pod);
+    const owner = this.items.get(controller?.uid ?? '');
+    if (controller && !(owner && isSet(owner)) && !pod.hasEnded) this.note(pod, { successor: pod });
   }
 
   /** Removes the terminating objects that nothing holds. */

@@ -17,7 +17,6 @@ import { kubectlText } from './kubectl.ui.ts';
 import { losesData, planText, refusalOf, summaryOf } from './planText.ts';
 import { planProgress, planRequests } from './protocol.ts';
 import type { Failure, Plan, PlannedCluster, Progress, RunResult } from './protocol.ts';
-import { isSlow } from './steps.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -291,7 +290,7 @@ async function run(
   const title = dryRun
     ? vscode.l10n.t('Dry run in {0}…', cluster.context)
     : vscode.l10n.t('Changing {0}', cluster.context);
-  if (dryRun || !plan.steps.some(isSlow))
+  if (dryRun || !plan.steps.some(({ isSlow }) => isSlow))
     return withStatus(title, () => worker.request(planRequests.run, request));
   return withProgress(title, async (report, token) => {
     let reported = 0;

@@ -9,8 +9,10 @@ import type { Risk } from '../model/consequences.ts';
 import { stepObject, type Item, type SetItem } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import type { KubectlCommand, Step, StepOf } from './protocol.ts';
-import { permissionOn } from './steps.ts';
+import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
+import { permissionOn } from '../steps/helpers/permissions.ts';
+import type { PatchStep } from '../steps/patch.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
 export interface Draft {
@@ -42,7 +44,7 @@ export async function isAllowed({ client, signal }: Snapshot, permission: Permis
 export async function patchSet(
   snapshot: Snapshot,
   set: SetItem & Item,
-  change: Pick<StepOf<'patch'>, 'patch' | 'subresource' | 'kubectl'>,
+  change: Pick<PatchStep, 'patch' | 'subresource' | 'kubectl'>,
   { handsOver = false } = {},
 ): Promise<Draft> {
   const object = stepObject(set);

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import type { ClusterSettings } from '../../host/settings.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
-import type { KubectlCommand } from './protocol.ts';
+import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 
 /** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
 export function kubectlText(

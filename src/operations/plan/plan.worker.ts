@@ -22,12 +22,13 @@ import {
   planUnblock,
 } from '../rollout/planRollout.worker.ts';
 import { planScale } from '../scale/planScale.worker.ts';
+import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
+import { type Step, handlerOf } from '../steps/table.worker.ts';
 import { planReplaceVolume } from '../volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
 import { isAllowed, type Draft } from './draft.worker.ts';
-import { emptiedNamespaces, isDerived } from './planText.ts';
-import type { Confirmed, KubectlCommand, Plan, Step } from './protocol.ts';
-import { permissionText, stepCommands, stepPermissions } from './steps.ts';
+import { emptiedNamespaces, isDerived, permissionText } from './planText.ts';
+import type { Confirmed, Plan, PlannedStep } from './protocol.ts';
 
 /**
  * Predicts what an operation will do, from the objects as they are now. Changes nothing.
@@ -49,15 +50,14 @@ export async function makePlan(
   const { effects } = prediction;
   // A hold takes no pod away, but the rollout does until it is confirmed.
   const availability = operation.type === 'hold' ? [] : prediction.availability;
-  // A dry run has checked the permissions to apply.
-  const checked = steps.filter(({ type }) => type !== 'apply' && type !== 'evictPod');
+  const checked = steps.filter((step) => !handlerOf(step).skipsAccessReview);
   const risks = risksOf(prediction, [
     ...(draft.risks ?? []),
     ...(await denied(snapshot, permissionsOf(checked))),
   ]);
   const kept = [...(draft.kept ?? []), ...keptClaims(prediction)].map(refOf);
   return {
-    steps,
+    steps: steps.map(plannedStep),
     effects,
     risks,
     availability,
@@ -68,6 +68,11 @@ export async function makePlan(
     kubectl: commandsOf(operation, steps, draft),
     fingerprint: fingerprintOf(prediction, risks),
   };
+}
+
+export function plannedStep(step: Step): PlannedStep {
+  const handler = handlerOf(step);
+  return { ...step, text: handler.text(step), isSlow: handler.isSlow };
 }
 
 function draftOf(snapshot: Snapshot, operation: Operation): Promise<Draft> {
@@ -143,7 +148,8 @@ async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<
 }
 
 function permissionsOf(steps: readonly Step[]): readonly Permission[] {
-  return [...new Map(steps.flatMap(stepPermissions).map((one) => [JSON.stringify(one), one])).values()];
+  const all = steps.flatMap((step) => handlerOf(step).permissions(step));
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
 async function denied(snapshot: Snapshot, permissions: readonly Permission[]): Promise<readonly Risk[]> {
@@ -167,6 +173,12 @@ function commandsOf(
     return [['drain', operation.node, '--ignore-daemonsets', '--dry-run=server']];
   const all = [...steps.map(stepCommands), operation.type === 'apply' ? applyCommand && [applyCommand] : []];
   return all.includes(undefined) ? [] : all.flatMap((commands) => commands ?? []);
+}
+
+function stepCommands(step: Step): readonly KubectlCommand[] | undefined {
+  const commands = handlerOf(step).kubectl(step);
+  const { namespace } = step.object;
+  return namespace === undefined ? commands : commands?.map((args) => ['-n', namespace, ...args]);
 }
 
 /**

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
+import type { Permission } from '../../kube/api/types.ts';
 import { changeText, objectLabel, objectsText } from '../model/changeText.ts';
 import type { Effect, Risk } from '../model/consequences.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { Plan } from './protocol.ts';
-import { permissionText, stepText } from './steps.ts';
 
 /** Kinds that controllers derive from other objects. */
 const DERIVED = ['ControllerRevision', 'EndpointSlice', 'Endpoints', 'Lease', 'CiliumEndpoint', 'ReplicaSet'];
@@ -142,7 +142,7 @@ export function planText(
       plan.effects.toSorted((a, b) => Number(b.losesData) - Number(a.losesData)).flatMap(effectText),
     ],
     [l10n.t('Kept'), plan.kept.map(objectLabel)],
-    [l10n.t('Steps'), plan.steps.map((step, i) => `${i + 1}. ${stepText(step)}`)],
+    [l10n.t('Steps'), plan.steps.map((step, i) => `${i + 1}. ${step.text}`)],
     [l10n.t('Permissions'), [...new Set(plan.permissions.map(permissionText))]],
     ...more,
   ] as const;
@@ -173,4 +173,11 @@ function effectText(effect: Effect): readonly string[] {
       .filter(({ path }) => effect.kind !== 'Pod' || !path.endsWith('/restartedAt'))
       .map((change) => `    ${changeText([change])}`),
   ];
+}
+
+export function permissionText({ verb, resource, subresource, namespace }: Permission): string {
+  const what = subresource === undefined ? resource : `${resource}/${subresource}`;
+  return namespace === undefined
+    ? `${verb} ${what}`
+    : l10n.t('{0} {1} in namespace {2}', verb, what, namespace);
 }

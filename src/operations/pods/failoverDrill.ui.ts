@@ -6,7 +6,7 @@ import { pick } from '../../host/quickInput.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
 import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import type { Recovery } from '../plan/protocol.ts';
+import type { Recovery } from '../steps/stepHandler.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
 export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<void> {

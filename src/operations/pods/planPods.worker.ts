@@ -8,10 +8,10 @@ import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
 import { missingError } from '../model/missingError.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { refused, type Draft } from '../plan/draft.worker.ts';
-import type { Step } from '../plan/protocol.ts';
 import { stepObject, types, type Item, type PodItem, type SetItem, isAvailable } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 export async function planDeletePods(
   snapshot: Snapshot,

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { Operation } from '../model/operation.ts';
-import type { Step } from '../plan/protocol.ts';
 import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
 import type { Fate, Model } from '../model/model.ts';
+import type { Step } from '../steps/table.worker.ts';
 import type { Outcome } from './simulate.worker.ts';
 
 /** What a change does to a managed object. `pods` means that only pods are replaced. */

@@ -1,6 +1,6 @@
-import type { Step } from '../plan/protocol.ts';
 import { hasType, isClaim, isPod, types } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
+import type { Step } from '../steps/table.worker.ts';
 import { simulate, type Outcome } from './simulate.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 

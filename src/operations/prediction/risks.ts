@@ -9,8 +9,8 @@ import { serverOf } from '../../systems/server.ts';
 import { changeText, namesText, objectLabel, objectsText } from '../model/changeText.ts';
 import { riskLevels, type Availability, type Effect, type Risk } from '../model/consequences.ts';
 import type { Operation } from '../model/operation.ts';
-import type { Step } from '../plan/protocol.ts';
 import { parseOrdinal } from '../../domain/names.ts';
+import type { Step } from '../steps/table.worker.ts';
 import { contestedPort } from './daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from './effects.ts';
 import {

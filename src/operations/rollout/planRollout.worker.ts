@@ -2,13 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { managerOf } from '../../state/objects/managers.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
+import type { DeletePodStep } from '../steps/deletePod.worker.ts';
 import { LAST_APPLIED } from '../steps/helpers/clientSideFields.worker.ts';
 import { namesText } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import type { Step, StepOf } from '../plan/protocol.ts';
-import { kubectlPath } from '../plan/steps.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
 import {
   revisionOf,
@@ -23,6 +22,8 @@ import { isUnchecked, Model } from '../model/model.ts';
 import type { Template } from '../prediction/revisions.ts';
 import { Rollout } from '../prediction/rollout.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { kubectlPath } from '../steps/helpers/kubectl.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 type Set = SetItem & Item;
 
@@ -215,7 +216,7 @@ function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean {
   return !isReady && !isTerminating && !hasEnded;
 }
 
-function deletions(set: Set, pods: readonly PodItem[]): readonly StepOf<'deletePod'>[] {
+function deletions(set: Set, pods: readonly PodItem[]): readonly DeletePodStep[] {
   return pods.map((pod) => ({
     type: 'deletePod',
     object: stepObject(pod),

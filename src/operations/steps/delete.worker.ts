@@ -7,12 +7,53 @@ import type { Api } from '../../kube/api/api.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, getObject, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
-import type { StepObject } from '../model/refs.ts';
-import type { StepOf } from '../plan/protocol.ts';
-import { pathOf } from './helpers/requests.worker.ts';
+import { objectLabel } from '../model/changeText.ts';
 import { isWorkload } from '../model/deleteOrder.ts';
+import { groupOf, hasType, isClaim, types, type Item } from '../model/item.ts';
+import type { Model } from '../model/model.ts';
+import type { StepObject } from '../model/refs.ts';
+import { kubectlPath } from './helpers/kubectl.ts';
+import { permissionOn } from './helpers/permissions.ts';
+import { pathOf } from './helpers/requests.worker.ts';
+import type { BaseStep, StepHandler } from './stepHandler.ts';
 
-type Deletion = Pick<StepOf<'delete'>, 'object' | 'orphan'>;
+/** Deletes an object, and waits until it and its pods are gone. */
+export interface DeleteStep extends BaseStep {
+  readonly type: 'delete';
+  /** Keeps its dependents. */
+  readonly orphan?: boolean;
+}
+
+export const deleteHandler: StepHandler<DeleteStep> = {
+  type: 'delete',
+  isSlow: true,
+  text({ object, orphan }) {
+    const label = objectLabel(object);
+    return orphan ? l10n.t('Delete {0} without its pods', label) : l10n.t('Delete {0}', label);
+  },
+  permissions: ({ object }) => [permissionOn(object, 'delete')],
+  kubectl({ object, orphan }) {
+    // Foreground deletion makes kubectl wait until the pods are gone, too.
+    const cascade = groupOf(object) === 'apps' ? ['--cascade=foreground'] : [];
+    return [
+      ['delete', kubectlPath(object), ...(orphan ? ['--cascade=orphan'] : cascade), '--ignore-not-found'],
+    ];
+  },
+  canDeleteData: ({ object }) =>
+    isClaim(object) || hasType(object, types.Namespace) ? 'directly' : 'indirectly',
+  simulate({ object, orphan }, simulation) {
+    const { model } = simulation;
+    const item = model.find(object);
+    if (!item) return;
+    if (orphan) orphanDependents(model, item);
+    model.delete(item);
+    simulation.waitUntil(() => !model.find(item));
+  },
+  dryRun: (step, api, signal) => sendDeletion(api, step, signal),
+  run: (step, { client, signal }, report) => deleteObject(client, step, { signal, report }),
+};
+
+type Deletion = Pick<DeleteStep, 'object' | 'orphan'>;
 
 interface Workload {
   readonly spec?: { readonly selector?: V1LabelSelector | Record<string, string> };
@@ -140,4 +181,11 @@ async function blockersOf(
       ({ status, message }) => (status === 'True' && message) || [],
     ),
   ];
+}
+
+function orphanDependents(model: Model, owner: Item): void {
+  for (const item of model.dependentsOf(owner)) {
+    const others = item.owners.filter(({ uid }) => uid !== owner.uid);
+    model.setOwners(item, others);
+  }
 }

@@ -4,8 +4,47 @@ import type { Api } from '../../kube/api/api.ts';
 import { readPod, typedClients } from '../../kube/api/typedClients.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { trimPod } from '../../state/objects/trim.ts';
-import type { Named } from '../model/refs.ts';
-import { retryOnConflict } from './helpers/requests.worker.ts';
+import { objectLabel } from '../model/changeText.ts';
+import type { PodItem } from '../model/item.ts';
+import type { Named, StepObject } from '../model/refs.ts';
+import { kubectlPath } from './helpers/kubectl.ts';
+import { permissionOn } from './helpers/permissions.ts';
+import { retryOnConflict, untilObserved } from './helpers/requests.worker.ts';
+import type { BaseStep, StepHandler } from './stepHandler.ts';
+
+/** Deletes a pod without waiting for its successor. */
+export interface DeletePodStep extends BaseStep {
+  readonly type: 'deletePod';
+  readonly force?: boolean;
+  /** Waits for the controller of this set, and keeps the pod if it has become ready. */
+  readonly after?: StepObject;
+}
+
+export const deletePodHandler: StepHandler<DeletePodStep> = {
+  type: 'deletePod',
+  isSlow: false,
+  text({ object, force }) {
+    const label = objectLabel(object);
+    return force ? l10n.t('Force delete {0}', label) : l10n.t('Delete {0}', label);
+  },
+  permissions: ({ object }) => [permissionOn(object, 'delete')],
+  kubectl: ({ object, force }) => [
+    ['delete', kubectlPath(object), ...(force ? ['--force', '--grace-period=0'] : [])],
+  ],
+  canDeleteData: () => false,
+  simulate({ object, force }, { model }) {
+    const pod = model.find(object) as PodItem | undefined;
+    if (!pod) return;
+    if (force) pod.hasGracePeriod = false;
+    model.deletePod(pod);
+  },
+  dryRun: (step, api, signal) => deletePod(api, step, signal),
+  async run(step, { client, signal }) {
+    // Otherwise, the controller could re-create the pod from the old template.
+    if (step.after) await untilObserved(client, step.after, signal);
+    await deletePod(client, step, signal);
+  },
+};
 
 /**
  * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod for deletion. With `after`, it

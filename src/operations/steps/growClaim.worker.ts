@@ -8,9 +8,41 @@ import type { Api } from '../../kube/api/api.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { trimWarning } from '../../state/objects/trim.ts';
+import { objectLabel } from '../model/changeText.ts';
 import type { Named } from '../model/refs.ts';
-import type { StepOf } from '../plan/protocol.ts';
+import { kubectlPath, specPatch } from './helpers/kubectl.ts';
+import { permissionOn } from './helpers/permissions.ts';
 import { readSame } from './helpers/requests.worker.ts';
+import { simulatePatch } from './patch.worker.ts';
+import type { BaseStep, StepHandler } from './stepHandler.ts';
+
+/** Grows a claim and waits for its volume. */
+export interface GrowClaimStep extends BaseStep {
+  readonly type: 'growClaim';
+  /** In the server's canonical form. */
+  readonly size: string;
+  readonly isMounted: boolean;
+}
+
+export const growClaimHandler: StepHandler<GrowClaimStep> = {
+  type: 'growClaim',
+  isSlow: true,
+  text: ({ object, size }) => l10n.t('Grow {0} to {1}', objectLabel(object), size),
+  permissions: ({ object }) => [permissionOn(object, 'patch')],
+  kubectl({ object, size, isMounted }) {
+    const path = kubectlPath(object);
+    const patch = ['patch', path, '-p', specPatch({ resources: { requests: { storage: size } } })];
+    // A claim may not report its new size until a pod uses it.
+    const wait = ['wait', path, `--for=jsonpath={.status.capacity.storage}=${size}`, '--timeout=10m'];
+    return isMounted ? [patch, wait] : [patch];
+  },
+  canDeleteData: () => false,
+  simulate({ object, size }, { model }) {
+    simulatePatch(model, object, { spec: { resources: { requests: { storage: size } } } });
+  },
+  dryRun: ({ object, size }, api, signal) => resize(api, object, size, signal),
+  run: (step, { client, signal }, report) => growClaim(client, step, { signal, report }),
+};
 
 type Claim = Json<V1PersistentVolumeClaim>;
 
@@ -22,7 +54,7 @@ export function bytes(size: string | number | undefined): bigint {
 /** Grows a claim and waits until its volume has the new size. Reports the claim's latest event while it waits. Safe to repeat. */
 export async function growClaim(
   client: Api,
-  { object, size }: Pick<StepOf<'growClaim'>, 'object' | 'size'>,
+  { object, size }: Pick<GrowClaimStep, 'object' | 'size'>,
   { signal, report }: { readonly signal: AbortSignal; readonly report: (message: string) => void },
 ): Promise<void> {
   await resize(client, object, size, signal);

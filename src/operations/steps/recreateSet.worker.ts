@@ -7,30 +7,40 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { getObject } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { retainClaims } from './retainClaims.worker.ts';
+import { objectLabel } from '../model/changeText.ts';
+import { explainChange } from '../model/explainChange.ts';
+import { isPod, type AnySet, type SetItem } from '../model/item.ts';
 import { missingError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
-import { definitionOf, type SavedSet } from '../model/savedSet.ts';
-import type { StepOf } from '../plan/protocol.ts';
-import {
-  FIELD_MANAGER,
-  isOwnPatch,
-  patchSame,
-  pathOf,
-  readSame,
-  releaseFields,
-  untilObserved,
-} from './helpers/requests.worker.ts';
-import type { AnySet } from '../model/item.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { bytes } from './growClaim.worker.ts';
+import { kubectlPath, specPatch, type KubectlCommand } from './helpers/kubectl.ts';
+import { permissionOn } from './helpers/permissions.ts';
+import { FIELD_MANAGER, patchSame, pathOf, readSame, untilObserved } from './helpers/requests.worker.ts';
+import { isOwnPatch, releaseFields } from './releaseFields.worker.ts';
+import { RETAIN, retainClaims, simulateRetention } from './retainClaims.worker.ts';
+import type { BaseStep, SavedSets, Simulation, StepHandler } from './stepHandler.ts';
+
+/** Deletes a StatefulSet without its pods, and creates it again. */
+export interface RecreateSetStep extends BaseStep {
+  readonly type: 'recreateSet';
+  readonly saved: SavedSet;
+  readonly isResumed?: boolean;
+}
+
+export const recreateSetHandler: StepHandler<RecreateSetStep> = {
+  type: 'recreateSet',
+  isSlow: true,
+  text: ({ object }) => l10n.t('Re-create {0} without its pods', objectLabel(object)),
+  permissions: ({ object }) => ['create', 'patch', 'delete'].map((verb) => permissionOn(object, verb)),
+  kubectl: recreationCommands,
+  canDeleteData: () => 'indirectly',
+  simulate: simulateRecreation,
+  dryRun: ({ object, saved }, api, signal) => tryCreation(api, object, saved, signal),
+  run: (step, runner) => recreateSet(runner.client, step, runner),
+};
 
 // Definitions are raw JSON. The generated clients would drop the fields that they don't know.
-
-/** Stores a set outside the worker. Both functions resolve when that is done. */
-export interface SavedSets {
-  save(saved: SavedSet): Promise<void>;
-  forget(saved: SavedSet): Promise<void>;
-}
 
 /** How long to keep trying (ms) while the server is unreachable or is still deleting the old set. */
 const RETRY_TIMEOUT_MS = 120_000;
@@ -53,7 +63,7 @@ export function retainsAll({ spec }: AnySet): boolean {
  */
 export async function recreateSet(
   client: Client,
-  step: StepOf<'recreateSet'>,
+  step: RecreateSetStep,
   { signal, savedSets }: { readonly signal?: AbortSignal; readonly savedSets: SavedSets },
 ): Promise<void> {
   const { object } = step;
@@ -264,4 +274,58 @@ async function retrying({ clock }: Client, advance: () => Promise<boolean>): Pro
     });
   if (await poll(attempt, { clock, interval: new Backoff(50, 2_000), timeout: RETRY_TIMEOUT_MS })) return;
   throw new UserError({ code: 'timeout', message: l10n.t('The API server took too long.') });
+}
+
+/**
+ * Saves the set to a file, in case re-creating it fails. The first commands fail unless the set is still the planned one, so that pasting
+ * the commands again doesn't overwrite the file.
+ */
+function recreationCommands({
+  object,
+  saved,
+  isResumed,
+}: RecreateSetStep): readonly KubectlCommand[] | undefined {
+  if (isResumed || saved.heldTemplate || saved.hasNewTemplate) return undefined;
+  const path = kubectlPath(object);
+  const { uid = '', generation = 0 } = object;
+  const { spec = {} } = definitionOf(saved);
+  const file = `${object.name}-${uid.slice(0, 8)}.yaml`;
+  const waitFor = (field: string, value: string | number) => [
+    'wait',
+    path,
+    `--for=jsonpath={${field}}=${value}`,
+  ];
+  const changes = specPatch(Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field] ?? null])));
+  const retain = [
+    ['patch', path, '-p', specPatch({ persistentVolumeClaimRetentionPolicy: RETAIN })],
+    waitFor('.status.observedGeneration', generation + 1),
+  ];
+  return [
+    [...waitFor('.metadata.uid', uid), '--timeout=0'],
+    [...waitFor('.metadata.generation', generation), '--timeout=0'],
+    ['patch', path, '--type=merge', '-p', changes, '--dry-run=client', '-o', 'yaml', { to: file }],
+    ...(spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' ? retain : []),
+    ['replace', '--force', '--cascade=orphan', '-f', file],
+  ];
+}
+
+/** The set keeps its item, because its successor adopts the same pods and revisions. */
+function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simulation): void {
+  const definition = definitionOf(saved);
+  const item = model.named(object, object.namespace, object.name);
+  if (!item) {
+    model.create(object, definition);
+    return;
+  }
+  if (item.uid === saved.set.uid) {
+    simulateRetention(model, item as SetItem, []);
+    item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
+    model.note(item, { successor: item });
+    // A set doesn't adopt terminating pods.
+    for (const pod of model.dependentsOf(item).filter((one) => isPod(one) && one.isTerminating)) {
+      model.setOwners(pod, []);
+      model.follow(pod);
+    }
+  }
+  model.update(item, definition, explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }));
 }

@@ -10,11 +10,61 @@ import { watchResource } from '../../kube/api/watch.ts';
 import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
-import type { PodRef } from '../../state/objects/refs.ts';
-import type { ForwardRow } from '../../views/rows/rows.ts';
+import { isSetKind, setKinds, type PodRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
-import type { Recovery } from '../plan/protocol.ts';
+import type { ForwardRow } from '../../views/rows/rows.ts';
+import { objectLabel } from '../model/changeText.ts';
+import { isAvailable, isPod, type PodItem } from '../model/item.ts';
+import type { StepObject } from '../model/refs.ts';
 import { deletePod } from './deletePod.worker.ts';
+import { kubectlPath } from './helpers/kubectl.ts';
+import { permissionOn } from './helpers/permissions.ts';
+import { readSame } from './helpers/requests.worker.ts';
+import type { BaseStep, Recovery, StepHandler } from './stepHandler.ts';
+
+/** Waits until all `pods` of the set are ready, deletes the pod, and waits until its successor is ready. */
+export interface ReplacePodStep extends BaseStep {
+  readonly type: 'replacePod';
+  readonly set: StepObject;
+  readonly pods: number;
+}
+
+export const replacePodHandler: StepHandler<ReplacePodStep> = {
+  type: 'replacePod',
+  isSlow: true,
+  text: ({ object }) => l10n.t('Delete {0} and wait for its successor', objectLabel(object)),
+  permissions: ({ object }) => [permissionOn(object, 'delete')],
+  kubectl({ object, set, pods }) {
+    const field = isSetKind(set.kind) ? setKinds[set.kind].readyField : '';
+    const wait = ['wait', `--for=jsonpath={.status.${field}}=${pods}`, kubectlPath(set), '--timeout=-1s'];
+    return [wait, ['delete', kubectlPath(object)]];
+  },
+  // The pods of a DaemonSet are exempt, because checking each of thousands would take too long.
+  canDeleteData: ({ set }) => (set.kind === 'StatefulSet' ? 'directly' : false),
+  simulate(step, simulation) {
+    const { model } = simulation;
+    const old = model.find(step.object);
+    if (!old) return;
+    const set = model.activate(step.set);
+    if (!set) return;
+    const isUp = (pod: PodItem): boolean =>
+      isAvailable(pod) && (model.isRecovered || !model.hasFailed(pod.node));
+    const isReady = (): boolean => {
+      const pods = model.dependentsOf(set).filter(isPod);
+      return pods.length >= step.pods && pods.every(isUp);
+    };
+    if (!simulation.waitUntil(isReady)) return;
+    model.delete(old);
+    simulation.waitUntil(() => !model.find(old) && isReady());
+  },
+  dryRun: (step, api, signal) => deletePod(api, step, signal),
+  waitForTurn: ({ set }, runner, report) => runner.untilReady(set, report),
+  async run({ object, set }, runner) {
+    await readSame(runner.client, set, runner.signal);
+    // The runner calls `replacePod` below, with the session that watches the pod.
+    return runner.replacePod(object);
+  },
+};
 
 type Slice = Json<V1EndpointSlice>;
 

@@ -4,10 +4,40 @@ import type { Api } from '../../kube/api/api.ts';
 import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import type { StepOf } from '../plan/protocol.ts';
+import { objectLabel } from '../model/changeText.ts';
+import { isTemplateClaim } from '../model/claimTemplates.ts';
+import { isClaim, itemOf, metadataItem, types, type Item, type SetItem } from '../model/item.ts';
+import { merged } from '../model/mergePatch.ts';
+import type { Model } from '../model/model.ts';
+import { permissionOn } from './helpers/permissions.ts';
 import { patchSame, readSame, untilObserved } from './helpers/requests.worker.ts';
-import { itemOf, metadataItem, types, type SetItem } from '../model/item.ts';
-import { RETAIN, retainedOwners } from '../prediction/simulate.worker.ts';
+import type { BaseStep, StepHandler } from './stepHandler.ts';
+
+/** Makes sure that deleting a set deletes neither its own claims nor the others in `claims`. */
+export interface RetainClaimsStep extends BaseStep {
+  readonly type: 'retainClaims';
+  readonly claims: readonly string[];
+}
+
+export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
+  type: 'retainClaims',
+  isSlow: false,
+  text: ({ object }) => l10n.t('Detach the volume claims from {0}', objectLabel(object)),
+  permissions({ object }) {
+    const claims = { ...object, ...types.Claim };
+    return [permissionOn(object, 'patch'), permissionOn(claims, 'list'), permissionOn(claims, 'patch')];
+  },
+  // The controller detaches only the claims of ready pods, and kubectl can't wait for it.
+  kubectl: () => undefined,
+  canDeleteData: () => false,
+  simulate({ object, claims }, { model }) {
+    const set = model.find(object) as SetItem | undefined;
+    if (set) simulateRetention(model, set, claims);
+  },
+  async run(step, { client, signal }) {
+    await retainClaims(client, step, signal);
+  },
+};
 
 /**
  * Ensures that deleting a set keeps its claims, and returns the set's generation. With `whenDeleted: Delete`, a StatefulSet owns its claims.
@@ -19,7 +49,7 @@ import { RETAIN, retainedOwners } from '../prediction/simulate.worker.ts';
  */
 export async function retainClaims(
   client: Api,
-  { object, claims: others }: Pick<StepOf<'retainClaims'>, 'object' | 'claims'>,
+  { object, claims: others }: Pick<RetainClaimsStep, 'object' | 'claims'>,
   signal: AbortSignal | undefined,
 ): Promise<number> {
   const set = itemOf(object, await readSame(client, object, signal)) as SetItem;
@@ -55,4 +85,20 @@ export async function retainClaims(
     await patchSame(client, claim, patchOf, { signal });
   }
   return generation;
+}
+
+export const RETAIN = { whenDeleted: 'Retain', whenScaled: 'Retain' };
+
+/** Returns the owners that a claim keeps in the step `retainClaims`. */
+export function retainedOwners(set: SetItem, claim: Item, others: readonly string[]): Item['owners'] {
+  if (others.includes(claim.uid)) return [];
+  const isOwn = isTemplateClaim(claim.name, set);
+  return claim.owners.filter(({ uid, kind }) => uid !== set.uid && !(isOwn && kind === 'Pod'));
+}
+
+export function simulateRetention(model: Model, set: SetItem, others: readonly string[]): void {
+  set.raw = merged(set.raw, { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } }) as RawObject;
+  for (const claim of [...model.items.values()].filter(isClaim)) {
+    if (claim.namespace === set.namespace) model.setOwners(claim, retainedOwners(set, claim, others));
+  }
 }

@@ -11,12 +11,12 @@ import { objectsText } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { combined, isAllowed, refused, type Draft } from '../plan/draft.worker.ts';
-import type { Step } from '../plan/protocol.ts';
-import { permissionOn } from '../plan/steps.ts';
 import { membersOf } from '../pods/planPods.worker.ts';
 import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
 import { Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { permissionOn } from '../steps/helpers/permissions.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 type Template = Json<V1PersistentVolumeClaim>;
 

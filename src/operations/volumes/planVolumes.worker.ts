@@ -11,13 +11,13 @@ import { merged } from '../model/mergePatch.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import type { Step, StepOf } from '../plan/protocol.ts';
 import { isClaim, isPod, stepObject, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import { bytes, hasGrown, resize } from '../steps/growClaim.worker.ts';
-import { isHalfDone, retainsAll } from '../steps/recreateSet.worker.ts';
+import { isHalfDone, retainsAll, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;
@@ -89,7 +89,7 @@ async function tryResize({ client, signal }: Snapshot, claim: Item, size: string
  * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
  * @throws UserError if a partition holds a rollout whose old revision can't be read
  */
-export function recreation(snapshot: Snapshot, set: Set, fields: object): StepOf<'recreateSet'> {
+export function recreation(snapshot: Snapshot, set: Set, fields: object): RecreateSetStep {
   const { client } = snapshot;
   const { kind, namespace = '', name, uid, raw } = set;
   const rollout = rolloutOf(snapshot, set);

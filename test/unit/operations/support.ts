@@ -2,8 +2,10 @@ import type { Settings } from '../../../src/host/settings.ts';
 import type { Risk } from '../../../src/operations/model/consequences.ts';
 import type { Operation } from '../../../src/operations/model/operation.ts';
 import type { StepObject } from '../../../src/operations/model/refs.ts';
+import { plannedStep } from '../../../src/operations/plan/plan.worker.ts';
 import { planRequests } from '../../../src/operations/plan/protocol.ts';
 import type { Plan, PlanRequest, RunRequest, RunResult } from '../../../src/operations/plan/protocol.ts';
+import type { Step } from '../../../src/operations/steps/table.worker.ts';
 
 export const podObject = (name: string): StepObject => ({
   apiVersion: 'v1',
@@ -17,9 +19,12 @@ export const podObject = (name: string): StepObject => ({
 export const risk = (level: Risk['level'], code: string, message = code): Risk => ({ level, code, message });
 
 /** Returns a plan that deletes pod db-0, unless `fields` has other steps. */
-export function planWith(fields: Partial<Plan> = {}): Plan {
+export function planWith({
+  steps = [{ type: 'deletePod', object: podObject('db-0') }],
+  ...fields
+}: Partial<Omit<Plan, 'steps'>> & { readonly steps?: readonly Step[] } = {}): Plan {
   return {
-    steps: [{ type: 'deletePod', object: podObject('db-0') }],
+    steps: steps.map(plannedStep),
     effects: [],
     risks: [],
     kept: [],

@@ -1,18 +1,15 @@
-import type { V1ManagedFieldsEntry } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/errors.ts';
 import { poll } from '../../../base/waiting.ts';
 import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type Api } from '../../../kube/api/api.ts';
 import { apiPath } from '../../../kube/api/paths.ts';
 import { getObject, METADATA } from '../../../kube/api/typedClients.ts';
-import type { Json, RawObject } from '../../../kube/api/types.ts';
+import type { RawObject } from '../../../kube/api/types.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
 import { types, type AnySet } from '../../model/item.ts';
-import { merged } from '../../model/mergePatch.ts';
 import { missingError } from '../../model/missingError.ts';
 import type { StepObject } from '../../model/refs.ts';
-import type { StepOf } from '../../plan/protocol.ts';
 
 // The requests that several steps share. They use raw JSON, because a step's object can be of any kind.
 
@@ -93,51 +90,6 @@ export async function patchSame(
       body: { ...patch, metadata: { ...patch.metadata, uid, resourceVersion } },
       signal,
     });
-  });
-}
-
-type Entry = Json<V1ManagedFieldsEntry>;
-
-export function isOwnPatch({ manager, operation }: Entry): boolean {
-  return manager === FIELD_MANAGER && operation === 'Update';
-}
-
-/** The field managers of Helm, Flux and Argo CD. */
-const DEPLOYERS = ['helm', 'helm-controller', 'kustomize-controller', 'argocd-controller'];
-
-/**
- * Removes our entries from `managedFields`. With `handsOver`, the tool that applied the object gets the fields of the pod template, so that
- * its next apply also removes those that its manifest lacks. With `includesApplied`, a deployment tool gets all our fields for the same reason.
- */
-export async function releaseFields(
-  client: Api,
-  {
-    object,
-    includesApplied,
-    handsOver,
-  }: Pick<StepOf<'releaseFields'>, 'object' | 'includesApplied' | 'handsOver'>,
-): Promise<void> {
-  await patchSame(client, object, ({ metadata: { managedFields: all = [] } = {} }) => {
-    const isOurs = (entry: Entry): boolean =>
-      includesApplied ? entry.manager === FIELD_MANAGER : isOwnPatch(entry);
-    const others = all.filter((entry) => !isOurs(entry));
-    // The server ignores an empty list.
-    if (others.length === all.length || others.length === 0) return undefined;
-    const templateOf = ({ fieldsV1 }: Entry): unknown =>
-      (fieldsV1 as { 'f:spec'?: { 'f:template'?: object } })['f:spec']?.['f:template'];
-    const heir = others.find(
-      (entry) =>
-        entry.operation === 'Apply' &&
-        (includesApplied ? DEPLOYERS.includes(entry.manager ?? '') : handsOver && templateOf(entry)),
-    );
-    const applied = all.find((entry) => isOurs(entry) && !isOwnPatch(entry))?.fieldsV1 as object | undefined;
-    const fields = includesApplied
-      ? (applied ?? {})
-      : { 'f:spec': { 'f:template': all.filter(isOurs).map(templateOf).find(Boolean) ?? {} } };
-    const managedFields = others.map((entry) =>
-      entry === heir ? merged(entry, { fieldsV1: fields }) : entry,
-    );
-    return { metadata: { managedFields } };
   });
 }
 

@@ -1,25 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../../base/errors.ts';
-import { poll } from '../../../base/waiting.ts';
 import { MERGE_PATCH } from '../../../kube/api/api.ts';
-import { forgetResources, objectPath } from '../../../kube/api/discovery.ts';
-import { getObject, ifExists, METADATA, typedClients } from '../../../kube/api/typedClients.ts';
-import type { ManifestObject, RawObject, FieldCause } from '../../../kube/api/types.ts';
+import { objectPath } from '../../../kube/api/discovery.ts';
+import { getObject, ifExists, typedClients } from '../../../kube/api/typedClients.ts';
+import type { FieldCause, ManifestObject, RawObject } from '../../../kube/api/types.ts';
 import type { Client } from '../../../kube/client.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
-import { applyOrder } from '../../model/deleteOrder.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
+import { applyOrder } from '../../model/deleteOrder.ts';
 import { explainChange } from '../../model/explainChange.ts';
-import type { StepOf } from '../../plan/protocol.ts';
-import { FIELD_MANAGER, readSame, retryOnConflict } from './requests.worker.ts';
-import {
-  CLIENT_SIDE_MANAGER,
-  equivalentPatch,
-  hasClientSideFields,
-  migratedEntries,
-} from './clientSideFields.worker.ts';
-import { isDefinition, Provided, written } from './provided.ts';
+import { CLIENT_SIDE_MANAGER, equivalentPatch, hasClientSideFields, migratedEntries } from './clientSideFields.worker.ts';
+import { Provided, written } from './provided.ts';
+import { FIELD_MANAGER, retryOnConflict } from './requests.worker.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
@@ -107,11 +100,6 @@ export const FATAL: readonly ErrorCode[] = [
   'cancelled',
 ];
 
-/** How long to wait (ms) for all API servers to serve a newly defined kind. */
-const KIND_TIMEOUT = 30_000;
-/** How long to wait (ms) for all API servers to pick up the new schema of a CustomResourceDefinition. */
-const SCHEMA_TIMEOUT = 3_000;
-
 /** The result of a dry run. If the object has a `conflict`, the rest describes the result of taking over the fields. */
 export interface Trial extends Attempt {
   readonly object: ManifestObject;
@@ -144,30 +132,6 @@ export async function tryAll(
     );
   }
   return objects.map((object) => trials.get(object) as Trial);
-}
-
-/**
- * Applies a document. If the same manifest defines its kind, retries until the server serves the kind.
- * @throws UserError if the server rejects it, or if it is a set that was changed after the plan
- */
-export async function applyStep(
-  client: Client,
-  { object, manifest, force, isKindNew }: StepOf<'apply'>,
-  signal?: AbortSignal,
-): Promise<void> {
-  const { clock } = client;
-  if (object.generation !== undefined) await readSame(client, object, signal, METADATA);
-  const options = { dryRun: false, force, defaultNamespace: object.namespace ?? '', signal };
-  const began = clock.now();
-  const check = async (): Promise<ApplyOutcome | false> => {
-    const { outcome } = await attempt(client, manifest, options);
-    if (outcome.type !== 'failed' || !isKindNew) return outcome;
-    const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
-    return clock.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT) && outcome;
-  };
-  const outcome = await poll(check, { clock, interval: 200, signal });
-  if ('error' in outcome) throw new UserError(outcome.error);
-  if (isDefinition(manifest)) forgetResources(client);
 }
 
 export interface Attempt {

@@ -1,10 +1,11 @@
 import type { Operation } from '../../../../src/operations/model/operation.ts';
-import type { Plan, Step } from '../../../../src/operations/plan/protocol.ts';
+import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../../src/operations/prediction/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../../src/operations/model/item.ts';
 import type { ClusterState } from '../../../../src/operations/model/model.ts';
 import { risksOf } from '../../../../src/operations/prediction/risks.ts';
 import { simulate } from '../../../../src/operations/prediction/simulate.worker.ts';
+import type { Step } from '../../../../src/operations/steps/table.worker.ts';
 import { planWith } from '../support.ts';
 
 /** Returns an object in namespace `shop`, whose UID is its name. */

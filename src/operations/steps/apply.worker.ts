@@ -1,0 +1,101 @@
+import type { V1Deployment } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { poll } from '../../base/waiting.ts';
+import { forgetResources } from '../../kube/api/discovery.ts';
+import { METADATA } from '../../kube/api/typedClients.ts';
+import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import { objectLabel } from '../model/changeText.ts';
+import type { FieldChange } from '../model/explainChange.ts';
+import { controllerOf, hasType, isPod, selects, types, type Item, type PodItem } from '../model/item.ts';
+import type { Model } from '../model/model.ts';
+import { permissionOn } from './helpers/permissions.ts';
+import { isDefinition } from './helpers/provided.ts';
+import { readSame } from './helpers/requests.worker.ts';
+import { attempt } from './helpers/serverSideApply.worker.ts';
+import type { BaseStep, StepHandler } from './stepHandler.ts';
+
+/** Applies a document with server-side apply. Its dry run is a part of planning. */
+export interface ApplyStep extends BaseStep {
+  readonly type: 'apply';
+  readonly manifest: ManifestObject;
+  readonly force: boolean;
+  /** Whether an earlier step creates or changes the definition of its kind. */
+  readonly isKindNew: boolean;
+  readonly changes: readonly FieldChange[];
+  /** The result of a dry run, without the values of a Secret. */
+  readonly after: RawObject;
+}
+
+export const applyHandler: StepHandler<ApplyStep> = {
+  type: 'apply',
+  isSlow: false,
+  // The dry run has checked the permission.
+  skipsAccessReview: true,
+  text: ({ object }) => l10n.t('Apply {0}', objectLabel(object)),
+  permissions: ({ object }) => [permissionOn(object, 'patch')],
+  // One `kubectl apply` covers all documents.
+  kubectl: () => [],
+  // Only existing sets have a generation.
+  canDeleteData: ({ object }) => (object.generation === undefined ? false : 'indirectly'),
+  simulate({ object, after, changes }, { model }) {
+    const item = model.named(object, object.namespace, object.name);
+    if (!item) model.create(object, after);
+    else if (changes.length > 0) model.update(item, after, changes);
+    const endsPods = changes.some(
+      ({ path, to }) => path.startsWith('spec.template.') || (path === 'spec.replicas' && Number(to) === 0),
+    );
+    if (item && hasType(item, types.Deployment) && endsPods) replacePodsOf(model, item);
+  },
+  run: (step, { client, signal }) => applyDocument(client, step, signal),
+};
+
+/** How long to wait (ms) for all API servers to serve a newly defined kind. */
+const KIND_TIMEOUT = 30_000;
+
+/** How long to wait (ms) for all API servers to pick up the new schema of a CustomResourceDefinition. */
+const SCHEMA_TIMEOUT = 3_000;
+
+/**
+ * Applies a document. If the same manifest defines its kind, retries until the server serves the kind.
+ * @throws UserError if the server rejects it, or if it is a set that was changed after the plan
+ */
+async function applyDocument(
+  client: Client,
+  { object, manifest, force, isKindNew }: ApplyStep,
+  signal?: AbortSignal,
+): Promise<void> {
+  const { clock } = client;
+  if (object.generation !== undefined) await readSame(client, object, signal, METADATA);
+  const options = { dryRun: false, force, defaultNamespace: object.namespace ?? '', signal };
+  const began = clock.now();
+  const check = async (): Promise<ApplyOutcome | false> => {
+    const { outcome } = await attempt(client, manifest, options);
+    if (outcome.type !== 'failed' || !isKindNew) return outcome;
+    const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
+    return clock.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT) && outcome;
+  };
+  const outcome = await poll(check, { clock, interval: 200, signal });
+  if ('error' in outcome) throw new UserError(outcome.error);
+  if (isDefinition(manifest)) forgetResources(client);
+}
+
+/** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. */
+function replacePodsOf(model: Model, deployment: Item): void {
+  const { selector, template, replicas } = (deployment.raw as Json<V1Deployment>).spec ?? {};
+  for (const pod of [...model.items.values()].filter(isPod)) {
+    const isOwn = pod.namespace === deployment.namespace && controllerOf(pod)?.kind === 'ReplicaSet';
+    if (!isOwn || !selects(selector, pod)) continue;
+    if (replicas === 0) {
+      model.delete(pod, 'controller');
+      continue;
+    }
+    const metadata = { namespace: pod.namespace, name: `${deployment.name}-*`, labels: pod.labels };
+    const successor = model.create(types.Pod, { metadata, spec: template?.spec }) as PodItem;
+    model.startPods([successor]);
+    model.delete(pod, 'controller');
+    model.note(pod, { successor });
+  }
+}

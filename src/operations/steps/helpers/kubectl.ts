@@ -1,0 +1,17 @@
+import { groupOf } from '../../model/item.ts';
+import type { StepObject } from '../../model/refs.ts';
+
+/** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
+export type KubectlCommand = readonly (string | { readonly to: string })[];
+
+/** For example `statefulset/db`, or `widgets.example.com/one` for a custom resource. */
+export function kubectlPath(object: StepObject): string {
+  const group = groupOf(object);
+  return `${group === '' || group === 'apps' ? object.kind.toLowerCase() : `${object.resource}.${group}`}/${object.name}`;
+}
+
+/** Formats a patch for `spec`. Avoids double quotes if possible, because cmd.exe and Windows PowerShell don't preserve them. */
+export function specPatch(spec: object): string {
+  const json = JSON.stringify(spec);
+  return /['\\]|[^ -~]/.test(json) ? `{"spec":${json}}` : `spec: ${json.replaceAll('"', "'")}`;
+}

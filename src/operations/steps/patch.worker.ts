@@ -1,0 +1,53 @@
+import * as l10n from '@vscode/l10n';
+import type { Api } from '../../kube/api/api.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { objectLabel } from '../model/changeText.ts';
+import { explainChange } from '../model/explainChange.ts';
+import { merged } from '../model/mergePatch.ts';
+import type { Model } from '../model/model.ts';
+import type { StepObject } from '../model/refs.ts';
+import { kubectlPath, specPatch } from './helpers/kubectl.ts';
+import { permissionOn } from './helpers/permissions.ts';
+import { patchSame } from './helpers/requests.worker.ts';
+import type { BaseStep, StepHandler } from './stepHandler.ts';
+
+/** Changes fields of an object. */
+export interface PatchStep extends BaseStep {
+  readonly type: 'patch';
+  /** A merge patch. A map with `$patch: replace` replaces the old map. */
+  readonly patch: object;
+  readonly subresource?: 'scale';
+  /** The kubectl command, if there is a better one than `patch`. */
+  readonly kubectl?: readonly string[];
+}
+
+export const patchHandler: StepHandler<PatchStep> = {
+  type: 'patch',
+  isSlow: false,
+  text: ({ object }) => l10n.t('Patch {0}', objectLabel(object)),
+  permissions: ({ object, subresource }) => [permissionOn(object, 'patch', subresource)],
+  kubectl({ object, patch, kubectl }) {
+    if (kubectl) return [kubectl];
+    const { spec } = patch as { spec: object };
+    return [['patch', kubectlPath(object), '--type=merge', '-p', specPatch(spec)]];
+  },
+  canDeleteData: () => false,
+  simulate: ({ object, patch }, { model }) => simulatePatch(model, object, patch),
+  dryRun: (step, api, signal) => sendPatch(api, step, signal),
+  run: (step, { client, signal }) => sendPatch(client, step, signal),
+};
+
+export function simulatePatch(model: Model, object: StepObject, patch: object): void {
+  const item = model.find(object);
+  if (!item) return;
+  const raw = merged(item.raw, patch) as RawObject;
+  model.update(item, raw, explainChange(item.raw, raw));
+}
+
+function sendPatch(
+  client: Api,
+  { object, patch, subresource }: PatchStep,
+  signal: AbortSignal,
+): Promise<void> {
+  return patchSame(client, object, () => patch, { signal, subresource });
+}

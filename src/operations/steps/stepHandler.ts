@@ -1,0 +1,82 @@
+import type { Api } from '../../kube/api/api.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import type { Client } from '../../kube/client.ts';
+import type { Model } from '../model/model.ts';
+import type { StepObject } from '../model/refs.ts';
+import type { SavedSet } from '../model/savedSet.ts';
+import type { KubectlCommand } from './helpers/kubectl.ts';
+
+/** The fields that all steps have. A step is one change that Kube Sets makes. Everything else is done by controllers. */
+export interface BaseStep {
+  readonly type: string;
+  readonly object: StepObject;
+  /** After a step has failed, only the steps of other groups run. */
+  readonly group?: string;
+}
+
+/** Everything that one kind of step does. Each has a file in this folder, and a line in table.worker.ts. */
+export interface StepHandler<S extends BaseStep> {
+  readonly type: S['type'];
+  /** True if the step can take long, because it waits for controllers. Users then see its progress, and can cancel it. */
+  readonly isSlow: boolean;
+  /** True if a plan lists the step's permissions without asking whether the user has them. */
+  readonly skipsAccessReview?: true;
+  /** Describes the step in the plan, and while it runs. */
+  text(step: S): string;
+  permissions(step: S): readonly Permission[];
+  /**
+   * Returns the equivalent commands without `-n`, or undefined if kubectl can't do the same safely. Steps that one command covers together
+   * have no commands of their own.
+   */
+  kubectl(step: S): readonly KubectlCommand[] | undefined;
+  /**
+   * Decides whether the effects are predicted again before the step runs, so that it loses no more data than the user has confirmed.
+   * - `directly`: it deletes a claim, or the pod or namespace that holds one. The step is always checked, on its own.
+   * - `indirectly`: controllers may delete data because of it. All remaining steps are checked, unless that has just happened.
+   */
+  canDeleteData(step: S): 'directly' | 'indirectly' | false;
+  /** Makes the step's own change in the model. The simulation adds the reactions of the controllers. */
+  simulate(step: S, simulation: Simulation): void;
+  /** Lets the server validate the step. `api` sends every change as a dry run. @throws UserError if the server rejects it */
+  dryRun?(step: S, api: Api, signal: AbortSignal): Promise<unknown>;
+  /** Waits until the step may begin. The check for lost data follows it. */
+  waitForTurn?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
+  /** Makes the change in the cluster. `report` shows what it waits for. @throws UserError if it fails */
+  run(step: S, runner: StepRunner, report: (message: string) => void): Promise<Recovery | void>;
+}
+
+/** What steps need from a simulation. */
+export interface Simulation {
+  readonly model: Model;
+  /** Lets the controllers settle. If the condition doesn't hold then, repairs what blocks them. Returns whether it holds. */
+  waitUntil(condition: () => boolean): boolean;
+}
+
+/** What steps need from the rest of the worker. */
+export interface StepRunner {
+  readonly client: Client;
+  readonly signal: AbortSignal;
+  readonly savedSets: SavedSets;
+  /** Waits until all pods of the set are ready. */
+  untilReady(set: StepObject, report: (message: string) => void): Promise<void>;
+  /** Deletes a pod, and waits until its successor is ready. */
+  replacePod(pod: StepObject): Promise<Recovery>;
+}
+
+/** How a set recovered from the deletion of a pod. Times in ms. */
+export interface Recovery {
+  readonly pod: string;
+  readonly readyAfter: number;
+  /** How long each of the pod's Services had no ready endpoint. Null if the user isn't allowed to watch endpoints. */
+  readonly withoutEndpoints: Readonly<Record<string, number>> | null;
+  /** The effect on port forwards to the pod: how long clients waited (ms), and how many connections were interrupted. */
+  readonly forward?: { readonly waited: number; readonly cut: number };
+  readonly nodes: readonly [before: string, after: string];
+  readonly volumes: readonly { readonly claim: string; readonly isKept: boolean }[];
+}
+
+/** Stores a set outside the worker. Both functions resolve when that is done. */
+export interface SavedSets {
+  save(saved: SavedSet): Promise<void>;
+  forget(saved: SavedSet): Promise<void>;
+}

@@ -39,6 +39,13 @@ export const modules = {
   ],
 };
 
+/** The lower layers of `operations`, and the other parts of it that each may import. The rest of `operations` may import all of them. */
+export const layers = {
+  'operations/model': [],
+  'operations/steps': ['operations/model'],
+  'operations/prediction': ['operations/model', 'operations/steps'],
+};
+
 /** All other modules may import these, and `domain` may import `base`. */
 const foundations = ['base', 'domain'];
 
@@ -47,6 +54,13 @@ const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
 
 /** Returns the module of a path in src, or undefined for the entry points. */
 const moduleOf = (path) => Object.keys(modules).find((name) => path.startsWith(`${name}/`));
+
+/** Returns whether a file in one of the {@link layers} imports a part of `operations` that is above it. */
+function importsUpward(from, to) {
+  const layer = Object.keys(layers).find((name) => from.startsWith(`${name}/`));
+  if (layer === undefined || moduleOf(to) !== 'operations') return false;
+  return ![layer, ...layers[layer]].some((name) => to.startsWith(`${name}/`));
+}
 
 const featureOf = (path) => /^features\/(\w+)\//.exec(path)?.[1];
 const isForeign = (from, to) => featureOf(to) !== undefined && featureOf(to) !== featureOf(from);
@@ -74,6 +88,8 @@ function problemOf(file, source, isType) {
   const allowed = module === 'base' ? [] : [...foundations, ...modules[module]];
   if (other !== module && !allowed.includes(other))
     return `${module} may not import ${other ?? path}. See the table in docs/architecture.md.`;
+  if (importsUpward(inSrc(file), path))
+    return `This layer of operations may not import ${path}. See the table in docs/architecture.md.`;
   if (isForeign(inSrc(file), path) && !(isType && featureOf(path) === 'tree'))
     return 'A feature may not import another feature, except types from the tree.';
   if (isType || sideOf(path) === 'shared' || sideOf(path) === side) return undefined;

@@ -6,15 +6,16 @@ import { root } from '../../dev/lib/paths.ts';
 
 const page = readFileSync(join(root, 'docs/architecture.md'), 'utf8');
 
-const { modules } = (await import(new URL('../../scripts/lib/boundaries.mjs', import.meta.url).href)) as {
+const { modules, layers } = (await import(new URL('../../scripts/lib/boundaries.mjs', import.meta.url).href)) as {
   readonly modules: Readonly<Record<string, readonly string[]>>;
+  readonly layers: Readonly<Record<string, readonly string[]>>;
 };
 
 test('docs/architecture.md shows the boundaries that ESLint enforces', () => {
   const section = page.slice(page.indexOf('## Boundaries')).split('\n## ')[0] ?? '';
   const rows = [...section.matchAll(/^\| `([\w/]+)` +\| ([^|]+?) +\|$/gm)];
   const documented = rows.map(([, name, imports = '']) => [name, imports === '–' ? [] : imports.split(', ')]);
-  assert.deepEqual(Object.fromEntries(documented), modules);
+  assert.deepEqual(Object.fromEntries(documented), { ...modules, ...layers });
 });
 
 test('each folder in src belongs to a module', () => {

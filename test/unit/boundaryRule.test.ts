@@ -25,6 +25,9 @@ test('rejects imports that cross a boundary', async () => {
     ['base/a.ts', "export { b } from '../extension.ts';", /^base may not import extension\.ts/],
     ['features/logs/a.ts', "import type { B } from '../map/b.ts';", /^A feature may not/],
     ['features/logs/a.ts', "import { b } from '../tree/b.ts';", /^A feature may not/],
+    ['operations/model/a.ts', "import type { B } from '../steps/b.ts';", /^This layer of operations/],
+    ['operations/steps/helpers/a.ts', "import { b } from '../../scale/b.ts';", /^This layer of operations/],
+    ['operations/prediction/a.ts', "import type { B } from '../plan/b.ts';", /^This layer of operations/],
     ['host/a.ts', "import { b } from '../kube/b.ts';", /^ui code may import only types from worker/],
     [
       'operations/a.worker.ts',
@@ -42,6 +45,8 @@ test('allows imports within the boundaries', async () => {
     ['features/logs/a.ts', "import type { B } from '../tree/b.ts';"],
     ['host/a.ts', "import type { B } from '../kube/b.ts';"],
     ['kube/a.ts', "import { b } from '../base/b.ts';"],
+    ['operations/prediction/a.ts', "import { b } from '../steps/b.ts';"],
+    ['operations/plan/a.ts', "import { b } from '../prediction/b.ts';"],
   ] as const)
     assert.equal(await messages(file, code), '', `${file}: ${code}`);
 });

@@ -6,7 +6,9 @@ import { root } from '../../dev/lib/paths.ts';
 
 const page = readFileSync(join(root, 'docs/architecture.md'), 'utf8');
 
-const { modules, layers } = (await import(new URL('../../scripts/lib/boundaries.mjs', import.meta.url).href)) as {
+const { modules, layers } = (await import(
+  new URL('../../scripts/lib/boundaries.mjs', import.meta.url).href
+)) as {
   readonly modules: Readonly<Record<string, readonly string[]>>;
   readonly layers: Readonly<Record<string, readonly string[]>>;
 };

@@ -1,7 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { V1StatefulSetSpec } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { managerOf } from '../../state/objects/managers.ts';
@@ -196,7 +196,7 @@ async function withRecreation(
   });
   const manifest: AnySet = written(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
-  if (next.selector !== undefined && !isDeepStrictEqual(old.selector, next.selector)) {
+  if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {
     throw new UserError({
       code: 'invalid',
       message: l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
@@ -206,7 +206,7 @@ async function withRecreation(
   const [from, to] = [comparable(old), comparable(next)];
   const fields = REPLACEABLE.filter(
     (field) =>
-      (next[field] !== undefined || isOnlyOurs(set.raw, field)) && !isDeepStrictEqual(from[field], to[field]),
+      (next[field] !== undefined || isOnlyOurs(set.raw, field)) && !isSameJson(from[field], to[field]),
   );
   if (fields.length === 0) return undefined;
   const valuesIn = (spec: object): object =>

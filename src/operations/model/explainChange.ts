@@ -1,3 +1,4 @@
+import { isSameJson } from '../../base/json.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 
@@ -46,7 +47,7 @@ interface Difference {
 /** Compares list items by name, because the server merges them by name. */
 function changedFields(before: unknown, after: unknown, path: string): readonly Difference[] {
   if (IGNORED.has(path) || REPEATED.test(path)) return [];
-  if (JSON.stringify(before ?? null) === JSON.stringify(after ?? null)) return [];
+  if (isSameJson(before ?? null, after ?? null)) return [];
   // The keys of a map of strings are worth listing even if the map is new.
   const empty = /(?:^data|annotations|labels)$/.test(path) ? {} : undefined;
   const [old, next] = [entriesOf(before ?? empty), entriesOf(after ?? empty)];

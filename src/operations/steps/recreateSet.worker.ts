@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
@@ -214,15 +215,14 @@ function isSameStorage(a: AnySet, b: AnySet): boolean {
       podManagementPolicy = 'OrderedReady',
       volumeClaimTemplates = [],
     } = {},
-  }: AnySet) =>
-    JSON.stringify([
-      [selector, serviceName, podManagementPolicy],
-      volumeClaimTemplates.map((one) => [
-        one.metadata?.name,
-        String(bytes(one.spec?.resources?.requests?.storage)),
-      ]),
-    ]);
-  return immutable(a) === immutable(b);
+  }: AnySet) => [
+    [selector, serviceName, podManagementPolicy],
+    volumeClaimTemplates.map((one) => [
+      one.metadata?.name,
+      String(bytes(one.spec?.resources?.requests?.storage)),
+    ]),
+  ];
+  return isSameJson(immutable(a), immutable(b));
 }
 
 /**

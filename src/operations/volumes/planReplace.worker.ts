@@ -1,6 +1,7 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim, V1StorageClass } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { ifForbidden } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { getObject } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
@@ -231,11 +232,12 @@ function* claimsInSamePlace(
   { model, set, name, templates }: Member,
   claims: readonly Item[],
 ): Iterable<Risk> {
-  const placeOf = (claim: Item) => JSON.stringify(specOf(volumeIn(model, claim))?.nodeAffinity ?? null);
-  const places = new Set(claims.map(placeOf).filter((place) => place !== 'null'));
+  const placeOf = (claim: Item) => specOf(volumeIn(model, claim))?.nodeAffinity;
+  const places = claims.flatMap((claim) => placeOf(claim) ?? []);
+  const isInSamePlace = (other: Item): boolean => places.some((place) => isSameJson(place, placeOf(other)));
   const others = [...templates.keys()]
     .flatMap((one) => model.named(types.Claim, set.namespace, one) ?? [])
-    .filter((other) => places.has(placeOf(other)) && !claims.some(({ uid }) => uid === other.uid));
+    .filter((other) => isInSamePlace(other) && !claims.some(({ uid }) => uid === other.uid));
   if (others.length === 0) return;
   const message = l10n.t(
     "{0} still can't start without the node or zone of the old volume, because it has more volumes there: {1}.",

@@ -1,7 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../domain/names.ts';
@@ -190,7 +190,7 @@ function ownPolicyChange({ raw }: Set, saved: SavedSet): object | undefined {
   const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });
   const isOnlyChange =
     raw.metadata?.generation === (definition.metadata?.generation ?? 0) + 1 &&
-    isDeepStrictEqual(rest(raw), rest(definition));
+    isSameJson(rest(raw), rest(definition));
   if (!isOnlyChange || !retainsAll(raw) || retainsAll(definition)) return undefined;
   return { persistentVolumeClaimRetentionPolicy: definition.spec?.persistentVolumeClaimRetentionPolicy };
 }

@@ -114,4 +114,27 @@ describe('operations on a StatefulSet', { concurrency: 4 }, () => {
     await performWith(client, { type: 'rollBack', set, revision: previous });
     assert.equal(await image(), 'main');
   });
+
+  test('a rollback lists only the fields that differ, although revisions have their keys in another order', async () => {
+    await using namespace = await testNamespace(cluster, 'key-order');
+    const set = await create(namespace.name);
+    const kubectl = (...args: readonly string[]) => cluster.must(['-n', namespace.name, ...args]);
+    const tolerations = [{ key: 'a', operator: 'Exists', effect: 'NoSchedule' }];
+    await kubectl(
+      'patch',
+      'statefulset/db',
+      '-p',
+      JSON.stringify({ spec: { template: { spec: { tolerations } } } }),
+    );
+    await untilReady(cluster, namespace.name, 'db');
+    await kubectl('set', 'image', 'statefulset/db', 'main=main:2');
+    await eventually('all pods run the new revision', async () => {
+      const found = await listRevisions(client, set);
+      return found.length === 3 && found[0]?.pods.length === 3;
+    });
+    await untilReady(cluster, namespace.name, 'db');
+    const { effects } = await planWith(client, { type: 'rollBack', set });
+    const texts = new Set(effects.map(({ changes = [] }) => changeText(changes)));
+    assert.deepEqual([...texts], ['main: image main:2 → main']);
+  });
 });

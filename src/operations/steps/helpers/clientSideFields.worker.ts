@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { isSameJson, isMap } from '../../../base/json.ts';
 import type { RawObject } from '../../../kube/api/types.ts';
 import { merged } from '../../model/mergePatch.ts';
 
@@ -29,7 +29,7 @@ const isClientSide = ({ manager, operation }: Entry): boolean =>
 export function hasClientSideFields(object: RawObject = {}): boolean {
   const entries = entriesOf(object).filter(({ subresource }) => subresource !== 'status');
   return (
-    entries.some((entry) => isClientSide(entry) && !isDeepStrictEqual(fieldsOf(entry), KEPT)) &&
+    entries.some((entry) => isClientSide(entry) && !isSameJson(fieldsOf(entry), KEPT)) &&
     entries.every(({ apiVersion }) => apiVersion === object.apiVersion)
   );
 }
@@ -76,10 +76,6 @@ export function equivalentPatch(live: RawObject, applied: RawObject): object {
   return difference(content(live), without(content(applied), leftovers(applied))) as object;
 }
 
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function without(value: unknown, fields: Fields): unknown {
   const rest = (child: unknown, inner: Fields | undefined): readonly unknown[] => {
     if (!inner) return [child];
@@ -105,6 +101,6 @@ function selects(key: string, item: unknown): boolean {
 
 function difference(from: unknown, to: unknown): unknown {
   if (!isMap(from) || !isMap(to)) return to ?? null;
-  const changed = Object.keys({ ...from, ...to }).filter((key) => !isDeepStrictEqual(from[key], to[key]));
+  const changed = Object.keys({ ...from, ...to }).filter((key) => !isSameJson(from[key], to[key]));
   return Object.fromEntries(changed.map((key) => [key, difference(from[key], to[key])]));
 }

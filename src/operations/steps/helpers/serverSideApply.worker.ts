@@ -1,6 +1,6 @@
-import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../../base/errors.ts';
+import { isSameJson } from '../../../base/json.ts';
 import { MERGE_PATCH } from '../../../kube/api/api.ts';
 import { objectPath } from '../../../kube/api/discovery.ts';
 import { getObject, ifExists, typedClients } from '../../../kube/api/typedClients.ts';
@@ -10,7 +10,12 @@ import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 import { applyOrder } from '../../model/deleteOrder.ts';
 import { explainChange } from '../../model/explainChange.ts';
-import { CLIENT_SIDE_MANAGER, equivalentPatch, hasClientSideFields, migratedEntries } from './clientSideFields.worker.ts';
+import {
+  CLIENT_SIDE_MANAGER,
+  equivalentPatch,
+  hasClientSideFields,
+  migratedEntries,
+} from './clientSideFields.worker.ts';
 import { Provided, written } from './provided.ts';
 import { FIELD_MANAGER, retryOnConflict } from './requests.worker.ts';
 
@@ -257,7 +262,7 @@ function sameContent(a: RawObject, b: RawObject): boolean {
     const { managedFields: _fields, resourceVersion: _version, generation: _gen, ...meta } = metadata ?? {};
     return { ...rest, metadata: meta };
   };
-  return isDeepStrictEqual(strip(a), strip(b));
+  return isSameJson(strip(a), strip(b));
 }
 
 function conflict(causes: readonly FieldCause[]): ApplyOutcome {

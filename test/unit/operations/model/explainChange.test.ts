@@ -30,3 +30,14 @@ test('omits the values that can be credentials, and keeps the others', () => {
     })),
   );
 });
+
+test('ignores the order of keys, even in lists whose items have no names', () => {
+  const pod = (toleration: object, port: object) => ({
+    spec: { tolerations: [toleration], containers: [{ name: 'main', ports: [port] }] },
+  });
+  const before = pod({ key: 'a', effect: 'NoSchedule' }, { protocol: 'TCP', containerPort: 80 });
+  const same = pod({ effect: 'NoSchedule', key: 'a' }, { containerPort: 80, protocol: 'TCP' });
+  assert.deepEqual(explainChange(before, same), []);
+  const other = pod({ effect: 'NoExecute', key: 'a' }, { containerPort: 80, protocol: 'TCP' });
+  assert.deepEqual(explainChange(before, other), [{ path: 'spec.tolerations' }]);
+});

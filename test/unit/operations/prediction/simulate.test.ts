@@ -4,7 +4,17 @@ import type { Effect } from '../../../../src/operations/model/consequences.ts';
 import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { types } from '../../../../src/operations/model/item.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
-import { codesOf, item, pod, predicted, restart, scale, statefulSet, templateWith } from './support.ts';
+import {
+  codesOf,
+  item,
+  pod,
+  predicted,
+  restart,
+  scale,
+  statefulSet,
+  templateWith,
+  patch,
+} from './support.ts';
 
 // These are the cases that a test cluster can't provide. Agreement tests compare the others with real controllers.
 
@@ -92,4 +102,14 @@ test('ends although Kubernetes 1.37 creates a missing pod from the old revision,
   const spec = { podManagementPolicy: 'Parallel', updateStrategy: { type: 'RollingUpdate' } };
   const plan = predicted(statefulSet({ unready: [0], spec }), restart, { minorVersion: 37 });
   assert.deepEqual(names(plan, 'recreate'), ['db-0', 'db-1', 'db-2']);
+});
+
+test("doesn't replace pods for a template that differs only in the order of its keys", () => {
+  const template = (toleration: object) => ({ spec: { tolerations: [toleration] } });
+  const items = statefulSet({ spec: { template: template({ key: 'a', effect: 'NoSchedule' }) } });
+  const plan = predicted(
+    items,
+    patch('rollBack', { template: template({ effect: 'NoSchedule', key: 'a' }) }),
+  );
+  assert.deepEqual(plan.effects, []);
 });

@@ -9,13 +9,14 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
-import { definitionOf } from '../volumes/protocol.ts';
 import { objectLabel } from '../model/changeText.ts';
+import type { Risk } from '../model/consequences.ts';
+import type { Operation } from '../model/operation.ts';
+import { definitionOf } from '../model/savedSet.ts';
 import { kubectlText } from './kubectl.ui.ts';
 import { losesData, planText, refusalOf, summaryOf } from './planText.ts';
 import { planProgress, planRequests } from './protocol.ts';
-import type { Failure, Operation, Plan, PlannedCluster, Progress, Risk, RunResult } from './protocol.ts';
-import { isSlow } from './steps.ts';
+import type { Failure, Plan, PlannedCluster, Progress, RunResult } from './protocol.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -289,7 +290,7 @@ async function run(
   const title = dryRun
     ? vscode.l10n.t('Dry run in {0}…', cluster.context)
     : vscode.l10n.t('Changing {0}', cluster.context);
-  if (dryRun || !plan.steps.some(isSlow))
+  if (dryRun || !plan.steps.some(({ isSlow }) => isSlow))
     return withStatus(title, () => worker.request(planRequests.run, request));
   return withProgress(title, async (report, token) => {
     let reported = 0;

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { kafkaVariables } from '../../systems/kafka.ts';
 import { isVoter, listMismatchText, membershipOf, type Membership } from '../../systems/members.ts';
 import { firstValue, type Server } from '../../systems/server.ts';
-import type { Risk } from '../plan/protocol.ts';
+import type { Risk } from '../model/consequences.ts';
 import type { AnySet } from '../model/item.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 
 /** Finds the StatefulSets whose system doesn't follow a new number of replicas. */
 export function* memberRisks({ model, rollouts }: Outcome): Iterable<Risk> {

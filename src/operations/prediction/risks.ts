@@ -9,10 +9,11 @@ import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import { isVoter } from '../../systems/members.ts';
 import { serverOf } from '../../systems/server.ts';
 import { changeText, namesText, objectLabel, objectsText } from '../model/changeText.ts';
+import { riskLevels, type Availability, type Effect, type Risk } from '../model/consequences.ts';
 import { explainChange } from '../model/explainChange.ts';
-import { riskLevels } from '../plan/protocol.ts';
-import type { Availability, Effect, Operation, Risk, Step } from '../plan/protocol.ts';
+import type { Operation } from '../model/operation.ts';
 import { parseOrdinal } from '../../domain/names.ts';
+import type { Step } from '../steps/table.worker.ts';
 import { contestedPort } from './daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from './effects.ts';
 import {
@@ -32,7 +33,7 @@ import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
 import type { Rollout } from './rollout.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 import { lacksClaims, MAX_REPLICAS } from './statefulSetController.ts';
 
 /** What is known about a change. */

@@ -1,6 +1,7 @@
 import { memo } from '../../base/memo.ts';
 import { parseOrdinal } from '../../domain/names.ts';
-import { claimTemplateNames, volumesOfOrdinal } from '../../state/needs/claims.ts';
+import { volumesOfOrdinal } from '../../state/needs/claims.ts';
+import { claimTemplatesOf } from '../model/claimTemplates.ts';
 import {
   controllerOf,
   isPod,
@@ -124,13 +125,4 @@ export class Rollout {
     const known = [...this.#labels].find(([other]) => isSame(other))?.[1];
     return known ?? this.revisions.find((one) => isSame(one.template))?.label ?? NEW_REVISION;
   }
-}
-
-export function claimTemplatesOf({ raw }: SetItem): readonly string[] {
-  return claimTemplateNames(raw.spec);
-}
-
-/** Returns whether a controller counts a pod as available. */
-export function isAvailable(pod: PodItem | undefined): boolean {
-  return pod !== undefined && pod.isReady && !pod.isTerminating;
 }

@@ -1,20 +1,23 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../domain/names.ts';
+import { isTemplateClaim } from '../model/claimTemplates.ts';
+import type { Risk } from '../model/consequences.ts';
+import { merged } from '../model/mergePatch.ts';
+import type { OperationOf } from '../model/operation.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import type { OperationOf, Risk, Step, StepOf } from '../plan/protocol.ts';
 import { isClaim, isPod, stepObject, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
-import { isTemplateClaim, merged } from '../prediction/simulate.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
-import { bytes, hasGrown, resize } from './growClaim.worker.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from './protocol.ts';
-import { isHalfDone, retainsAll } from './recreateSet.worker.ts';
+import { bytes, hasGrown, resize } from '../steps/growClaim.worker.ts';
+import { isHalfDone, retainsAll, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;
@@ -86,7 +89,7 @@ async function tryResize({ client, signal }: Snapshot, claim: Item, size: string
  * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
  * @throws UserError if a partition holds a rollout whose old revision can't be read
  */
-export function recreation(snapshot: Snapshot, set: Set, fields: object): StepOf<'recreateSet'> {
+export function recreation(snapshot: Snapshot, set: Set, fields: object): RecreateSetStep {
   const { client } = snapshot;
   const { kind, namespace = '', name, uid, raw } = set;
   const rollout = rolloutOf(snapshot, set);
@@ -187,7 +190,7 @@ function ownPolicyChange({ raw }: Set, saved: SavedSet): object | undefined {
   const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });
   const isOnlyChange =
     raw.metadata?.generation === (definition.metadata?.generation ?? 0) + 1 &&
-    isDeepStrictEqual(rest(raw), rest(definition));
+    isSameJson(rest(raw), rest(definition));
   if (!isOnlyChange || !retainsAll(raw) || retainsAll(definition)) return undefined;
   return { persistentVolumeClaimRetentionPolicy: definition.spec?.persistentVolumeClaimRetentionPolicy };
 }

@@ -1,33 +1,38 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { V1StatefulSetSpec } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
+import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { managerOf } from '../../state/objects/managers.ts';
-import { applyOrder } from '../delete/deleteOrder.ts';
+import { applyOrder } from '../model/deleteOrder.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
+import type { Risk } from '../model/consequences.ts';
+import { merged } from '../model/mergePatch.ts';
+import type { OperationOf } from '../model/operation.ts';
+import type { StepObject } from '../model/refs.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import type { Draft } from '../plan/draft.worker.ts';
 import { explainChange } from '../model/explainChange.ts';
-import type { KubectlCommand, OperationOf, Risk, Step, StepObject, StepOf } from '../plan/protocol.ts';
-import { FIELD_MANAGER } from '../plan/requests.worker.ts';
+import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
+import { FIELD_MANAGER } from '../steps/helpers/requests.worker.ts';
 import { hasType, stepObject, types, type AnySet } from '../model/item.ts';
 import type { Template } from '../prediction/revisions.ts';
-import { merged } from '../prediction/simulate.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import { bytes } from '../volumes/growClaim.worker.ts';
+import { bytes } from '../steps/growClaim.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from '../volumes/protocol.ts';
-import { tryCreation } from '../volumes/recreateSet.worker.ts';
-import { tryAll, type Trial } from './apply.worker.ts';
+import { tryCreation, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
+import { tryAll, type Trial } from '../steps/helpers/serverSideApply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
-import { CLIENT_SIDE_MANAGER, hasClientSideFields } from './clientSideFields.worker.ts';
+import { CLIENT_SIDE_MANAGER, hasClientSideFields } from '../steps/helpers/clientSideFields.worker.ts';
 import { ownerRisks } from './ownerRisks.worker.ts';
-import { Provided, written } from './provided.ts';
+import { Provided, written } from '../steps/helpers/provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {
-  readonly recreation?: StepOf<'recreateSet'>;
+  readonly recreation?: RecreateSetStep;
 }
 
 /** Plans to apply manifests with server-side apply. It has no steps if nothing would change. */
@@ -135,7 +140,7 @@ function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
   }));
 }
 
-function recreationRisk({ object }: StepOf<'recreateSet'>): Risk {
+function recreationRisk({ object }: RecreateSetStep): Risk {
   const message = l10n.t(
     'StatefulSet {0} is re-created without its pods, because immutable fields change. Existing claims keep their size. To change it, use Grow Volumes.',
     object.name,
@@ -192,7 +197,7 @@ async function withRecreation(
   });
   const manifest: AnySet = written(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
-  if (next.selector !== undefined && !isDeepStrictEqual(old.selector, next.selector)) {
+  if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {
     throw new UserError({
       code: 'invalid',
       message: l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
@@ -202,12 +207,12 @@ async function withRecreation(
   const [from, to] = [comparable(old), comparable(next)];
   const fields = REPLACEABLE.filter(
     (field) =>
-      (next[field] !== undefined || isOnlyOurs(set.raw, field)) && !isDeepStrictEqual(from[field], to[field]),
+      (next[field] !== undefined || isOnlyOurs(set.raw, field)) && !isSameJson(from[field], to[field]),
   );
   if (fields.length === 0) return undefined;
   const valuesIn = (spec: object): object =>
     Object.fromEntries(fields.map((field) => [field, (spec as RawObject)[field]]));
-  const [oldNames, names] = [claimNames(old), claimNames({ ...old, ...valuesIn(next) })];
+  const [oldNames, names] = [claimTemplateNames(old), claimTemplateNames({ ...old, ...valuesIn(next) })];
   const rest = await tryMutable(
     snapshot,
     { ...object, namespace: object.namespace ?? defaultNamespace },
@@ -226,7 +231,7 @@ async function withRecreation(
   if (!rest.after || !('warnings' in rest.outcome)) return { ...rest, object };
   const removed = oldNames.filter((name) => !names.includes(name));
   const podFields = podFieldsAtCreation(recreation(snapshot, set, {}).saved, rest.after, removed);
-  const stepWith = (values: object): StepOf<'recreateSet'> =>
+  const stepWith = (values: object): RecreateSetStep =>
     recreation(snapshot, set, { ...values, ...podFields });
   const first = stepWith(valuesIn(next));
   // Use the server's version, with its defaults.
@@ -286,10 +291,6 @@ async function tryMutable(
   if (!trial.after) return trial;
   const kept = volumesOf(trial.after).filter(({ name }) => !added.some((one) => one.name === name));
   return { ...trial, after: withVolumes(trial.after, kept) };
-}
-
-function claimNames({ volumeClaimTemplates }: Json<V1StatefulSetSpec>): readonly string[] {
-  return (volumeClaimTemplates ?? []).flatMap(({ metadata }) => metadata?.name ?? []);
 }
 
 /** Returns whether a pod template is invalid without these claim templates. */

@@ -1,9 +1,10 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import type { Json, RawObject } from '../../kube/api/types.ts';
-import { matchesLabels } from '../../state/members/placement.ts';
+import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
+import { matchesLabels } from '../../state/needs/placement.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { targetNode } from '../../state/objects/trim.ts';
-import type { ObjectRef, StepObject } from '../plan/protocol.ts';
+import type { ObjectRef, StepObject } from './refs.ts';
 
 export interface OwnerRef {
   readonly uid: string;
@@ -138,14 +139,13 @@ export function itemOf(itemType: Type, raw: RawObject): Item {
 }
 
 function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
-  const { volumes = [], nodeName, terminationGracePeriodSeconds: seconds } = spec;
-  const ephemeralClaims = volumes.flatMap(({ name, ephemeral }) => (ephemeral ? `${item.name}-${name}` : []));
+  const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
   return {
     ...item,
     node: targetNode(spec),
-    claims: [...volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []), ...ephemeralClaims],
-    ephemeralClaims,
+    claims: claimsOfPod(item.name, spec),
+    ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     hostNetwork: spec.hostNetwork ?? false,
     hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
     // Protobuf lists omit zeros.
@@ -179,4 +179,9 @@ export function selects(selector: Json<V1LabelSelector> | undefined, { labels }:
 /** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */
 export function scaled(value: number | string, total: number, round = Math.ceil): number {
   return typeof value === 'number' ? value : round((parseInt(value) * total) / 100);
+}
+
+/** Returns whether a controller counts a pod as available. */
+export function isAvailable(pod: PodItem | undefined): boolean {
+  return pod !== undefined && pod.isReady && !pod.isTerminating;
 }

@@ -3,12 +3,14 @@ import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
+import { canReach, volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.ts';
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
+import type { Cause } from './consequences.ts';
 import type { FieldChange } from './explainChange.ts';
-import type { Cause, ObjectRef } from '../plan/protocol.ts';
 import { controllerOf, groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
+import type { ObjectRef } from './refs.ts';
 
 /** A kind of object that couldn't be read completely. */
 export interface Unchecked {
@@ -97,6 +99,11 @@ export class Model {
     }
   }
 
+  /** Returns the object with this UID, unless it is gone. */
+  find({ uid = '' }: ObjectRef): Item | undefined {
+    return this.items.get(uid);
+  }
+
   named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
     return this.#byName.get(nameKey({ ...type, namespace, name }));
   }
@@ -112,6 +119,12 @@ export class Model {
   /** Returns the claims of a pod that exist. */
   claimsOf({ namespace, claims }: PodItem): readonly Item[] {
     return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
+  }
+
+  /** Returns where a claim's volume can be used. A volume that wasn't read is assumed to be reachable from all nodes. */
+  volumeTermsOf(claim: Item): VolumeTerms {
+    const volume = this.named(types.Volume, undefined, volumeOf(claim) ?? '');
+    return volume && volumeTermsOf(volume.raw);
   }
 
   /** Returns the names of the claims that prevent a pod from starting. */
@@ -177,6 +190,14 @@ export class Model {
     for (const { uid } of owners) this.#dependents.add(uid, item);
   }
 
+  /** Lets the controller of a set react. Returns undefined if the set doesn't exist. */
+  activate(ref: ObjectRef): (SetItem & Item) | undefined {
+    const set = this.find(ref);
+    if (!set || !isSet(set)) return undefined;
+    this.active.add(set);
+    return set;
+  }
+
   /** Lets the controllers finish a deletion that began before the simulation. */
   follow(item: Item): void {
     if (item.isTerminating) this.#terminating.add(item);
@@ -192,6 +213,14 @@ export class Model {
     else this.#collect(item);
     for (const pod of this.usersOf(item)) this.follow(pod);
     this.#deleteContents(item);
+  }
+
+  /** Like {@link delete}. Controllers other than those of sets aren't simulated, and are assumed to create a successor. */
+  deletePod(pod: PodItem): void {
+    this.delete(pod);
+    const controller = controllerOf(pod);
+    const owner = this.items.get(controller?.uid ?? '');
+    if (controller && !(owner && isSet(owner)) && !pod.hasEnded) this.note(pod, { successor: pod });
   }
 
   /** Removes the terminating objects that nothing holds. */
@@ -267,13 +296,20 @@ export class Model {
     if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
     if (controllerOf(pod)?.kind === 'StatefulSet' && this.isClosed(pod.node)) {
       for (const claim of this.claimsOf(pod))
-        if (isLocal(this.named(types.Volume, undefined, volumeOf(claim) ?? '')))
-          this.stranded.set(claim, pod);
+        if (this.#isReachableOnlyFrom(pod.node, claim)) this.stranded.set(claim, pod);
     }
     for (const { uid } of pod.owners) {
       const owner = this.items.get(uid);
       if (owner && isSet(owner)) this.active.add(owner);
     }
+  }
+
+  /** Returns whether no other node can reach a claim's volume. Only a list of all nodes can prove that. */
+  #isReachableOnlyFrom(nodeName: string | undefined, claim: Item): boolean {
+    const { nodes, hasAllNodes } = this.state;
+    const terms = this.volumeTermsOf(claim);
+    if (!terms || !hasAllNodes) return false;
+    return ![...nodes].some(([name, node]) => node && name !== nodeName && canReach(node, terms));
   }
 
   /** Deletes the dependents that have no other owner. An owner that wasn't read is assumed to stay. */
@@ -359,16 +395,6 @@ const TERMINATED: Fate = { isDeleted: true, isGone: true, cause: 'terminating' }
 /** Returns the name of a claim's volume: undefined if it has none, and '' if it is unknown. */
 export function volumeOf(claim: Item | undefined): string | undefined {
   return (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.spec?.volumeName;
-}
-
-/** Storage drivers tie a volume to its node with the host name, or with their own label, such as `topology.topolvm.io/node`. */
-function isLocal(volume: Item | undefined): boolean {
-  const terms = (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec?.nodeAffinity?.required;
-  return (terms?.nodeSelectorTerms ?? []).some(({ matchExpressions = [], matchFields = [] }) =>
-    [...matchExpressions, ...matchFields].some(
-      ({ key = '', values = [] }) => values.length === 1 && /(?:name|node|nodeid)$/i.test(key),
-    ),
-  );
 }
 
 export function reclaimPolicyOf(volume: Item | undefined): string | undefined {

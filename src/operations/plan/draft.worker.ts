@@ -4,11 +4,15 @@ import { abortable } from '../../base/waiting.ts';
 import { accessReview } from '../../kube/api/typedClients.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { managerOf } from '../../state/objects/managers.ts';
-import type { ApplyOutcome } from '../apply/protocol.ts';
+import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import type { Risk } from '../model/consequences.ts';
 import { stepObject, type Item, type SetItem } from '../model/item.ts';
+import type { ObjectRef } from '../model/refs.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import type { KubectlCommand, ObjectRef, Risk, Step, StepOf } from './protocol.ts';
-import { permissionOn } from './steps.ts';
+import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
+import { permissionOn } from '../steps/helpers/permissions.ts';
+import type { PatchStep } from '../steps/patch.worker.ts';
+import type { Step } from '../steps/table.worker.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
 export interface Draft {
@@ -40,7 +44,7 @@ export async function isAllowed({ client, signal }: Snapshot, permission: Permis
 export async function patchSet(
   snapshot: Snapshot,
   set: SetItem & Item,
-  change: Pick<StepOf<'patch'>, 'patch' | 'subresource' | 'kubectl'>,
+  change: Pick<PatchStep, 'patch' | 'subresource' | 'kubectl'>,
   { handsOver = false } = {},
 ): Promise<Draft> {
   const object = stepObject(set);

@@ -1,8 +1,8 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
+import type { Availability, Effect } from '../model/consequences.ts';
 import type { FieldChange } from '../model/explainChange.ts';
-import type { Availability, Effect } from '../plan/protocol.ts';
 import {
   groupOf,
   hasType,
@@ -25,7 +25,7 @@ import {
 } from '../model/model.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 
 /** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
 export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {

@@ -1,15 +1,19 @@
 import type { V1HorizontalPodAutoscaler, V1PodDisruptionBudget } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
+import { referencesOf } from '../../state/needs/references.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { isNetworkPlugin } from '../../state/objects/network.ts';
+import { placementSpec } from '../../state/objects/trim.ts';
 import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import { isVoter } from '../../systems/members.ts';
 import { serverOf } from '../../systems/server.ts';
 import { changeText, namesText, objectLabel, objectsText } from '../model/changeText.ts';
-import { riskLevels } from '../plan/protocol.ts';
-import type { Availability, Effect, Operation, Risk, Step } from '../plan/protocol.ts';
+import { riskLevels, type Availability, type Effect, type Risk } from '../model/consequences.ts';
+import { explainChange } from '../model/explainChange.ts';
+import type { Operation } from '../model/operation.ts';
 import { parseOrdinal } from '../../domain/names.ts';
+import type { Step } from '../steps/table.worker.ts';
 import { contestedPort } from './daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from './effects.ts';
 import {
@@ -29,7 +33,7 @@ import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
 import type { Rollout } from './rollout.ts';
-import type { Outcome } from './simulate.ts';
+import type { Outcome } from './simulate.worker.ts';
 import { lacksClaims, MAX_REPLICAS } from './statefulSetController.ts';
 
 /** What is known about a change. */
@@ -609,22 +613,9 @@ function readsAtStart(
   { raw }: SetItem,
   { kind, name, keys }: { kind: string; name: string; keys: readonly string[] },
 ): boolean {
-  const { containers = [], initContainers = [], volumes = [] } = raw.spec?.template?.spec ?? {};
-  const isSecret = kind === 'Secret';
-  const mounted = volumes.filter(
-    ({ secret, configMap }) => (isSecret ? secret?.secretName : configMap?.name) === name,
-  );
-  return [...containers, ...initContainers].some(
-    ({ env = [], envFrom = [], volumeMounts = [] }) =>
-      envFrom.some((one) => (isSecret ? one.secretRef : one.configMapRef)?.name === name) ||
-      env.some(({ valueFrom = {} }) => {
-        const ref = isSecret ? valueFrom.secretKeyRef : valueFrom.configMapKeyRef;
-        return ref?.name === name && keys.includes(ref.key ?? '');
-      }) ||
-      volumeMounts.some(
-        (mount) => (mount.subPath ?? mount.subPathExpr) && mounted.some((one) => one.name === mount.name),
-      ),
-  );
+  return referencesOf(raw.spec?.template?.spec)
+    .filter((reference) => reference.isReadOnce && reference.kind === kind && reference.name === name)
+    .some(({ key }) => key === undefined || keys.includes(key));
 }
 
 function* autoscalers({ effects, model }: Prediction): Iterable<Risk> {
@@ -648,11 +639,12 @@ function* autoscalers({ effects, model }: Prediction): Iterable<Risk> {
 }
 
 /** A DaemonSet deletes its pods on all nodes that no longer match at once. */
-function isPlacementChange({ kind, changes = [] }: Effect): boolean {
-  return (
-    kind === 'DaemonSet' &&
-    changes.some(({ path }) => /nodeSelector|affinity|nodeName|tolerations/.test(path))
-  );
+function isPlacementChange({ model, set, template }: Rollout): boolean {
+  const before = model.state.items.get(set.uid);
+  if (set.kind !== 'DaemonSet' || !before || !isSet(before)) return false;
+  const from = placementSpec(before.raw.spec?.template?.spec);
+  const to = placementSpec(template.spec);
+  return explainChange({ spec: from }, { spec: to }).length > 0;
 }
 
 function* unchecked({ model, effects, rollouts }: Prediction): Iterable<Risk> {
@@ -661,7 +653,7 @@ function* unchecked({ model, effects, rollouts }: Prediction): Iterable<Risk> {
     [types.Pod.resource]: 'data',
     [types.Claim.resource]: gone.some((item) => !isPod(item) || item.claims.length > 0) && 'data',
     [types.Volume.resource]: effects.some(({ losesData }) => losesData) && 'data',
-    [types.Node.resource]: effects.some(isPlacementChange) && 'availability',
+    [types.Node.resource]: rollouts.some(isPlacementChange) && 'availability',
     [types.Budget.resource]: model.timeline.some(({ change }) => change < 0) && 'availability',
   };
   // Other kinds rarely depend on pods.

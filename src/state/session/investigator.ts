@@ -9,20 +9,20 @@ import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { apiPath, podPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { loopingContainer } from '../causes/containerReasons.ts';
+import { crashedContainer } from '../causes/containerReasons.ts';
 import { errorLine } from '../causes/messages.ts';
 import { LIMITS } from '../causes/limits.ts';
-import { isUnhealthy, readySince } from '../members/podState.ts';
+import { readySince } from '../members/podState.ts';
+import { sharedHostPort } from '../needs/hostPorts.ts';
+import { volumeTermsOf } from '../needs/volumeNodes.ts';
 import type { Findings, VolumeFacts } from '../objects/findings.ts';
 import type { Pod, SetObject, Warning } from '../objects/objects.ts';
-import { placementSpec, time, trimTerm, trimWarning } from '../objects/trim.ts';
+import { placementSpec, time, trimWarning } from '../objects/trim.ts';
 import type { Session } from './session.ts';
 
 const TIMEOUT_MS = 3_000;
 /** Enough for a stack trace and the lines before it. */
 const LOG_QUERY = { tailLines: 80, limitBytes: 128 * 1024 };
-/** Old volumes have their zone as a label instead of a node affinity. */
-const ZONE_LABELS = ['topology.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/zone'];
 
 type Query = Readonly<Record<string, string | number | boolean>>;
 
@@ -100,17 +100,7 @@ export class Investigator {
     for (const claim of claims) {
       const name = this.#session.store.claim(namespace, claim)?.volume;
       const volume = name && (await this.#get<V1PersistentVolume>('persistentvolumes', { name }));
-      if (!volume) continue;
-      const zones = ZONE_LABELS.map((key) => volume.metadata?.labels?.[key])
-        .find(Boolean)
-        ?.split('__');
-      const byLabel =
-        zones && ZONE_LABELS.map((key) => ({ matchExpressions: [{ key, operator: 'In', values: zones }] }));
-      volumes.push({
-        name,
-        claim,
-        terms: volume.spec?.nodeAffinity?.required?.nodeSelectorTerms?.map(trimTerm) ?? byLabel,
-      });
+      if (volume) volumes.push({ name, claim, terms: volumeTermsOf(volume) });
     }
     return volumes;
   }
@@ -138,11 +128,10 @@ export class Investigator {
       targetNode ??
       this.#session.store.podsOf(meta.owner?.uid ?? '').find(({ nodeName }) => nodeName)?.nodeName;
     if (node === undefined) return undefined;
-    const wanted = portsOf(raw);
     const fieldSelector = `spec.nodeName=${node},status.phase!=Failed,status.phase!=Succeeded`;
     for (const other of (await this.#list<V1Pod>('v1', 'pods', undefined, { fieldSelector })) ?? []) {
-      const port = portsOf(other).find((one) => wanted.includes(one));
-      if (port) return { port: parseInt(port), name: workloadOf(other, meta.namespace) };
+      const port = sharedHostPort(other.spec, raw.spec);
+      if (port) return { port, name: workloadOf(other, meta.namespace) };
     }
     return undefined;
   }
@@ -162,21 +151,19 @@ export class Investigator {
   }
 
   async #crashLog(pod: Pod, now: number): Promise<Findings['log']> {
-    const hasExited = pod.containers
-      .filter(isUnhealthy)
-      .find((one) => (one.exitCode ?? one.lastExitCode) !== undefined);
-    const container = hasExited ?? loopingContainer(pod, now);
+    const container = crashedContainer(pod, now);
     if (!container || [container.reason, container.lastReason].includes('OOMKilled')) return undefined;
     const { name, restarts, state } = container;
+    const run = state === 'running' ? restarts - 1 : restarts;
     const known = this.#session.store.findingsOf(pod.meta.uid)?.log;
-    if (known?.container === name && known.restarts === restarts) return known;
+    if (known?.container === name && known.run === run) return known;
     // A container that waits for its restart still has the log of its last run.
     const query = { container: name, previous: state === 'running', ...LOG_QUERY };
     const path = podPath(pod.meta, 'log');
     const text = await this.#try(path, () => this.#session.client.text({ path, query, timeout: TIMEOUT_MS }));
     // The kubelet answers with this text if the container was just removed.
     if (text === undefined || text.startsWith('unable to retrieve container logs')) return known;
-    return { container: name, restarts, text: errorLine(text) ?? '' };
+    return { container: name, run, text: errorLine(text) ?? '' };
   }
 
   async #usualInit({ meta }: Pod): Promise<NonNullable<Findings['usualInit']>> {
@@ -255,12 +242,6 @@ export class Investigator {
       return undefined;
     }
   }
-}
-
-function portsOf({ spec }: Json<V1Pod>): readonly string[] {
-  return (spec?.containers ?? []).flatMap(({ ports = [] }) =>
-    ports.flatMap(({ hostPort, protocol }) => (hostPort ? `${hostPort}/${protocol}` : [])),
-  );
 }
 
 /** Returns the name of a pod's set, or else its own. Adds its namespace unless that is `here`. */

@@ -1,0 +1,82 @@
+import { memo } from '../../base/memo.ts';
+import { types, type Item, type SetItem } from '../model/item.ts';
+import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
+import type { Simulation } from '../steps/stepHandler.ts';
+import { handlerOf, type Step } from '../steps/table.worker.ts';
+import { syncDaemonSet } from './daemonSetController.ts';
+import { Rollout } from './rollout.ts';
+import { syncStatefulSet } from './statefulSetController.ts';
+
+/** The result of a simulation. */
+export interface Outcome {
+  readonly model: Model;
+  /** The sets that the steps affect. */
+  readonly rollouts: readonly Rollout[];
+}
+
+/**
+ * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless a claim is missing, and that
+ * controllers act at the worst moment for availability. Where they wait for something that is broken now, it continues as if that had been
+ * repaired, and marks all later effects as delayed. So are the effects of the steps that follow one which may never end.
+ */
+export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
+  const simulation = new ControllerSimulation(state);
+  for (const step of steps) handlerOf(step).simulate(step, simulation);
+  simulation.waitUntil(() => false);
+  return simulation;
+}
+
+/** Real controllers can re-create pods forever. A simulation that did so would block the worker. */
+const MAX_CHANGED = 200_000;
+
+class ControllerSimulation implements Simulation, Outcome {
+  readonly model: Model;
+  readonly #rollouts = new Map<Item, Rollout>();
+
+  constructor(state: ClusterState) {
+    this.model = new Model(state);
+  }
+
+  get rollouts(): readonly Rollout[] {
+    return [...this.model.active].map((set) => this.#rolloutOf(set));
+  }
+
+  waitUntil(condition: () => boolean): boolean {
+    this.#settle();
+    if (condition()) return true;
+    this.model.recover(this.rollouts.flatMap(({ pods }) => pods));
+    this.#settle();
+    return condition();
+  }
+
+  /** Time passes only when the controllers have nothing left to do, and pods end before new ones are ready. */
+  #settle(): void {
+    const { model } = this;
+    const phases = [() => this.#sync(), () => model.finishDeletions(), () => model.startPods()];
+    const changes = (phase: () => void): boolean => {
+      const { version } = model;
+      phase();
+      return model.version !== version;
+    };
+    while (phases.some(changes))
+      if (model.fates.size > MAX_CHANGED) throw new Error("The simulated controllers don't settle");
+  }
+
+  #sync(): void {
+    for (const rollout of this.rollouts) {
+      const { set } = rollout;
+      const isClosed = this.model.named(types.Namespace, undefined, set.namespace ?? '')?.isTerminating;
+      if (set.isTerminating || isClosed || isUnchecked(this.model.state, types.Pod, set.namespace)) continue;
+      (set.kind === 'StatefulSet' ? syncStatefulSet : syncDaemonSet)(rollout);
+    }
+  }
+
+  #rolloutOf(set: SetItem & Item): Rollout {
+    const { model } = this;
+    return memo(
+      this.#rollouts,
+      set,
+      () => new Rollout(model, set, (model.state.items.get(set.uid) ?? set) as SetItem),
+    );
+  }
+}

@@ -8,7 +8,7 @@ import { root } from '../../dev/lib/paths.ts';
 const originalPaths: Plugin = {
   name: 'original-paths',
   setup(builder) {
-    builder.onLoad({ filter: /[\\/](test|scripts)[\\/].*\.ts$/ }, async ({ path }) => {
+    builder.onLoad({ filter: /[\\/](test|scripts|dev)[\\/].*\.ts$/ }, async ({ path }) => {
       const text = await readFile(path, 'utf8');
       const contents = text
         .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))

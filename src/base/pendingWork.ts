@@ -18,6 +18,11 @@ export class PendingWork {
     return work.finally(() => pending.dispose());
   }
 
+  /** Counts as work until the result is disposed, but for at most `limit` ms. Use it for work that may take long. */
+  trackAtMost(clock: Clock, limit: number): Disposable {
+    return this.trackTimers(clock).after(limit, () => undefined);
+  }
+
   /** Returns a clock whose timers count until they have run or are disposed. */
   trackTimers(clock: Clock): Clock {
     return {

@@ -24,7 +24,7 @@ export async function printStatus(options: Options): Promise<boolean> {
     throw new UsageError('Usage: status [-n <namespace>] [--format <text|json>]');
   const { target, client } = await connect(options);
   const session = new Session({ target, client, clock: client.clock, log });
-  const volumes = new VolumeUsage(session.store, client, client.clock, log);
+  const volumes = new VolumeUsage({ session, clock: client.clock, log, changed: () => undefined });
   try {
     session.setNamespaces(namespace === undefined ? undefined : [namespace], []);
     session.start();

@@ -8,35 +8,28 @@ import { podState } from '../state/members/podState.ts';
 import { Recreations } from '../state/members/recreations.ts';
 import type { Claim, Pod } from '../state/objects/objects.ts';
 import { setRef, setResources } from '../state/objects/refs.ts';
-import { VolumeUsage } from './polls/volumeUsage.worker.ts';
+import { createPolls, type Polls } from './polls/polls.worker.ts';
+import type { ExpandedRow, RowPoll } from './polls/rowPoll.worker.ts';
 import type { RowChange } from './protocol.ts';
 import { parseKey, memberRowKey, rowId } from './rows/keys.ts';
-import { isMember, isSetRow, type NodeRow, type Row } from './rows/rows.ts';
+import type { NodeRow, Row } from './rows/rows.ts';
 import { childRows, parentKey, rootRows, rowOf, type TreeName } from './rows/rowTree.ts';
 import type { RowSources, SetState } from './rows/rowSources.ts';
 import type { ResourceName } from '../state/store/resources.ts';
 import type { StoreChange } from '../state/store/storeChange.ts';
 import type { StoreView } from '../state/store/storeView.ts';
 import { PodRecorder } from '../state/session/podRecorder.ts';
-import { PodUsage } from './polls/podUsage.worker.ts';
-import { Investigations, suspectsOf, type Suspect } from './polls/investigations.worker.ts';
 import type { Session } from '../state/session/session.ts';
-import { UnusedClaims } from './polls/unusedClaims.worker.ts';
 
 /** The interval (ms) between pushes. */
 const INTERVAL = 50;
 
 /** The children that were last sent for a row. */
-interface Shown {
+interface Shown extends ExpandedRow {
   /** The JSON of each child, by key and in display order. */
   readonly rows: ReadonlyMap<string, string>;
   /** When the first of these rows becomes outdated (ms since 1970), for example because it shows an age. */
   readonly until: number;
-  readonly suspects: readonly Suspect[];
-  /** The claims that these rows show or count if nothing uses them. */
-  readonly claims: readonly Claim[];
-  /** The rows of sets, and those of pods with claims. */
-  readonly mounting: readonly Row[];
 }
 
 /**
@@ -55,10 +48,7 @@ export class RowService implements Disposable {
   readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
   readonly #push: Coalescer;
   readonly #deadline: DeadlineTimer;
-  readonly #investigations: Investigations;
-  readonly #unused: UnusedClaims;
-  readonly usage: PodUsage;
-  readonly volumes: VolumeUsage;
+  readonly #allPolls: readonly RowPoll[];
   readonly #hidden = new Set<TreeName>();
   /** Views whose rows must all be computed again. */
   readonly #stale = new Set<TreeName>();
@@ -71,6 +61,7 @@ export class RowService implements Disposable {
 
   readonly onDidChange = this.#changed.event;
   readonly recorder: PodRecorder;
+  readonly polls: Polls;
 
   constructor(session: Session, clock: Clock, log: Log) {
     this.#session = session;
@@ -79,20 +70,12 @@ export class RowService implements Disposable {
       new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()),
     );
     this.recorder = this.#store.add(new PodRecorder(session.store, clock));
-    this.#investigations = this.#store.add(new Investigations(session, clock, log));
-    const measured = (): void => {
+    const changed = (): void => {
       for (const view of TREES) this.#stale.add(view);
       this.#push.request();
     };
-    this.usage = this.#store.add(new PodUsage(session, clock, log, measured));
-    this.volumes = this.#store.add(new VolumeUsage(session.store, session.client, clock, log));
-    this.#store.add(this.volumes.onDidChange(measured));
-    this.#unused = this.#store.add(
-      new UnusedClaims(session, clock, log, () => {
-        this.#stale.add('sets');
-        this.#push.request();
-      }),
-    );
+    this.polls = createPolls({ session, clock, log, changed });
+    this.#allPolls = Object.values(this.polls).map((poll) => this.#store.add(poll));
     this.#deadline = this.#store.add(new DeadlineTimer(clock, () => this.#push.request()));
     this.#store.add(session.store.onDidChange((touched) => this.#touch(touched)));
     let known = '';
@@ -124,7 +107,7 @@ export class RowService implements Disposable {
   /** Returns the children of a row, and pushes their changes from now on. The key of the root is ''. */
   children(view: TreeName, key: string): readonly Row[] {
     const { rows } = this.#compute(view, key);
-    this.#requestDetails();
+    this.#updatePolls();
     return rows;
   }
 
@@ -133,7 +116,8 @@ export class RowService implements Disposable {
     const shown = this.#shown[view].get(key);
     this.#shown[view].delete(key);
     for (const child of shown?.rows.keys() ?? []) this.forget(view, child);
-    if (shown && shown.claims.length > 0) this.#push.request();
+    // The next push ends the polls for these rows.
+    if (shown) this.#push.request();
   }
 
   /** Sets whether a view is visible. For hidden views, only the rows that the badge needs are computed. */
@@ -145,7 +129,7 @@ export class RowService implements Disposable {
       if (root) this.#shown[view].set('', { ...root, until: 0 });
       this.#push.request();
     }
-    this.#requestDetails();
+    this.#updatePolls();
   }
 
   parent(view: TreeName, key: string): Row | undefined {
@@ -156,7 +140,14 @@ export class RowService implements Disposable {
   /** Sets the rows that pages show. They are measured and investigated like those of the views. */
   showOnPages(rows: readonly Row[]): void {
     this.#onPages = rows;
-    this.#requestDetails();
+    this.#updatePolls();
+  }
+
+  /** Returns the row with its polled values, such as its usage. */
+  withPolledValues<R extends Row>(row: R): R {
+    let result: Row = row;
+    for (const poll of this.#allPolls) result = poll.addTo?.(result) ?? result;
+    return result as R;
   }
 
   get sources(): RowSources {
@@ -168,7 +159,7 @@ export class RowService implements Disposable {
       polled: () => this.#session.polled,
       unlisted: (what, namespace) => this.#session.unlisted(what as ResourceName, namespace),
       hasSets: (namespace) => this.#session.listed(['statefulsets'], namespace),
-      isUnused: (claim) => this.#unused.has(claim),
+      isUnused: (claim) => this.polls.unusedClaims.has(claim),
       setRows: this.#setRows,
       nodeRows: this.#nodeRows,
       ...(this.#members ? { members: this.#members } : {}),
@@ -196,18 +187,18 @@ export class RowService implements Disposable {
         // The answer also depends on the watched pods.
         if (!this.#session.listed(['pods'], claim.meta.namespace)) return false;
         claims.push(claim);
-        return this.#unused.has(claim);
+        return this.polls.unusedClaims.has(claim);
       },
     };
     const { namespaces } = this.#session;
     const found = key === '' ? rootRows(view, sources, namespaces) : childRows(key, sources, namespaces);
-    const rows = found.map((row) => this.usage.addTo(this.volumes.addTo(row)));
+    const rows = found.map((row) => this.withPolledValues(row));
     const shown = {
       rows: new Map(rows.map((row) => [rowId(row), this.#text(row)])),
       until,
-      suspects: [...rows, ...summarized].flatMap(suspectsOf),
+      children: rows,
+      summarized,
       claims,
-      mounting: found.filter(mayMountClaims),
     };
     this.#shown[view].set(key, shown);
     this.#deadline.request(until);
@@ -267,7 +258,7 @@ export class RowService implements Disposable {
       for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#deadline.request(until);
     }
     this.#members = undefined;
-    this.#requestDetails();
+    this.#updatePolls();
   }
 
   #text(row: Row): string {
@@ -276,37 +267,10 @@ export class RowService implements Disposable {
     return text;
   }
 
-  /**
-   * Requests resource usage for pods, the users of claims, and findings about pods that aren't ready.
-   * Findings are needed only if the pod's row is expanded or nothing else explains the problem.
-   */
-  #requestDetails(): void {
-    const wanted = TREES.filter((view) => !this.#hidden.has(view)).flatMap((view) => {
-      const shown = this.#shown[view];
-      // The number of investigations is limited, so the sets that the top rows only summarize come last.
-      return [...shown]
-        .sort(([a], [b]) => Number(a === '') - Number(b === ''))
-        .map(([, rows]) => rows)
-        .flatMap(({ suspects }) => suspects)
-        .filter(({ key, isUnexplained }) => isUnexplained || shown.has(key));
-    });
-    const onPages = this.#onPages.flatMap(suspectsOf).filter(({ isUnexplained }) => isUnexplained);
-    this.#investigations.want([...onPages, ...wanted]);
-    const claims = [...this.#shown.sets.values()].flatMap((shown) => shown.claims);
-    this.#unused.want(claims, !this.#hidden.has('sets'));
-    const measured = [...this.#shown.sets.keys()].some((key) => key !== '') && !this.#hidden.has('sets');
-    const hasNodes = this.#shown.nodes.size > 0 && !this.#hidden.has('nodes');
-    this.usage.want(this.#session.isRunning && (measured || hasNodes || this.#onPages.length > 0));
-    this.volumes.want(() => this.#mountingRows());
-  }
-
-  /** Returns the visible rows whose volumes are measured. Expanded pods come first, because they show their claims. */
-  #mountingRows(): readonly Row[] {
-    const rows = TREES.filter((view) => !this.#hidden.has(view)).flatMap((view) =>
-      [...this.#shown[view].values()].flatMap(({ mounting }) => mounting),
-    );
-    const expanded = rows.filter((row) => isMember(row) && this.#shown.sets.has(row.key));
-    return [...this.#onPages.filter(isMember), ...expanded, ...this.#onPages, ...rows];
+  #updatePolls(): void {
+    const visibleViews = TREES.filter((view) => !this.#hidden.has(view));
+    const screen = { visibleViews, expanded: this.#shown, onPages: this.#onPages };
+    for (const poll of this.#allPolls) poll.follow(screen);
   }
 
   #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
@@ -321,10 +285,6 @@ const TREES: readonly TreeName[] = ['sets', 'nodes'];
 
 /** The resources that must be listed before rows are complete. */
 const RESOURCES: readonly ResourceName[] = [...setResources, 'pods', 'persistentvolumeclaims', 'nodes'];
-
-function mayMountClaims(row: Row): boolean {
-  return isSetRow(row) || (isMember(row) && row.pod?.claims !== undefined);
-}
 
 /** Returns a function that checks whether a change can affect the rows below a key. */
 function affectedBy(

@@ -71,7 +71,7 @@ export async function workloadStatuses(
   const read = async (): Promise<void> => {
     for (const suspect of suspects) if (!signal?.aborted) await investigator.suspect(suspect);
   };
-  await Promise.all([volumes.read(rows), ...Array.from({ length: PARALLEL_READS }, read)]);
+  await Promise.all([volumes.read(rows()), ...Array.from({ length: PARALLEL_READS }, read)]);
   return rows().map((row) => statusOf(volumes.addTo(row)));
 }
 

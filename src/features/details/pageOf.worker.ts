@@ -86,7 +86,7 @@ function noMembersText({ kind, meta }: SetObject | Node, filter: string, sources
 }
 
 function measured<R extends Row>(row: R, { service }: PageSources): R {
-  return service.usage.addTo(service.volumes.addTo(row)) as R;
+  return service.withPolledValues(row);
 }
 
 function iconOf(row: Row): Icon {
@@ -255,7 +255,7 @@ function lineOf(
       version: versions[view.pod(pod.ref.uid)?.revision ?? ''],
       restarts: pod.restarts,
       age: formatDuration(Math.max(0, now - pod.created)),
-      volume: volumeMeter(from.service.volumes.fullest(pod.ref.namespace, pod.claims ?? [])),
+      volume: volumeMeter(from.service.polls.volumes.fullest(pod.ref.namespace, pod.claims ?? [])),
     }),
     ...(row.usage && usageMeters(row.usage)),
   };

@@ -129,7 +129,7 @@ export function readPod(pod: Pod, from: PageSources): Pick<MemberDetails, 'facts
     SLOW_INTERVAL,
   );
   const specs = [...(raw.spec?.containers ?? []), ...(raw.spec?.initContainers ?? [])];
-  const usage = service.usage.ofContainers(pod.meta.uid);
+  const usage = service.polls.usage.ofContainers(pod.meta.uid);
   const facts = [
     ...pod.containers.flatMap((one) => {
       const spec = specs.find(({ name }) => name === one.name);

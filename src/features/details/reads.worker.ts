@@ -1,7 +1,7 @@
-import { toErrorData } from '../../base/errors.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import type { Log } from '../../base/log.ts';
 import type { Session } from '../../state/session/session.ts';
+import { Poller, type Outcome, type Target } from '../../views/polls/poller.worker.ts';
 
 /** The latest answer to a request. Both fields are absent until the first one arrives. */
 export interface Read<T> {
@@ -10,11 +10,10 @@ export interface Read<T> {
   readonly problem?: string;
 }
 
-interface Entry extends Read<unknown> {
-  /** When to send the request again, in ms of the clock. Infinity while it is running. */
-  readonly due: number;
-  /** The pause (ms) after the latest request, if it failed. */
-  readonly pause?: number;
+interface Request extends Target {
+  readonly read: (signal: AbortSignal) => Promise<unknown>;
+  /** The time (ms) for which an answer is current. */
+  readonly interval: number;
 }
 
 /** The interval (ms) between requests. */
@@ -22,56 +21,59 @@ const INTERVAL = 5_000;
 /** The pause after a failure doubles up to this time (ms). A forbidden request starts with it. */
 const MAX_PAUSE = 60_000;
 
-/** Polls the objects that a page needs and that aren't watched. A page never waits for them. */
+/** Polls the objects that a page needs and that aren't watched. A page never waits for them: it asks again with each update. */
 export class Reads implements Disposable {
   readonly #session: Pick<Session, 'client' | 'state'>;
-  readonly #log: Log;
-  readonly #changed: () => void;
-  readonly #abort = new AbortController();
-  readonly #entries = new Map<string, Entry>();
+  readonly #poller: Poller<Request, unknown>;
+  readonly #answers = new Map<string, Read<unknown>>();
   readonly #used = new Set<string>();
 
   constructor(session: Pick<Session, 'client' | 'state'>, log: Log, changed: () => void) {
     this.#session = session;
-    this.#log = log;
-    this.#changed = changed;
+    const context = { clock: session.client.clock, log };
+    this.#poller = new Poller(context, {
+      name: 'Page',
+      read: ({ read }, signal) => read(signal),
+      apply: (outcome, { id }) => {
+        this.#remember(id, outcome);
+        changed();
+      },
+      pause: pauseAfter,
+      parallelReads: () => Infinity,
+    });
   }
 
   /** Returns the latest answer for `key`, and calls `read` if it is outdated. `interval` is the time in ms for which an answer is current. */
   get<T>(key: string, read: (signal: AbortSignal) => Promise<T>, interval = INTERVAL): Read<T> {
-    const { client, state } = this.#session;
-    const entry = this.#entries.get(key);
+    const { state } = this.#session;
     this.#used.add(key);
     const isConnected = state.watch.type !== 'idle' && state.watch.type !== 'retrying';
-    if (isConnected && (entry?.due ?? 0) <= client.clock.now()) void this.#read(key, read, interval);
-    return (entry ?? {}) as Read<T>;
+    if (isConnected) void this.#poller.refresh([{ id: key, read, interval }]);
+    return (this.#answers.get(key) ?? {}) as Read<T>;
   }
 
   /** Forgets the answers that nobody has asked for since the last call. */
   sweep(): void {
-    for (const key of this.#entries.keys()) if (!this.#used.has(key)) this.#entries.delete(key);
+    for (const key of this.#answers.keys()) {
+      if (this.#used.has(key)) continue;
+      this.#answers.delete(key);
+      this.#poller.forget(key);
+    }
     this.#used.clear();
   }
 
-  async #read(key: string, read: (signal: AbortSignal) => Promise<unknown>, interval: number): Promise<void> {
-    const { clock } = this.#session.client;
-    const before = this.#entries.get(key);
-    this.#entries.set(key, { ...before, due: Infinity });
-    try {
-      const value = await read(this.#abort.signal);
-      this.#entries.set(key, { value, due: clock.now() + interval });
-    } catch (error) {
-      if (this.#abort.signal.aborted) return;
-      const { code, message } = toErrorData(error);
-      if (code === 'bug') this.#log('error', `${key}: ${error instanceof Error ? error.stack : message}`);
-      const pause =
-        code === 'forbidden' ? MAX_PAUSE : Math.min(MAX_PAUSE, 2 * (before?.pause ?? INTERVAL / 2));
-      this.#entries.set(key, { value: before?.value, problem: message, due: clock.now() + pause, pause });
-    }
-    this.#changed();
+  #remember(key: string, outcome: Outcome<unknown>): void {
+    if (outcome.type === 'answered') this.#answers.set(key, { value: outcome.value });
+    else this.#answers.set(key, { value: this.#answers.get(key)?.value, problem: outcome.error.message });
   }
 
   dispose(): void {
-    this.#abort.abort();
+    this.#poller.dispose();
   }
+}
+
+function pauseAfter(outcome: Outcome<unknown>, { interval }: Request): number {
+  if (outcome.type === 'answered') return interval;
+  if (outcome.error.code === 'forbidden') return MAX_PAUSE;
+  return outcome.previousPause === undefined ? INTERVAL : Math.min(MAX_PAUSE, 2 * outcome.previousPause);
 }

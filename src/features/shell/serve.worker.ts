@@ -47,7 +47,7 @@ export function serveShells(services: ViewServices): void {
   });
   router.on(shellRequests.measureVolume, async ({ pod, claim }, signal) => {
     const session = await services.sessions.of(pod);
-    const { volumes } = services.rows.of(session);
+    const { volumes } = services.rows.of(session).polls;
     return volumes.record(await measureWithDf(session.client, pod, claim, signal));
   });
 }

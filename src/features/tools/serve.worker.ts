@@ -88,8 +88,8 @@ async function statuses(
     );
     const volumes =
       session === shown
-        ? rows.of(shown).volumes
-        : store.add(new VolumeUsage(session.store, client, clock, log));
+        ? rows.of(shown).polls.volumes
+        : store.add(new VolumeUsage({ session, clock, log, changed: () => undefined }));
     const items = await workloadStatuses(session, volumes, sets, log, signal);
     signal.throwIfAborted();
     const denied = [...setResources, 'pods' as const].map((one) => session.denied(one, namespace));

@@ -1,6 +1,7 @@
-import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { DisposableStore } from '../../base/disposable.ts';
 import type { Log } from '../../base/log.ts';
-import { Coalescer, type Clock } from '../../base/timers.ts';
+import { memo } from '../../base/memo.ts';
+import { Coalescer } from '../../base/timers.ts';
 import { needsFindings } from '../../state/causes/podReasons.ts';
 import { memberAt, podsAt } from '../../state/members/member.ts';
 import type { Pod } from '../../state/objects/objects.ts';
@@ -8,6 +9,8 @@ import { parseKey } from '../rows/keys.ts';
 import { isSetRow, type Row, type SetRow } from '../rows/rows.ts';
 import { Investigator } from '../../state/session/investigator.ts';
 import type { Session } from '../../state/session/session.ts';
+import { Poller, type Target } from './poller.worker.ts';
+import type { ExpandedRow, PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 
 /** How long to wait (ms) before investigating a pod that is starting. */
 const STARTING_DELAY_MS = 3_000;
@@ -21,7 +24,7 @@ const SHORT_INTERVAL = 2_000;
 const MAX_PODS = 50;
 
 /** A pod that isn't ready, or a member without a pod. */
-export interface Suspect {
+interface Suspect {
   /** The key of the row that shows it. */
   readonly key: string;
   /** The UID of the pod, or that of the set if `member` is missing. */
@@ -64,29 +67,33 @@ function suspectsOfSet(row: SetRow): readonly Suspect[] {
   return [{ ...common, uid: podUid, isUrgent, ...((isProblem || isUrgent) && { delay: 0 }) }, ...more];
 }
 
-const idOf = ({ uid, member = '' }: Suspect): string => `${uid}/${member}`;
+type SuspectTarget = Suspect & Target;
 
 /**
  * Investigates the visible pods that aren't ready, one at a time, and the evictions in a namespace after a pod was evicted there. Events
  * of pods aren't watched, because in a large cluster that would cost more than all other watches combined.
  */
-export class Investigations implements Disposable {
-  readonly #investigator: Investigator;
-  readonly #clock: Clock;
+export class Investigations implements RowPoll {
   readonly #store = new DisposableStore();
-  #wanted: ReadonlyMap<string, Suspect> = new Map();
-  /** When to investigate each suspect next. */
-  #due = new Map<string, number>();
-  #timer: Disposable | undefined;
-  #isBusy = false;
+  readonly #poller: Poller<SuspectTarget>;
+  /** The suspects below each expanded row, cached because it can have thousands of children. */
+  readonly #suspects = new WeakMap<ExpandedRow, readonly Suspect[]>();
 
-  constructor(session: Session, clock: Clock, log: Log) {
-    this.#investigator = new Investigator(session, log);
-    this.#clock = clock;
+  constructor(context: PollContext) {
+    const { session, clock, log } = context;
+    const investigator = new Investigator(session, log);
+    this.#poller = this.#store.add(
+      new Poller<SuspectTarget>(context, {
+        name: 'Investigation',
+        read: (suspect) => investigator.suspect(suspect),
+        pause: (_outcome, { isUrgent }) => (isUrgent ? SHORT_INTERVAL : INTERVAL),
+        startsOver: (suspect, before) => !before || hasWorsened(suspect, before),
+      }),
+    );
     const evicted = new Set<string>();
     const read = this.#store.add(
       new Coalescer(clock, SHORT_INTERVAL, () => {
-        for (const namespace of evicted) void this.#investigator.evictions(namespace);
+        for (const namespace of evicted) void investigator.evictions(namespace);
         evicted.clear();
       }),
     );
@@ -99,48 +106,44 @@ export class Investigations implements Disposable {
     );
   }
 
-  want(suspects: readonly Suspect[]): void {
-    const now = this.#clock.now();
-    const wanted = new Map<string, Suspect>();
-    // A pod can be wanted by its own row and by that of its set.
-    for (const one of suspects.toSorted(
+  follow(screen: Screen): void {
+    const suspects = this.#suspectsOn(screen).toSorted(
       (a, b) => Number(!a.isUrgent) - Number(!b.isUrgent) || a.delay - b.delay,
-    ))
-      if (wanted.size < MAX_PODS && !wanted.has(idOf(one))) wanted.set(idOf(one), one);
-    const due = ([id, { delay, isUrgent }]: [string, Suspect]): [string, number] => {
-      const before = this.#wanted.get(id);
-      const isSame = before && before.delay <= delay && (before.isUrgent || !isUrgent);
-      return [id, (isSame ? this.#due.get(id) : undefined) ?? now + delay];
-    };
-    this.#due = new Map([...wanted].map(due));
-    this.#wanted = wanted;
-    this.#schedule();
+    );
+    const targets = new Map<string, SuspectTarget>();
+    for (const suspect of suspects) {
+      if (targets.size === MAX_PODS) break;
+      const id = `${suspect.uid}/${suspect.member ?? ''}`;
+      // A pod can be a suspect of its own row and of that of its set.
+      if (!targets.has(id)) targets.set(id, { ...suspect, id });
+    }
+    this.#poller.want([...targets.values()]);
   }
 
-  #schedule(): void {
-    this.#timer?.dispose();
-    this.#timer = undefined;
-    const [next] = [...this.#due].sort(([, a], [, b]) => a - b);
-    if (!next || this.#isBusy) return;
-    const [id, at] = next;
-    this.#timer = this.#clock.after(Math.max(0, at - this.#clock.now()), () => void this.#investigate(id));
+  /** Findings are needed only if the pod's row is expanded or nothing else explains the problem. */
+  #suspectsOn({ visibleViews, expanded, onPages }: Screen): readonly Suspect[] {
+    const ofPages = onPages.flatMap(suspectsOf).filter(({ isUnexplained }) => isUnexplained);
+    const ofViews = visibleViews.flatMap((view) => {
+      // The number of investigations is limited, so the sets that the top rows only summarize come last.
+      const rootLast = [...expanded[view]].sort(([a], [b]) => Number(a === '') - Number(b === ''));
+      const suspects = rootLast.flatMap(([, row]) => this.#suspectsBelow(row));
+      return suspects.filter(({ key, isUnexplained }) => isUnexplained || expanded[view].has(key));
+    });
+    return [...ofPages, ...ofViews];
   }
 
-  async #investigate(id: string): Promise<void> {
-    const suspect = this.#wanted.get(id);
-    this.#isBusy = true;
-    if (suspect) await this.#investigator.suspect(suspect);
-    this.#isBusy = false;
-    const interval = this.#wanted.get(id)?.isUrgent ? SHORT_INTERVAL : INTERVAL;
-    if (this.#due.has(id)) this.#due.set(id, this.#clock.now() + interval);
-    this.#schedule();
+  #suspectsBelow(row: ExpandedRow): readonly Suspect[] {
+    return memo(this.#suspects, row, () => [...row.children, ...row.summarized].flatMap(suspectsOf));
   }
 
   dispose(): void {
-    this.#due = new Map();
-    this.#timer?.dispose();
     this.#store.dispose();
   }
+}
+
+function hasWorsened(suspect: Suspect, before: Suspect): boolean {
+  const hasBecomeUrgent = suspect.isUrgent === true && !before.isUrgent;
+  return hasBecomeUrgent || suspect.delay < before.delay;
 }
 
 /** Reads the events of a pod when its row is expanded. Never fails. */

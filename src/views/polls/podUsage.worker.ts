@@ -1,17 +1,15 @@
-import type { Disposable } from '../../base/disposable.ts';
-import { toErrorData, hasCode } from '../../base/errors.ts';
-import type { Log } from '../../base/log.ts';
-import type { Clock } from '../../base/timers.ts';
+import { hasCode } from '../../base/errors.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Usage, Amount, NearLimit } from '../../state/objects/usage.ts';
 import type { Row } from '../rows/rows.ts';
-import type { Session } from '../../state/session/session.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { intern } from '../../state/objects/intern.ts';
 import { compareNames } from '../../domain/names.ts';
 import type { ContainerFacts, Node, Pod } from '../../state/objects/objects.ts';
 import type { Client } from '../../kube/client.ts';
+import { Poller, type Outcome, type Target } from './poller.worker.ts';
+import type { PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 
 /** The interval (ms) between requests. It roughly matches how often clusters update their metrics. */
 const INTERVAL = 20_000;
@@ -26,39 +24,27 @@ const MAX_PAUSE = 300_000;
  * Polls pod resource usage while any rows display it.
  * If the cluster has no metrics, or the user isn't allowed to read them, rows show no usage.
  */
-export class PodUsage implements Disposable {
-  readonly #session: Session;
-  readonly #clock: Clock;
-  readonly #log: Log;
-  readonly #changed: () => void;
+export class PodUsage implements RowPoll {
+  readonly #context: PollContext;
+  readonly #poller: Poller<Target, Metrics>;
   #metrics: Metrics = new Map();
   /** The rows with their usage, cached until the next request. */
   #rows = new WeakMap<Row, Row>();
-  #isWanted = false;
-  #isDisposed = false;
-  #due = 0;
-  #timer: Disposable | undefined;
-  #reading: Promise<void> | undefined;
 
-  constructor(session: Session, clock: Clock, log: Log, changed: () => void) {
-    this.#session = session;
-    this.#clock = clock;
-    this.#log = log;
-    this.#changed = changed;
+  constructor(context: PollContext) {
+    const { session } = context;
+    this.#context = context;
+    this.#poller = new Poller(context, {
+      name: 'Metrics',
+      read: () => readMetrics(session.client, session.namespaces),
+      apply: (outcome) => this.#replace(outcome.type === 'answered' ? outcome.value : new Map()),
+      pause: pauseAfter,
+    });
   }
 
-  /** Starts or stops polling. Pass true while any visible row shows usage. */
-  want(isWanted: boolean): void {
-    if (isWanted === this.#isWanted) return;
-    this.#isWanted = isWanted;
-    this.#schedule();
-  }
-
-  /** Resolves when the usage is current. */
-  async refresh(): Promise<void> {
-    if (this.#clock.now() < this.#due) return;
-    this.#reading ??= this.#read().finally(() => (this.#reading = undefined));
-    await this.#reading;
+  follow(screen: Screen): void {
+    const isWanted = this.#context.session.isRunning && showsUsage(screen);
+    this.#poller.want(isWanted ? [{ id: 'pods' }] : []);
   }
 
   addTo(row: Row): Row {
@@ -72,12 +58,12 @@ export class PodUsage implements Disposable {
   }
 
   ofContainers(podUid: string): ReadonlyMap<string, Usage> {
-    const pod = this.#session.store.pod(podUid);
+    const pod = this.#context.session.store.pod(podUid);
     return pod ? containerUsage(this.#metrics, pod) : new Map();
   }
 
   #usageOf(row: Row): Usage | undefined {
-    const { store, namespaces } = this.#session;
+    const { store, namespaces } = this.#context.session;
     switch (row.kind) {
       case 'statefulset':
       case 'daemonset':
@@ -98,40 +84,28 @@ export class PodUsage implements Disposable {
     }
   }
 
-  #schedule(): void {
-    this.#timer?.dispose();
-    this.#timer = this.#isWanted
-      ? this.#clock.after(Math.max(0, this.#due - this.#clock.now()), () => {
-          void this.refresh().finally(() => this.#schedule());
-        })
-      : undefined;
-  }
-
-  async #read(): Promise<void> {
-    const began = this.#clock.now();
-    const had = this.#metrics.size;
-    try {
-      this.#metrics = await readMetrics(this.#session.client, this.#session.namespaces);
-      const pause = Math.max(INTERVAL, MIN_PAUSE_FACTOR * (this.#clock.now() - began));
-      this.#due = this.#clock.now() + Math.min(MAX_PAUSE, pause);
-    } catch (error) {
-      const { code, message } = toErrorData(error);
-      const stack = error instanceof Error ? error.stack : undefined;
-      this.#log(
-        code === 'bug' ? 'error' : 'debug',
-        `Metrics: ${code === 'bug' ? (stack ?? message) : message}`,
-      );
-      this.#metrics = new Map();
-      this.#due = this.#clock.now() + RETRY_DELAY_MS;
-    }
+  #replace(metrics: Metrics): void {
+    const hasChanged = metrics.size > 0 || this.#metrics.size > 0;
+    this.#metrics = metrics;
     this.#rows = new WeakMap();
-    if (!this.#isDisposed && (this.#metrics.size > 0 || had > 0)) this.#changed();
+    if (hasChanged) this.#context.changed();
   }
 
   dispose(): void {
-    this.#isDisposed = true;
-    this.want(false);
+    this.#poller.dispose();
   }
+}
+
+function showsUsage({ visibleViews, expanded, onPages }: Screen): boolean {
+  // The top rows of the Sets view show no usage.
+  const showsSets = visibleViews.includes('sets') && [...expanded.sets.keys()].some((key) => key !== '');
+  const showsNodes = visibleViews.includes('nodes') && expanded.nodes.size > 0;
+  return showsSets || showsNodes || onPages.length > 0;
+}
+
+function pauseAfter(outcome: Outcome<Metrics>): number {
+  if (outcome.type === 'failed') return RETRY_DELAY_MS;
+  return Math.min(MAX_PAUSE, Math.max(INTERVAL, MIN_PAUSE_FACTOR * outcome.duration));
 }
 
 const RESOURCES = ['cpu', 'memory'] as const;

@@ -1,10 +1,7 @@
-import { DisposableStore, type Disposable } from '../../base/disposable.ts';
-import { Emitter } from '../../base/emitter.ts';
+import { DisposableStore } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import type { Log } from '../../base/log.ts';
-import { Coalescer, DeadlineTimer, type Clock } from '../../base/timers.ts';
+import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
 import { nano, parseQuantity } from '../../domain/quantity.ts';
-import type { Api } from '../../kube/api/api.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import { compareNames } from '../../domain/names.ts';
@@ -12,6 +9,8 @@ import type { Claim, Pod } from '../../state/objects/objects.ts';
 import { fullPercent, isFull, type Fullness, type Space } from '../../state/objects/usage.ts';
 import { isMember, isSetRow, type Row } from '../rows/rows.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
+import { Poller } from './poller.worker.ts';
+import { rowsInViews, type PollContext, type RowPoll, type Screen } from './rowPoll.worker.ts';
 
 /** The interval (ms) between requests to a node. By default, the kubelet measures volumes no more often. */
 const INTERVAL = 60_000;
@@ -38,56 +37,56 @@ export interface Measurement {
 
 interface Recorded {
   readonly measurement: Measurement;
+  /** In ms since 1970. */
   readonly expires: number;
   /** The claim at that time. */
   readonly claim: Claim | undefined;
 }
 
+/** The user's access to the kubelets. It is `unknown` if all requests so far have failed for other reasons. */
+type Access = 'untried' | 'unknown' | 'granted' | 'denied';
+
 /** Tracks how full the volumes of claims are. Rows show nothing for volumes that nobody has measured. */
-export class VolumeUsage implements Disposable {
+export class VolumeUsage implements RowPoll {
+  readonly #context: PollContext;
   readonly #view: StoreView;
-  readonly #client: Pick<Api, 'json'>;
-  readonly #clock: Clock;
-  readonly #log: Log;
   readonly #store = new DisposableStore();
-  readonly #changed = this.#store.add(new Emitter<void>());
-  readonly #poll: Coalescer;
-  readonly #next: DeadlineTimer;
+  readonly #poller: Poller;
+  readonly #selectNodes: Coalescer;
+  readonly #expiry: DeadlineTimer;
   /** By namespace and claim. */
   readonly #recorded = new Map<string, Map<string, Recorded>>();
-  /** When each node is due again. */
-  readonly #due = new Map<string, number>();
   /** The rows with their volumes, cached until the next measurement. */
   #rows = new WeakMap<Row, Row>();
-  #visible: () => readonly Row[] = () => [];
-  #access: 'unknown' | 'granted' | 'denied' = 'unknown';
-  #reading: Promise<unknown> = Promise.resolve();
+  #screen: Screen | undefined;
+  #access: Access = 'untried';
 
-  readonly onDidChange = this.#changed.event;
-
-  constructor(view: StoreView, client: Pick<Api, 'json'>, clock: Clock, log: Log) {
-    this.#view = view;
-    this.#client = client;
-    this.#clock = clock;
-    this.#log = log;
-    this.#poll = this.#store.add(new Coalescer(clock, CHECK_INTERVAL, () => void this.#refresh()));
-    this.#next = this.#store.add(new DeadlineTimer(clock, () => this.#poll.request()));
+  constructor(context: PollContext) {
+    this.#context = context;
+    this.#view = context.session.store;
+    this.#poller = this.#store.add(
+      new Poller(context, {
+        name: 'Volume statistics',
+        read: ({ id }, signal) => this.#readNode(id, signal),
+        pause: () => INTERVAL,
+        // The first request is sent alone, so that a user without permission causes only one denial.
+        parallelReads: () => (this.#access === 'untried' ? 1 : PARALLEL_READS),
+      }),
+    );
+    this.#selectNodes = this.#store.add(
+      new Coalescer(context.clock, CHECK_INTERVAL, () => this.#wantNodes()),
+    );
+    this.#expiry = this.#store.add(new DeadlineTimer(context.clock, () => this.#expire()));
   }
 
-  /** Polls the volumes of the rows that `visible` returns. Call this whenever these rows change. */
-  want(visible: () => readonly Row[]): void {
-    this.#visible = visible;
-    this.#poll.request();
+  follow(screen: Screen): void {
+    this.#screen = screen;
+    this.#selectNodes.request();
   }
 
   /** Asks the kubelets about all volumes of these rows, unless they were asked recently. Never rejects. */
-  async read(rows: () => readonly Row[], maxNodes = Infinity): Promise<void> {
-    await (this.#reading = this.#reading.then(() => this.#readNodes(rows, maxNodes)));
-  }
-
-  /** Like `read`, but only for the first nodes, because views ask again and again. */
-  readForView(rows: () => readonly Row[]): Promise<void> {
-    return this.read(rows, MAX_NODES);
+  async read(rows: readonly Row[]): Promise<void> {
+    await this.#poller.refresh(this.#nodesOf(rows, Infinity).map((id) => ({ id })));
   }
 
   /** Adds a measurement, and returns what rows show for its claim. */
@@ -146,26 +145,9 @@ export class VolumeUsage implements Disposable {
     return pod && pod.claims.length > 0 ? [pod] : [];
   }
 
-  async #refresh(): Promise<void> {
-    await this.readForView(() => this.#visible());
-    if (this.#store.isDisposed || this.#due.size + this.#recorded.size === 0) return;
-    this.#next.request(this.#clock.date() + INTERVAL);
-  }
-
-  async #readNodes(rows: () => readonly Row[], maxNodes: number): Promise<void> {
-    this.#expire();
-    if (this.#access === 'denied') return;
-    const nodes = this.#nodesOf(rows(), maxNodes)
-      .filter((node) => !this.#due.has(node))
-      .values();
-    const work = async (): Promise<void> => {
-      for (const node of nodes)
-        if (this.#access !== 'denied' && !this.#store.isDisposed) await this.#readNode(node);
-    };
-    // The first request is sent alone, so that a user without permission causes only one denial.
-    const first = this.#access === 'unknown' ? nodes.next().value : undefined;
-    if (first !== undefined) await this.#readNode(first);
-    await Promise.all(Array.from({ length: PARALLEL_READS }, work));
+  #wantNodes(): void {
+    const rows = this.#screen && this.#access !== 'denied' ? mountingRows(this.#screen) : [];
+    this.#poller.want(this.#nodesOf(rows, MAX_NODES).map((id) => ({ id })));
   }
 
   #nodesOf(rows: readonly Row[], maxNodes: number): readonly string[] {
@@ -180,29 +162,32 @@ export class VolumeUsage implements Disposable {
     return [...nodes];
   }
 
-  async #readNode(name: string): Promise<void> {
-    this.#due.set(name, this.#clock.now() + INTERVAL);
+  async #readNode(name: string, signal: AbortSignal): Promise<void> {
+    if (this.#access === 'denied') return;
+    const { client } = this.#context.session;
     try {
       const path = `${apiPath('v1', 'nodes', { name })}/proxy/stats/summary`;
-      const measurements = measurementsIn(await this.#client.json<Summary>({ path, timeout: TIMEOUT }));
-      if (this.#access === 'unknown') this.#access = 'granted';
+      const measurements = measurementsIn(await client.json<Summary>({ path, timeout: TIMEOUT }));
+      if (signal.aborted) return;
+      this.#learnAccess('granted');
       for (const measurement of measurements) this.#put(measurement);
       if (measurements.length > 0) this.#fire();
     } catch (error) {
-      if (!(error instanceof UserError))
-        return this.#log(
-          'error',
-          `Volume statistics: ${error instanceof Error ? error.stack : String(error)}`,
-        );
+      this.#learnAccess('unknown');
+      if (!(error instanceof UserError)) throw error;
       // A kubelet that rejects the API server responds with 401, and each 401 runs the user's credential plugin again.
       const isRejected = error.code === 'unauthorized' && this.#access === 'unknown';
       if (error.code === 'forbidden' || isRejected) this.#access = 'denied';
       // The server's message would read like a request to grant nodes/proxy, which allows running commands in all pods.
-      this.#log(
+      this.#context.log(
         'debug',
         `Volume statistics of ${name}: ${error.code === 'forbidden' ? 'not available' : error.message}`,
       );
     }
+  }
+
+  #learnAccess(access: 'granted' | 'unknown'): void {
+    if (this.#access === 'untried' || this.#access === 'unknown') this.#access = access;
   }
 
   #put(measurement: Measurement): Recorded {
@@ -210,9 +195,10 @@ export class VolumeUsage implements Disposable {
     const claims = this.#recorded.get(namespace) ?? new Map<string, Recorded>();
     const recorded = {
       measurement,
-      expires: this.#clock.now() + MAX_AGE,
+      expires: this.#context.clock.date() + MAX_AGE,
       claim: this.#view.claim(namespace, claim),
     };
+    this.#expiry.request(recorded.expires);
     // The kubelet's numbers can be older than those of `df`.
     if (at >= (claims.get(claim)?.measurement.at ?? 0))
       this.#recorded.set(namespace, claims.set(claim, recorded));
@@ -220,11 +206,13 @@ export class VolumeUsage implements Disposable {
   }
 
   #expire(): void {
-    const now = this.#clock.now();
-    for (const [node, due] of this.#due) if (due <= now) this.#due.delete(node);
+    const now = this.#context.clock.date();
     let hasChanged = false;
     for (const [namespace, claims] of this.#recorded) {
-      for (const [name, { expires }] of claims) if (expires <= now) hasChanged = claims.delete(name);
+      for (const [name, { expires }] of claims) {
+        if (expires <= now) hasChanged = claims.delete(name);
+        else this.#expiry.request(expires);
+      }
       if (claims.size === 0) this.#recorded.delete(namespace);
     }
     if (hasChanged) this.#fire();
@@ -232,12 +220,24 @@ export class VolumeUsage implements Disposable {
 
   #fire(): void {
     this.#rows = new WeakMap();
-    this.#changed.fire();
+    this.#context.changed();
   }
 
   dispose(): void {
     this.#store.dispose();
   }
+}
+
+/** Returns the visible rows whose volumes are measured. Expanded pods come first, because they show their claims. */
+function mountingRows(screen: Screen): readonly Row[] {
+  const { expanded, onPages } = screen;
+  const rows = rowsInViews(screen).filter(mayMountClaims);
+  const expandedPods = rows.filter((row) => isMember(row) && expanded.sets.has(row.key));
+  return [...onPages.filter(isMember), ...expandedPods, ...onPages, ...rows];
+}
+
+function mayMountClaims(row: Row): boolean {
+  return isSetRow(row) || (isMember(row) && row.pod?.claims !== undefined);
 }
 
 /**

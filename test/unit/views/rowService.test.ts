@@ -68,6 +68,8 @@ class Screen {
       },
     } as unknown as Session;
     this.service = new RowService(session, this.clock, () => undefined);
+    // Selecting the nodes to ask about volumes reads pods too, which would count as computing rows.
+    this.service.polls.volumes.follow = () => undefined;
     this.service.onDidChange(({ changes }) => this.changes.push(...changes));
   }
 

@@ -6,6 +6,8 @@ import { Store } from '../../../../src/state/store/store.ts';
 import { UnusedClaims } from '../../../../src/views/polls/unusedClaims.worker.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { claim } from '../../state/support.ts';
+import type { Claim } from '../../../../src/state/objects/objects.ts';
+import type { Screen } from '../../../../src/views/polls/rowPoll.worker.ts';
 
 class FakeClient {
   requests = 0;
@@ -17,16 +19,16 @@ class FakeClient {
   }
 }
 
+function screenWith(claims: readonly Claim[], isVisible: boolean): Screen {
+  const sets = new Map([['', { children: [], summarized: [], claims }]]);
+  return { visibleViews: isVisible ? ['sets'] : [], expanded: { sets, nodes: new Map() }, onPages: [] };
+}
+
 test('calls a claim unused only after an answer about that claim, and asks only for visible rows', async () => {
   const clock = new FakeClock();
   const client = new FakeClient();
   const session = { client, store: new Store('ctx') } as unknown as Session;
-  const unused = new UnusedClaims(
-    session,
-    clock,
-    () => undefined,
-    () => undefined,
-  );
+  const unused = new UnusedClaims({ session, clock, log: () => undefined, changed: () => undefined });
   const claims = [claim('data-db-0'), claim('data-db-1')];
   const after = async (ms: number): Promise<unknown> => {
     clock.advance(ms);
@@ -34,11 +36,11 @@ test('calls a claim unused only after an answer about that claim, and asks only 
     return [client.requests, ...claims.map((one) => unused.has(one))];
   };
 
-  unused.want(claims.slice(0, 1), false);
+  unused.follow(screenWith(claims.slice(0, 1), false));
   assert.deepEqual(await after(60_000), [0, false, false], 'hidden');
-  unused.want(claims.slice(0, 1), true);
+  unused.follow(screenWith(claims.slice(0, 1), true));
   assert.deepEqual(await after(500), [1, true, false]);
-  unused.want(claims, true);
+  unused.follow(screenWith(claims, true));
   assert.deepEqual(await after(0), [1, true, false], 'the last answer is older than the new claim');
   assert.deepEqual(await after(500), [2, true, true]);
   assert.deepEqual(await after(9_000), [2, true, true]);
@@ -53,13 +55,8 @@ test('asks again soon after a round during which the computer slept', async () =
     const clock = new FakeClock();
     const client = Object.assign(new FakeClient(), { isDown });
     const session = { client, store: new Store('ctx') } as unknown as Session;
-    const unused = new UnusedClaims(
-      session,
-      clock,
-      () => undefined,
-      () => undefined,
-    );
-    unused.want([claim('data-db-0')], true);
+    const unused = new UnusedClaims({ session, clock, log: () => undefined, changed: () => undefined });
+    unused.follow(screenWith([claim('data-db-0')], true));
     clock.advance(3_600_000);
     await setImmediate();
     clock.advance(0);

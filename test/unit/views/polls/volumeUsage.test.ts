@@ -8,7 +8,6 @@ import { rowCause } from '../../../../src/views/rows/rowCause.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { RowService } from '../../../../src/views/rowService.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
-import { VolumeUsage } from '../../../../src/views/polls/volumeUsage.worker.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { FakeClock } from '../../features/forward/fakeClock.ts';
 import { claim, pod, statefulSet } from '../../state/support.ts';
@@ -22,6 +21,8 @@ class FakeKubelets {
   error: UserError | undefined;
 
   json<T>({ path }: { path: string }): Promise<T> {
+    // The other polls use the same client.
+    if (!path.includes('/proxy/')) return Promise.resolve({ items: [] } as T);
     this.asked.push(path);
     const volume = [{ pvcRef: { namespace: 'shop', name: 'data-web-0' }, ...this.stats }];
     return this.error ? Promise.reject(this.error) : Promise.resolve({ pods: [{ volume }] } as T);
@@ -39,10 +40,9 @@ function setUp(replicas: number, hasClaims = true) {
   store.apply('pods', 'pods', { type: 'replace', objects: pods });
   store.apply('claims', 'persistentvolumeclaims', { type: 'replace', objects: [claim('data-web-0')] });
   const none = (): undefined => undefined;
-  const volumes = new VolumeUsage(store, kubelets, clock, none);
   const session = {
     store,
-    volumes,
+    client: kubelets,
     onDidChange: () => ({ dispose: none }),
     unlisted: none,
     denied: none,
@@ -58,7 +58,7 @@ function setUp(replicas: number, hasClaims = true) {
     }
     return kubelets.asked.length;
   };
-  return { kubelets, store, volumes, rows, namespace, set, wait };
+  return { kubelets, store, volumes: rows.polls.volumes, rows, namespace, set, wait };
 }
 
 test('asks the nodes of visible pods once a minute', async () => {
@@ -91,12 +91,14 @@ test('polls at most 50 nodes, and prefers those of expanded pods', async () => {
 
 test('reads all nodes on request, 10 at a time, until one is denied', async () => {
   const all = setUp(80);
-  await all.volumes.read(() => [all.set()]);
+  await all.volumes.read([all.set()]);
   assert.equal(new Set(all.kubelets.asked).size, 80);
 
   const { kubelets, volumes, set } = setUp(80);
-  volumes.onDidChange(() => (kubelets.error = new UserError({ code: 'forbidden', message: 'forbidden' })));
-  await volumes.read(() => [set()]);
+  const reading = volumes.read([set()]);
+  // The first request has already succeeded.
+  kubelets.error = new UserError({ code: 'forbidden', message: 'forbidden' });
+  await reading;
   assert.equal(kubelets.asked.length, 1 + 10);
 });
 

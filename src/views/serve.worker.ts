@@ -19,13 +19,13 @@ export function serveViews({ router, sessions, rows }: ViewServices, sendState: 
     sendState();
   });
   router.on(viewRequests.nodes, async (_, signal) => {
-    const session = await sessions.live(['nodes'], signal);
+    const session = await sessions.openCurrentAndLoad(['nodes'], signal);
     const failure = session.failure('nodes');
     if (failure) throw new UserError(failure);
     return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
   });
   router.on(viewRequests.members, async (wanted, signal) => {
-    const session = await sessions.live([...setResources, 'pods'], signal);
+    const session = await sessions.openCurrentAndLoad([...setResources, 'pods'], signal);
     const { context } = wanted;
     if (context !== undefined) sameCluster(session, { ...wanted, context });
     const set = findSet(session, wanted, sessions.defaultNamespace(session));

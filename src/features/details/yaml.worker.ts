@@ -88,13 +88,13 @@ async function open(
   signal: AbortSignal,
 ): Promise<Session> {
   const { target, namespace, isRefresh } = wanted;
-  const session = isRefresh ? sessions.get(target) : await sessions.of(target);
+  const session = isRefresh ? sessions.findForCluster(target) : await sessions.openForCluster(target);
   if (!session) throw disconnected(target.context);
-  const pin = sessions.pin(session, namespace ?? CLUSTER_SCOPE);
+  const keepAlive = sessions.keepAlive(session, namespace ?? CLUSTER_SCOPE);
   try {
     await until(session.onDidChange, () => hasLoaded(session, namespace), signal);
   } finally {
-    clock.after(SESSION_LEASE_MS, () => pin.dispose());
+    clock.after(SESSION_LEASE_MS, () => keepAlive.dispose());
   }
   return session;
 }

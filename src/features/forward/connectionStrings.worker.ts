@@ -41,7 +41,7 @@ export async function connectionString(
 ): Promise<CopiedString> {
   const identity = forwards.get(id)?.identity;
   if (!identity) throw unavailable(l10n.t('This port forward has ended.'));
-  const session = await sessions.of(identity);
+  const session = await sessions.openForCluster(identity);
   const { namespace, remotePort } = identity;
   const occupant = occupantAt(session, identity, session.client.clock.date());
   if (!occupant || occupant.type === 'absent')
@@ -69,7 +69,7 @@ export async function setConnectionString(
   { set, address, domain, proxy }: { set: SetRef; address: string; domain: string; proxy: ProxyCredentials },
   signal: AbortSignal,
 ): Promise<CopiedString> {
-  const { client } = await sessions.of(set);
+  const { client } = await sessions.openForCluster(set);
   const { namespace, name } = set;
   const { spec } = await readSet(client, set, signal);
   const { serviceName = '', replicas = 1, ordinals, template } = spec ?? {};

@@ -31,11 +31,11 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
     address: () => sessions.settings.forwardAddress,
     watchMember(identity) {
       const own = new DisposableStore();
-      const session = sessions.get(identity);
-      if (session) own.add(sessions.pin(session, identity.namespace));
+      const session = sessions.findForCluster(identity);
+      if (session) own.add(sessions.keepAlive(session, identity.namespace));
       const watch = own.add(
         watchMember(
-          () => sessions.get(identity),
+          () => sessions.findForCluster(identity),
           sessions.onDidReplace,
           (now) => (now ? occupantAt(now, identity, now.client.clock.date()) : ended(identity)),
         ),
@@ -49,14 +49,15 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
       };
     },
     connector: (identity) => connectorOf(sessions, identity),
-    inspect: async (identity, target) => inspectServer(await sessions.of(identity), identity, target),
+    inspect: async (identity, target) =>
+      inspectServer(await sessions.openForCluster(identity), identity, target),
   });
 }
 
 /** Connects to a target through its session. Sessions can be replaced, so the session is looked up on each use. */
 export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnector {
   const client = (): Client => {
-    const session = sessions.get(target);
+    const session = sessions.findForCluster(target);
     if (!session) throw clusterChanged(target.context);
     return session.client;
   };
@@ -76,10 +77,10 @@ export async function startForward(
   { sessions, forwards, sets }: { sessions: Sessions; forwards: Forwards; sets: SetForwards },
   { identity, localPort, restores, isExact = false, memberPorts = {}, reserved = [] }: StartForward,
 ): Promise<string> {
-  const session = await sessions.of(identity);
+  const session = await sessions.openForCluster(identity);
   const bound = { ...identity, ...clusterRef(session.store) };
   if (restores !== undefined && !isForwardId(restores, bound)) throw clusterChanged(identity.context);
-  const pin = sessions.pin(session);
+  const keepAlive = sessions.keepAlive(session);
   try {
     const { member } = bound;
     // A role can be limited to certain pods.
@@ -95,7 +96,7 @@ export async function startForward(
       isExact,
     );
   } finally {
-    pin.dispose();
+    keepAlive.dispose();
   }
 }
 

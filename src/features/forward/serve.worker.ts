@@ -42,7 +42,7 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
     connectionString({ sessions, forwards }, wanted, signal),
   );
   router.on(forwardRequests.advertisedPorts, async (set, signal) =>
-    advertisedPorts(await sessions.of(set), set, signal),
+    advertisedPorts(await sessions.openForCluster(set), set, signal),
   );
   router.on(forwardRequests.forwards, () => forwardRows.all());
   return { forwards, forwardRows };

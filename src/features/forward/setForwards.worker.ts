@@ -88,7 +88,7 @@ class SetForward implements Disposable {
   readonly #forwardIds = new Map<string, string>();
   /** The ports to restore, by ordinal or node. */
   readonly #saved: ReadonlyMap<string, number>;
-  readonly #pin: Disposable;
+  readonly #keepAlive: Disposable;
   #timer: Disposable | undefined;
   #isRestoring = true;
   #isStopped = false;
@@ -98,7 +98,7 @@ class SetForward implements Disposable {
     this.#wanted = wanted;
     this.#deps = deps;
     this.#saved = new Map(Object.entries(wanted.memberPorts ?? {}));
-    this.#pin = deps.sessions.pin(session, wanted.identity.namespace);
+    this.#keepAlive = deps.sessions.keepAlive(session, wanted.identity.namespace);
   }
 
   get row(): ForwardSetRow {
@@ -127,7 +127,7 @@ class SetForward implements Disposable {
   /** Whether a forward has ended on its own, for example because its context now refers to a different server or user. */
   get isClosed(): boolean {
     const { sessions, forwards } = this.#deps;
-    if (!sessions.get(this.#wanted.identity)) return true;
+    if (!sessions.findForCluster(this.#wanted.identity)) return true;
     return [...this.#forwardIds.values()].some((id) => forwards.get(id)?.isClosed);
   }
 
@@ -158,7 +158,7 @@ class SetForward implements Disposable {
   async #align(isExact: boolean): Promise<void> {
     const { sessions, forwards } = this.#deps;
     const { identity } = this.#wanted;
-    const session = sessions.get(identity);
+    const session = sessions.findForCluster(identity);
     const found = session && membersOf(session, identity);
     if (!found) return;
     const members = new Map(found.all.slice(0, MAX_PODS).map((member) => [memberKey(member), member]));
@@ -193,7 +193,7 @@ class SetForward implements Disposable {
     this.#isStopped = true;
     this.#timer?.dispose();
     for (const id of this.#forwardIds.values()) this.#deps.forwards.stop(id);
-    this.#pin.dispose();
+    this.#keepAlive.dispose();
   }
 }
 

@@ -42,11 +42,11 @@ export function serveShells(services: ViewServices): void {
   router.on(shellRequests.closeShell, ({ id }) => shells.get(id)?.stream.dispose());
   router.on(shellRequests.untilDebuggerRuns, async ({ pod, container }, signal) => {
     const { sessions } = services;
-    const session = await sessions.of(pod);
-    await sessions.pinned(session, () => untilDebuggerRuns(session.client, pod, container, signal));
+    const session = await sessions.openForCluster(pod);
+    await sessions.keepAliveDuring(session, () => untilDebuggerRuns(session.client, pod, container, signal));
   });
   router.on(shellRequests.measureVolume, async ({ pod, claim }, signal) => {
-    const session = await services.sessions.of(pod);
+    const session = await services.sessions.openForCluster(pod);
     const { volumes } = services.rows.of(session);
     return volumes.record(await measureWithDf(session.client, pod, claim, signal));
   });

@@ -17,7 +17,12 @@ export function serveTools(services: ViewServices): void {
   const { router, sessions } = services;
 
   router.on(toolRequests.problems, async ({ namespace }, signal) => {
-    const { overview, items } = await statuses(services, await sessions.peek(), { namespace }, signal);
+    const { overview, items } = await statuses(
+      services,
+      await sessions.openCurrentWithoutSignIn(),
+      { namespace },
+      signal,
+    );
     const problems = ['error', 'warning'].flatMap((level) => items.filter((one) => one.severity === level));
     const progressing = items.filter(({ severity }) => severity === 'progressing').length;
     return {
@@ -27,7 +32,7 @@ export function serveTools(services: ViewServices): void {
   });
 
   router.on(toolRequests.explain, async ({ name, namespace: given }, signal) => {
-    const shown = await sessions.peek();
+    const shown = await sessions.openCurrentWithoutSignIn();
     const namespace = given ?? sessions.defaultNamespace(shown);
     const answer = await statuses(services, shown, { namespace, name }, signal);
     if (answer.items.length > 0) return answer;
@@ -36,7 +41,7 @@ export function serveTools(services: ViewServices): void {
   });
 
   router.on(toolRequests.preview, async (named, signal) => {
-    const shown = await sessions.peek();
+    const shown = await sessions.openCurrentWithoutSignIn();
     const namespace = named.namespace ?? sessions.defaultNamespace(shown);
     const operation = namedOperation(named)(namespace);
     const client = shown.client.readOnlyCopy();
@@ -73,7 +78,7 @@ async function statuses(
     const isShown = namespace === undefined || (shown.namespaces?.includes(namespace) ?? true);
     const isRunning = () => shown === sessions.current && shown.isRunning;
     if (isShown && isRunning()) {
-      store.add(sessions.pin(shown, CLUSTER_SCOPE));
+      store.add(sessions.keepAlive(shown, CLUSTER_SCOPE));
       const message = l10n.t('The context was refreshed or changed. Try again.');
       const abort = () => stopped.abort(new UserError({ code: 'conflict', message }));
       store.add(sessions.onDidChange(() => isRunning() || abort()));

@@ -4,8 +4,8 @@ import { applyRequests } from './protocol.ts';
 
 export function serveApply({ router, sessions }: Services): void {
   router.on(applyRequests.diff, async ({ objects, where: { namespace, ...meant } }, signal) => {
-    const session = await sessions.of(meant);
-    return sessions.pinned(session, () =>
+    const session = await sessions.openForCluster(meant);
+    return sessions.keepAliveDuring(session, () =>
       diffAll(session.client, objects, { defaultNamespace: namespace, signal }),
     );
   });

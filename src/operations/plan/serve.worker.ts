@@ -21,7 +21,7 @@ import { runPlan, tryPlan, type Runner } from './run.worker.ts';
 export function servePlans(services: ViewServices, forwards: Forwards): void {
   const { router, sessions } = services;
   const open = async ({ target, operation }: PlanRequest): Promise<Session> => {
-    const session = await sessions.of(target);
+    const session = await sessions.openForCluster(target);
     const { context } = session.target;
     if (operation.type !== 'drain' && sessions.isReadOnly(context)) throw readOnlyError(context.name);
     if (operation.type === 'drill' && isProtected(session)) {
@@ -39,17 +39,17 @@ export function servePlans(services: ViewServices, forwards: Forwards): void {
     const cluster = { ...clusterRef(store), server: client.server, isProtected: isProtected(session) };
     return {
       cluster,
-      plan: await sessions.pinned(session, () =>
+      plan: await sessions.keepAliveDuring(session, () =>
         makePlan(client, request.operation, signal, sessions.settings.readSecrets),
       ),
     };
   });
   router.on(planRequests.run, async (request, signal) => {
     const session = await open(request);
-    return sessions.pinned(session, () => run(services, forwards, session, request, signal));
+    return sessions.keepAliveDuring(session, () => run(services, forwards, session, request, signal));
   });
   router.on(planRequests.readSet, async ({ set }, signal) =>
-    readSet((await sessions.of(set)).client, set, signal),
+    readSet((await sessions.openForCluster(set)).client, set, signal),
   );
 }
 
@@ -70,7 +70,7 @@ async function run(
   const watched = new Set(
     plan.steps.flatMap(({ type, object }) => (type === 'replacePod' ? object.namespace : [])),
   );
-  const pins = [...watched].map((namespace) => sessions.pin(session, namespace));
+  const keepAlives = [...watched].map((namespace) => sessions.keepAlive(session, namespace));
   const runner: Runner = {
     client,
     signal,
@@ -85,7 +85,7 @@ async function run(
       forget: (saved) => router.request(savedSetChanged, { saved, isDone: true }),
     },
     async untilReady({ kind, name, namespace = '' }, report) {
-      await sessions.listed(session, namespace, signal);
+      await sessions.untilListed(session, namespace, signal);
       const isReady = (): boolean => {
         const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
         const unready = everyMemberRow(set, rows.of(session).sources).find(
@@ -102,6 +102,6 @@ async function run(
   try {
     return await runPlan(runner, operation, plan);
   } finally {
-    for (const pin of pins) pin.dispose();
+    for (const keepAlive of keepAlives) keepAlive.dispose();
   }
 }

@@ -40,10 +40,10 @@ export async function listRevisions(
 
 export function serveRollout({ router, sessions, rows }: ViewServices): void {
   router.on(rolloutRequests.revisions, async ({ set }, signal) =>
-    listRevisions((await sessions.of(set)).client, set, signal),
+    listRevisions((await sessions.openForCluster(set)).client, set, signal),
   );
   router.on(rolloutRequests.blockedRollout, async ({ set }, signal) => {
-    const session = await sessions.live([...setResources, 'pods'], signal);
+    const session = await sessions.openCurrentAndLoad([...setResources, 'pods'], signal);
     const live = sameCluster(session, set).store.set(set.uid);
     const { sources } = rows.of(session);
     const blocked =

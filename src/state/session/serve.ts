@@ -38,14 +38,16 @@ export function serveState(
   router.on(stateRequests.refresh, () => sessions.refresh());
   router.on(stateRequests.contexts, () => sessions.contexts());
   router.on(stateRequests.namespaces, async (_, signal) =>
-    namespaceNames((await sessions.own()).client, signal),
+    namespaceNames((await sessions.openCurrent()).client, signal),
   );
   router.on(stateRequests.where, async () => {
-    const session = await sessions.own();
+    const session = await sessions.openCurrent();
     const { server } = session.client;
     return { ...clusterRef(session.store), server, namespace: sessions.defaultNamespace(session) };
   });
-  router.on(stateRequests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
+  router.on(stateRequests.sets, async (_, signal) =>
+    allSets(await sessions.openCurrentAndLoad(setResources, signal)),
+  );
   router.on(stateRequests.counts, () => ({
     ...total(counters.map((count) => count())),
     ...total(

@@ -30,7 +30,7 @@ export const CLUSTER_SCOPE = '';
 
 /**
  * The sessions of all contexts in use: the window's session, and those of port forwards. A session runs while a view is visible or a
- * forward needs it. `own`, `of`, `live` and `refresh` can open a login page, so call them only when the user has requested something.
+ * forward needs it. `openCurrent`, `openForCluster`, `openCurrentAndLoad` and `refresh` can open a login page, so call them only when the user has requested something.
  */
 export class Sessions implements Disposable {
   readonly #deps: Deps;
@@ -137,21 +137,21 @@ export class Sessions implements Disposable {
   }
 
   /** Returns the window's session, and creates it if necessary. @throws UserError like `loadKubeconfig` and `target` */
-  async own(): Promise<Session> {
+  async openCurrent(): Promise<Session> {
     const session = await this.#own();
     session.allowSignIn();
     return session;
   }
 
-  /** Like {@link own}, but doesn't allow a sign-in. */
-  peek(): Promise<Session> {
+  /** Like {@link openCurrent}, but doesn't allow a sign-in. */
+  openCurrentWithoutSignIn(): Promise<Session> {
     return this.#own();
   }
 
   /** Waits until these resources have loaded or failed to load, then returns the window's session. Starts the session if necessary. */
-  async live(names: readonly ResourceName[], signal: AbortSignal): Promise<Session> {
+  async openCurrentAndLoad(names: readonly ResourceName[], signal: AbortSignal): Promise<Session> {
     for (;;) {
-      const session = await this.own();
+      const session = await this.openCurrent();
       session.start();
       if (!this.#visible) await this.setVisible(false);
       // If the session was replaced, continue with the new one.
@@ -162,7 +162,7 @@ export class Sessions implements Disposable {
   }
 
   /** Resolves when a session has listed the sets and pods of a namespace. */
-  async listed(session: Session, namespace: string, signal: AbortSignal): Promise<void> {
+  async untilListed(session: Session, namespace: string, signal: AbortSignal): Promise<void> {
     await until(session.onDidChange, () => session.listed([...setResources, 'pods'], namespace), signal);
   }
 
@@ -170,20 +170,20 @@ export class Sessions implements Disposable {
    * Returns the session for a context, using the server and user that the kubeconfig currently specifies.
    * @throws UserError (`conflict`) if `wanted` refers to a different server or user
    */
-  async of(wanted: Wanted): Promise<Session> {
+  async openForCluster(wanted: Wanted): Promise<Session> {
     const session = sameCluster(this.#session(await this.#load(wanted.context), wanted.context), wanted);
     session.allowSignIn();
     return session;
   }
 
   /** Returns the session of exactly this target, or undefined. */
-  get({ context, clusterId }: ClusterRef): Session | undefined {
+  findForCluster({ context, clusterId }: ClusterRef): Session | undefined {
     const session = this.#sessions.get(context);
     return session?.store.clusterId === clusterId ? session : undefined;
   }
 
   /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
-  pin({ store: { context } }: Session, namespace?: string): Disposable {
+  keepAlive({ store: { context } }: Session, namespace?: string): Disposable {
     const pins = this.#pins.get(context) ?? new Map<string | undefined, number>();
     this.#pins.set(context, pins);
     pins.set(namespace, (pins.get(namespace) ?? 0) + 1);
@@ -202,8 +202,8 @@ export class Sessions implements Disposable {
   }
 
   /** Keeps a session until `work` is done, even if the window switches to another context. */
-  async pinned<T>(session: Session, work: () => Promise<T>): Promise<T> {
-    const pin = this.pin(session);
+  async keepAliveDuring<T>(session: Session, work: () => Promise<T>): Promise<T> {
+    const pin = this.keepAlive(session);
     try {
       return await work();
     } finally {

@@ -35,12 +35,12 @@ export class Stream extends DisposableStore {
   ): Promise<void> {
     const { sessions } = this.#services;
     try {
-      const session = await sessions.of(cluster);
+      const session = await sessions.openForCluster(cluster);
       if (this.isDisposed) throw cancelled();
-      for (const namespace of namespaces) this.add(sessions.pin(session, namespace));
+      for (const namespace of namespaces) this.add(sessions.keepAlive(session, namespace));
       this.add(
         sessions.onDidReplace(() => {
-          const now = sessions.get(session.store);
+          const now = sessions.findForCluster(session.store);
           if (now !== session) void this.end(now ? renewed() : replaced());
         }),
       );

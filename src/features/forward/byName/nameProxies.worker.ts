@@ -56,7 +56,7 @@ async function statefulSets(
   proxy: ConnectByName,
   signal: AbortSignal,
 ): Promise<readonly SetRef[]> {
-  const { client } = await sessions.of(proxy);
+  const { client } = await sessions.openForCluster(proxy);
   const { apps } = await typedClients(client, { signal });
   const lists = await Promise.all(
     proxy.namespaces.map((namespace) =>
@@ -89,7 +89,7 @@ export class NameProxies implements Disposable {
   /** Starts a proxy, or returns the existing one for these namespaces. @throws UserError */
   async start(wanted: ConnectByName): Promise<StartedByName> {
     const { sessions, clock, log } = this.#deps;
-    const session = await sessions.of(wanted);
+    const session = await sessions.openForCluster(wanted);
     const target = clusterRef(session.store);
     const namespaces = [...new Set(wanted.namespaces)].sort();
     const id = `names:${JSON.stringify([target.context, target.clusterId, ...namespaces])}`;
@@ -100,7 +100,7 @@ export class NameProxies implements Disposable {
     const domain = wanted.domain ?? clusterDomain(sessions.settings.clusterDomain);
     const own = new DisposableStore();
     try {
-      own.add(sessions.pin(session));
+      own.add(sessions.keepAlive(session));
       for (const namespace of namespaces)
         await assertMayForward(session, namespace, wanted.restores !== undefined);
       const names = own.add(
@@ -129,7 +129,7 @@ export class NameProxies implements Disposable {
       await proxy.start();
       const follow = (): void => {
         if (proxy.state.type === 'closed') return;
-        const now = sessions.get(target);
+        const now = sessions.findForCluster(target);
         if (!now) {
           names.dispose();
           const why = l10n.t('Run Connect by Name again.');

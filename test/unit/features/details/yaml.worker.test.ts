@@ -68,7 +68,7 @@ async function serve() {
   const clock = new FakeClock();
   const sessions = new Sessions({ env: {}, clock, log: () => undefined });
   await sessions.configure({ kubeconfig: [file], context: 'c', namespaces: undefined, forwardAddress: '' });
-  const session = await sessions.own();
+  const session = await sessions.openCurrent();
   const rows = new RowService(session, clock, () => undefined);
   const handlers = new Map<unknown, unknown>();
   const router = { on: (type: unknown, handler: unknown) => void handlers.set(type, handler) };

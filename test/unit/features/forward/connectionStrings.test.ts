@@ -6,7 +6,7 @@ test('the connection string of a set contains the proxy and at most 50 members',
   const template = { spec: { containers: [{ image: 'mongo:8', ports: [{ containerPort: 27017 }] }] } };
   const spec = { serviceName: 'peers', replicas: 51, ordinals: { start: 1 }, template };
   const client = { json: () => Promise.resolve({ metadata: { uid: 'u' }, spec }) };
-  const sessions = { of: () => Promise.resolve({ client }), settings: {} };
+  const sessions = { openForCluster: () => Promise.resolve({ client }), settings: {} };
   const set = { kind: 'StatefulSet', context: 'c', namespace: 'shop', name: 'db', uid: 'u' } as const;
   const proxy = { username: 'me', password: 'secret' };
   const wanted = { set, address: 'localhost:1080', domain: 'corp.example', proxy };

@@ -9,7 +9,7 @@ function forwardAll(set: { readonly kind: string }, nodes: readonly object[] = [
   const forwards = new Map<string, { isClosed: boolean; localPort: number }>();
   const session = { listed: () => true, store: { setNamed: () => set, podsOf: () => [], nodes } };
   const deps = {
-    sessions: { get: () => session, pin: () => ({ dispose: () => undefined }) },
+    sessions: { findForCluster: () => session, keepAlive: () => ({ dispose: () => undefined }) },
     forwards: {
       get: (id: string) => forwards.get(id),
       start(_: unknown, localPort: number) {

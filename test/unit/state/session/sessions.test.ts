@@ -59,31 +59,31 @@ async function write(name: string, ...content: Parameters<typeof kubeconfig>): P
 }
 
 const serverOf = async (context = 'default'): Promise<readonly string[]> => [
-  (await sessions.own()).client.server,
-  (await sessions.of({ context })).client.server,
+  (await sessions.openCurrent()).client.server,
+  (await sessions.openForCluster({ context })).client.server,
 ];
 
 for (const visible of [false, true]) {
-  for (const pinned of [false, true]) {
-    const how = `${visible ? 'visible' : 'hidden'}, ${pinned ? 'with' : 'without'} a forward`;
+  for (const isKeptAlive of [false, true]) {
+    const how = `${visible ? 'visible' : 'hidden'}, ${isKeptAlive ? 'with' : 'without'} a forward`;
     test(`uses the server of another kubeconfig with the same context name (${how})`, async () => {
       await sessions.configure(await write('a', A));
       if (visible) await sessions.setVisible(true);
-      const first = await sessions.own();
-      const pin = pinned ? sessions.pin(first, 'data') : undefined;
+      const first = await sessions.openCurrent();
+      const keepAlive = isKeptAlive ? sessions.keepAlive(first, 'data') : undefined;
       await sessions.configure(await write('b', B));
       assert.deepEqual(await serverOf(), [B, B]);
       assert.equal(first.state.watch.type, 'idle', 'no connection to the old server');
       assert.equal(sessions.all.length, 1);
-      pin?.dispose();
+      keepAlive?.dispose();
       assert.deepEqual(await serverOf(), [B, B]);
     });
 
     test(`uses the new server of a context after Refresh (${how})`, async () => {
       await sessions.configure(await write('a', A));
       if (visible) await sessions.setVisible(true);
-      if (pinned) sessions.pin(await sessions.own(), 'data');
-      await sessions.own();
+      if (isKeptAlive) sessions.keepAlive(await sessions.openCurrent(), 'data');
+      await sessions.openCurrent();
       await write('a', B);
       await sessions.refresh();
       assert.deepEqual(await serverOf(), [B, B]);
@@ -94,20 +94,20 @@ for (const visible of [false, true]) {
 test("keeps a session if only the kubeconfig's current context has changed", async () => {
   const settings = { ...(await write('a', A)), context: 'default' };
   await sessions.configure(settings);
-  const first = await sessions.own();
+  const first = await sessions.openCurrent();
   await write('a', A, 'other');
   await sessions.refresh();
-  assert.equal(await sessions.own(), first);
+  assert.equal(await sessions.openCurrent(), first);
 });
 
 test('keeps a session if only the namespace of its context has changed', async () => {
   await sessions.configure(await write('a', A));
-  const first = await sessions.own();
+  const first = await sessions.openCurrent();
   const [file = ''] = sessions.settings.kubeconfig;
   const text = await readFile(file, 'utf8');
   await save(file, text.replaceAll('"cluster":"c"', '"cluster":"c","namespace":"data"'));
   await sessions.refresh();
-  assert.equal(await sessions.own(), first, 'keeps port forwards connected');
+  assert.equal(await sessions.openCurrent(), first, 'keeps port forwards connected');
   assert.equal(sessions.state.namespace, 'data');
 });
 
@@ -117,7 +117,7 @@ test('uses the last selection if several are in progress', async () => {
   const a = write('a', A);
   const b = write('b', B);
   await Promise.all([sessions.configure({ ...(await a), context: 'other' }), sessions.configure(await b)]);
-  const session = await sessions.own();
+  const session = await sessions.openCurrent();
   assert.deepEqual([session.client.server, session.store.context], [B, 'default']);
 });
 
@@ -133,7 +133,7 @@ async function silentServer(t: TestContext): Promise<string> {
 
 test('waits for the lists of the next session if the current one is replaced', async (t) => {
   await sessions.configure(await write('a', await silentServer(t)));
-  const waiting = sessions.live(['statefulsets'], new AbortController().signal);
+  const waiting = sessions.openCurrentAndLoad(['statefulsets'], new AbortController().signal);
   await sessions.configure(await write('b', B));
   assert.equal((await waiting).client.server, B);
 });
@@ -141,8 +141,8 @@ test('waits for the lists of the next session if the current one is replaced', a
 test('waits for the lists of the next session if the current one is replaced while it starts', async (t) => {
   const next = await write('b', B);
   await sessions.configure(await write('a', await silentServer(t)));
-  const waiting = sessions.live(['statefulsets'], t.signal);
-  await sessions.own();
+  const waiting = sessions.openCurrentAndLoad(['statefulsets'], t.signal);
+  await sessions.openCurrent();
   await sessions.configure(next);
   assert.equal((await waiting).client.server, B);
 });
@@ -150,12 +150,12 @@ test('waits for the lists of the next session if the current one is replaced whi
 test('keeps a pinned session after another context was selected', async () => {
   const settings = await write('a', A);
   await sessions.configure(settings);
-  const first = await sessions.own();
-  const pin = sessions.pin(first);
+  const first = await sessions.openCurrent();
+  const keepAlive = sessions.keepAlive(first);
   await sessions.configure({ ...settings, context: 'other' });
-  await sessions.own();
+  await sessions.openCurrent();
   assert.deepEqual(new Set(sessions.all.map((s) => s.store.context)), new Set(['default', 'other']));
-  pin.dispose();
+  keepAlive.dispose();
   assert.deepEqual(
     sessions.all.map((s) => s.store.context),
     ['other'],
@@ -165,26 +165,26 @@ test('keeps a pinned session after another context was selected', async () => {
 test("doesn't keep a pinned session if its context points to another server", async () => {
   const settings = { ...(await write('a', A)), context: 'other' };
   await sessions.configure(settings);
-  await sessions.own();
-  const first = await sessions.of({ context: 'default' });
-  const pin = sessions.pin(first, 'data');
+  await sessions.openCurrent();
+  const first = await sessions.openForCluster({ context: 'default' });
+  const keepAlive = sessions.keepAlive(first, 'data');
   await write('a', B);
   await sessions.refresh();
-  assert.equal(sessions.get(first.store), undefined);
-  const second = await sessions.of({ context: 'default' });
+  assert.equal(sessions.findForCluster(first.store), undefined);
+  const second = await sessions.openForCluster({ context: 'default' });
   assert.deepEqual([second.client.server, second.state.watch.type], [B, 'idle']);
-  pin.dispose();
+  keepAlive.dispose();
 });
 
 test('rejects commands for a context that now points to another server', async () => {
   await sessions.configure(await write('a', A));
-  const { store } = await sessions.own();
+  const { store } = await sessions.openCurrent();
   await write('a', B);
   await sessions.refresh();
   const rejected = { code: 'conflict', message: 'Context default now points to another server or user.' };
-  await assert.rejects(sessions.of(store), rejected);
-  await assert.rejects(sessions.of({ context: 'default', server: A }), rejected);
-  assert.equal((await sessions.of({ context: 'default', server: B })).client.server, B);
+  await assert.rejects(sessions.openForCluster(store), rejected);
+  await assert.rejects(sessions.openForCluster({ context: 'default', server: A }), rejected);
+  assert.equal((await sessions.openForCluster({ context: 'default', server: B })).client.server, B);
 });
 
 for (const before of ['missing', 'malformed', 'unreachable'] as const) {
@@ -207,7 +207,7 @@ test('offers a changed kubeconfig, and uses it only after Refresh', async () => 
   await symlink(file, link);
   await sessions.configure({ ...settings, kubeconfig: [join(folder, 'missing'), link] });
   await sessions.setVisible(true);
-  const first = await sessions.own();
+  const first = await sessions.openCurrent();
   first.hasAnswered = true;
   const offers = async (expected: boolean): Promise<void> => {
     await noticed(`isOutdated is ${expected}`, () => sessions.state.isOutdated === expected);
@@ -241,7 +241,7 @@ test('offers Refresh after a login has renewed the token of an auth provider', a
   await logIn('old');
   await sessions.configure(settings);
   await sessions.setVisible(true);
-  (await sessions.own()).hasAnswered = true;
+  (await sessions.openCurrent()).hasAnswered = true;
   await logIn('renewed');
   await noticed('Refresh is offered', () => sessions.state.isOutdated);
   await sessions.refresh();
@@ -253,7 +253,7 @@ test("lists new contexts without Refresh if the window's own context is unchange
   const [file = ''] = settings.kubeconfig;
   await sessions.configure(settings);
   await sessions.setVisible(true);
-  const first = await sessions.own();
+  const first = await sessions.openCurrent();
   first.hasAnswered = true;
   const text = await readFile(file, 'utf8');
   await save(
@@ -291,7 +291,7 @@ for (const next of ['another kubeconfig was selected', 'Refresh'] as const) {
   test(`ignores the result of reading a kubeconfig if it arrives after ${next}`, async (t) => {
     await sessions.configure(await write('a', A));
     await sessions.setVisible(true);
-    (await sessions.own()).hasAnswered = true;
+    (await sessions.openCurrent()).hasAnswered = true;
     await write('a', A);
     const slow = slowRead(t);
     await slow.started();
@@ -309,7 +309,7 @@ test('uses the latest kubeconfig for a command that began before Refresh', async
   const settings = await write('a', A);
   const slow = slowRead(t);
   await sessions.configure(settings);
-  const session = sessions.of({ context: 'default' });
+  const session = sessions.openForCluster({ context: 'default' });
   await slow.started();
   await write('a', B);
   await sessions.refresh();

@@ -42,6 +42,22 @@ interface Source {
   listed: boolean;
 }
 
+/** What a session's watches are doing. `state.watch` has the details for the user. */
+type Activity =
+  /** There are no watches, and the store is empty. The client still works. */
+  | { readonly type: 'stopped' }
+  /** The watches run, but the store isn't current: they are listing, retrying or denied. */
+  | { readonly type: 'waiting' }
+  /** The store is current. */
+  | { readonly type: 'live' };
+
+/** The namespaces that a session shows if the user hasn't selected any. */
+type DefaultScope =
+  /** The server hasn't denied a cluster-wide list of an essential resource. */
+  | { readonly type: 'allNamespaces' }
+  /** The server has denied such a list. The session asks for the permission regularly, until `permissionPoll` is aborted. */
+  | { readonly type: 'contextNamespace'; readonly permissionPoll: AbortController };
+
 /**
  * Watches the resources of a context and fills its store. Watches all namespaces if the user is allowed to, and otherwise only the
  * context's namespace.
@@ -56,14 +72,14 @@ export class Session implements Disposable {
   readonly #deps: Deps;
   readonly #sources = new Map<string, Source>();
   readonly #changed = new Emitter<void>();
-  #chosen: readonly string[] | undefined;
-  #extra: readonly string[] = [];
-  /** A resource that the user can't list cluster-wide. If set, only the context's namespace is shown. */
-  #confinedBy: ResourceName | undefined;
-  #confinement = new AbortController();
-  #running = false;
-  #wasLive = false;
-  #liveAt: number | undefined;
+  /** Undefined if the user hasn't selected any. */
+  #selectedNamespaces: readonly string[] | undefined;
+  /** Namespaces that are watched even if they aren't shown. */
+  #keptAliveNamespaces: readonly string[] = [];
+  #defaultScope: DefaultScope = { type: 'allNamespaces' };
+  #activity: Activity = { type: 'stopped' };
+  /** When the store was last known to be current, in ms since 1970. */
+  #lastLiveAt: number | undefined;
   /** Whether the server has ever accepted the credentials. */
   hasAnswered = false;
 
@@ -80,36 +96,35 @@ export class Session implements Disposable {
 
   /** The visible namespaces, or undefined if all are visible. */
   get namespaces(): readonly string[] | undefined {
-    if (this.#chosen) return this.#chosen;
-    return this.#confinedBy ? [this.target.context.namespace] : undefined;
+    if (this.#selectedNamespaces) return this.#selectedNamespaces;
+    return this.#defaultScope.type === 'contextNamespace' ? [this.target.context.namespace] : undefined;
   }
 
   /**
-   * Sets which namespaces are shown. If `chosen` is undefined, shows all namespaces that the user is allowed to list. The `extra`
+   * Sets which namespaces are shown. If `selected` is undefined, shows all namespaces that the user is allowed to list. The `keptAlive`
    * namespaces are watched for port forwards, but not shown.
    */
-  setNamespaces(chosen: readonly string[] | undefined, extra: readonly string[]): void {
-    this.#chosen = chosen;
-    this.#extra = extra;
-    if (this.#running) this.#align();
+  setNamespaces(selected: readonly string[] | undefined, keptAlive: readonly string[]): void {
+    this.#selectedNamespaces = selected;
+    this.#keptAliveNamespaces = keptAlive;
+    if (this.isRunning) this.#updateWatches();
   }
 
   get isRunning(): boolean {
-    return this.#running;
+    return this.#activity.type !== 'stopped';
   }
 
   start(): void {
-    if (this.#running) return;
-    this.#running = true;
-    this.#align();
+    if (this.isRunning) return;
+    this.#activity = { type: 'waiting' };
+    this.#updateWatches();
   }
 
   stop(): void {
-    if (!this.#running) return;
-    this.#running = false;
-    this.#wasLive = false;
-    for (const key of [...this.#sources.keys()]) this.#drop(key);
-    this.#widen();
+    if (!this.isRunning) return;
+    this.#activity = { type: 'stopped' };
+    for (const key of [...this.#sources.keys()]) this.#stopWatch(key);
+    this.#resetDefaultScope();
     this.#changed.fire();
   }
 
@@ -193,7 +208,7 @@ export class Session implements Disposable {
   }
 
   get state(): Omit<ConnectionState, 'error' | 'namespace'> {
-    const watch = this.#worst();
+    const watch = this.#combinedWatchState();
     return {
       context: this.target.context.name,
       server: this.target.cluster.server,
@@ -201,25 +216,26 @@ export class Session implements Disposable {
       watch,
       ...(watch.type === 'retrying' ? { retryIn: Math.max(0, watch.at - this.#deps.clock.now()) } : {}),
       empty: watch.type === 'live' && this.store.isEmpty(this.namespaces),
-      liveAt: this.#liveAt,
+      liveAt: this.#lastLiveAt,
     };
   }
 
-  #align(): void {
-    const scope = this.namespaces && [...new Set([...this.namespaces, ...this.#extra])];
+  /** Starts and stops watches until they cover exactly the shown and the kept-alive namespaces. */
+  #updateWatches(): void {
+    const scope = this.namespaces && [...new Set([...this.namespaces, ...this.#keptAliveNamespaces])];
     const wanted = new Map<string, { resource: ResourceName; namespace: string | undefined }>();
     for (const resource of resourceNames) {
       const where = resources[resource].namespaced && scope ? scope : [undefined];
       for (const namespace of where) wanted.set(`${resource}/${namespace ?? '*'}`, { resource, namespace });
     }
-    for (const key of [...this.#sources.keys()]) if (!wanted.has(key)) this.#drop(key);
+    for (const key of [...this.#sources.keys()]) if (!wanted.has(key)) this.#stopWatch(key);
     for (const [key, { resource, namespace }] of wanted) {
-      if (!this.#sources.has(key)) this.#watch(key, resource, namespace);
+      if (!this.#sources.has(key)) this.#startWatch(key, resource, namespace);
     }
-    this.#stateChanged();
+    this.#onWatchStateChange();
   }
 
-  #watch(key: string, resource: ResourceName, namespace: string | undefined): void {
+  #startWatch(key: string, resource: ResourceName, namespace: string | undefined): void {
     const { clock, log } = this.#deps;
     const { query, protobuf } = resources[resource];
     const watched = watchResource<WatchedObject>({
@@ -242,11 +258,14 @@ export class Session implements Disposable {
     );
     subscriptions.add(
       watched.onDelta((delta) => {
-        const first = delta.type === 'replace' && !source.listed;
-        if (first) this.hasAnswered = source.listed = true;
+        const isFirstList = delta.type === 'replace' && !source.listed;
+        if (isFirstList) {
+          source.listed = true;
+          this.hasAnswered = true;
+        }
         this.store.apply(key, resource, delta);
         // Even an empty list is a change, because objects that were loading are now known to be missing.
-        if (first) this.#changed.fire();
+        if (isFirstList) this.#changed.fire();
       }),
     );
     subscriptions.add(
@@ -259,14 +278,14 @@ export class Session implements Disposable {
         }
         // The server is responding again, so the other watches can retry immediately.
         if (type === 'live') for (const other of this.#sources.values()) other.watched.hurry();
-        this.#stateChanged();
+        this.#onWatchStateChange();
       }),
     );
     this.#sources.set(key, source);
     watched.start();
   }
 
-  #drop(key: string): void {
+  #stopWatch(key: string): void {
     const source = this.#sources.get(key);
     if (!source) return;
     this.#sources.delete(key);
@@ -275,25 +294,27 @@ export class Session implements Disposable {
     this.store.forget(key, source.resource);
   }
 
-  #stateChanged(): void {
-    if (!this.#running) return;
-    const denied = this.#deniedEverywhere();
+  #onWatchStateChange(): void {
+    if (!this.isRunning) return;
+    const denied = this.#deniedClusterWide();
     if (denied) {
-      this.#confinedBy = denied;
-      void this.#awaitPermission(denied);
-      this.#align();
+      const permissionPoll = new AbortController();
+      this.#defaultScope = { type: 'contextNamespace', permissionPoll };
+      void this.#pollPermission(denied, permissionPoll.signal);
+      this.#updateWatches();
       return;
     }
-    const live = this.#worst().type === 'live';
-    // Also update `liveAt` at the moment the connection is lost.
-    if (live || this.#wasLive) this.#liveAt = this.#deps.clock.date();
-    this.#wasLive = live;
+    const wasLive = this.#activity.type === 'live';
+    const isLive = this.#combinedWatchState().type === 'live';
+    // Also note the moment at which the connection is lost.
+    if (isLive || wasLive) this.#lastLiveAt = this.#deps.clock.date();
+    this.#activity = { type: isLive ? 'live' : 'waiting' };
     this.#changed.fire();
   }
 
   /** Returns an essential resource that the user can't list cluster-wide. */
-  #deniedEverywhere(): ResourceName | undefined {
-    if (this.#confinedBy || this.#chosen) return undefined;
+  #deniedClusterWide(): ResourceName | undefined {
+    if (this.#defaultScope.type === 'contextNamespace' || this.#selectedNamespaces) return undefined;
     return [...this.#sources.values()].find(
       ({ resource, watched }) => resources[resource].essential && watched.state.type === 'denied',
     )?.resource;
@@ -303,8 +324,7 @@ export class Session implements Disposable {
    * Shows all namespaces as soon as the user is allowed to list them.
    * A denial can be temporary, for example while the API server starts.
    */
-  async #awaitPermission(resource: ResourceName): Promise<void> {
-    const { signal } = this.#confinement;
+  async #pollPermission(resource: ResourceName, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#deps;
     const backoff = new Backoff(2_000, 60_000);
     try {
@@ -315,18 +335,18 @@ export class Session implements Disposable {
       log('error', `Permissions: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
       return;
     }
-    this.#widen();
-    this.#align();
+    this.#resetDefaultScope();
+    this.#updateWatches();
   }
 
-  #widen(): void {
-    this.#confinement.abort(cancelled());
-    this.#confinement = new AbortController();
-    this.#confinedBy = undefined;
+  #resetDefaultScope(): void {
+    if (this.#defaultScope.type === 'contextNamespace') this.#defaultScope.permissionPoll.abort(cancelled());
+    this.#defaultScope = { type: 'allNamespaces' };
   }
 
-  #worst(): WatchState {
-    if (!this.#running) return { type: 'idle' };
+  /** Returns the state of the watch that is furthest from being live. */
+  #combinedWatchState(): WatchState {
+    if (!this.isRunning) return { type: 'idle' };
     const sources = [...this.#sources.values()];
     // Report any resource that can't be updated. Rows can be wrong even if only the nodes are outdated.
     const retrying = sources.map((s) => s.watched.state).filter((s) => s.type === 'retrying');

@@ -11,6 +11,7 @@ import { matchesContext } from '../objects/contexts.ts';
 import { type ClusterRef, setResources } from '../objects/refs.ts';
 import type { ConnectionState, WorkerSettings } from '../protocol.ts';
 import type { ResourceName } from '../store/resources.ts';
+import { KeepAlives } from './keepAlives.ts';
 import { KubeconfigFiles, leadsTo, identityIn } from './kubeconfigFiles.ts';
 import { Renewals } from './renewals.ts';
 import { Session } from './session.ts';
@@ -22,34 +23,52 @@ interface Deps {
 }
 
 /** How long (ms) watches continue after a view is hidden, because the user may show it again soon. */
-const LINGER = 60_000;
+const LINGER_MS = 60_000;
 /** The interval (ms) between checks for a changed kubeconfig. */
 const KUBECONFIG_POLL_MS = 2_000;
-/** Pin this instead of a namespace to keep watching nodes. */
+/** Pass this to `keepAlive` instead of a namespace to keep watching nodes. */
 export const CLUSTER_SCOPE = '';
 
+/** The result of the latest attempt to select the window's session. */
+type Selection =
+  /** Nothing has needed a session since the start, or since the user chose another context or kubeconfig. */
+  | { readonly type: 'none' }
+  /** The views show this session. */
+  | { readonly type: 'selected'; readonly session: Session }
+  /** The kubeconfig can't be read, or its context is missing or invalid. The next request tries again. */
+  | { readonly type: 'failed'; readonly error: ErrorData };
+
+/** Whether the user sees the window's session. */
+type Visibility =
+  /** A view or page is visible, so the window's session runs. */
+  | { readonly type: 'visible' }
+  /** Nothing is visible, but the watches continue until `timer` fires. */
+  | { readonly type: 'lingering'; readonly timer: Disposable }
+  /** Only sessions that are kept alive run. */
+  | { readonly type: 'hidden' };
+
 /**
- * The sessions of all contexts in use: the window's session, and those of port forwards. A session runs while a view is visible or a
- * forward needs it. `openCurrent`, `openForCluster`, `openCurrentAndLoad` and `refresh` can open a login page, so call them only when the user has requested something.
+ * The sessions of all contexts in use: the window's session, which is the _current_ one, and those of port forwards. A session runs while a
+ * view is visible or something keeps it alive. `openCurrent`, `openCurrentAndLoad`, `openForCluster` and `refresh` can open a login page,
+ * so call them only when the user has requested something.
  */
 export class Sessions implements Disposable {
   readonly #deps: Deps;
-  readonly #sessions = new Map<string, Session>();
-  /** The number of pins by context and namespace. Pins without a namespace have the key `undefined`. */
-  readonly #pins = new Map<string, Map<string | undefined, number>>();
+  readonly #sessionsByContext = new Map<string, Session>();
+  /** Has only the contexts that are kept alive. */
+  readonly #keepAlivesByContext = new Map<string, KeepAlives>();
   readonly #changed = new Emitter<void>();
   readonly #replaced = new Emitter<void>();
-  #settings: WorkerSettings | undefined;
   readonly #files: KubeconfigFiles;
   readonly #renewals: Renewals;
-  /** A changed kubeconfig that isn't used yet, because sessions still use the previous one. */
-  #newer: Kubeconfig | undefined;
-  #current: Session | undefined;
-  #choosing: Promise<Session> | undefined;
-  #error: ErrorData | undefined;
-  #visible = false;
-  #linger: Disposable | undefined;
-  #recheck: Disposable | undefined;
+  #settings: WorkerSettings | undefined;
+  #selection: Selection = { type: 'none' };
+  /** The attempt that will replace `#selection`. Earlier attempts that are still running have no effect. */
+  #pendingSelection: Promise<Session> | undefined;
+  #visibility: Visibility = { type: 'hidden' };
+  /** The content of the files after their latest change. Sessions may still use the previous one. */
+  #changedKubeconfig: Kubeconfig | undefined;
+  #nextKubeconfigCheck: Disposable | undefined;
 
   readonly onDidChange = this.#changed.event;
   /** Fires after a session was replaced. All rows are then outdated. */
@@ -67,11 +86,11 @@ export class Sessions implements Disposable {
   }
 
   get current(): Session | undefined {
-    return this.#current;
+    return this.#selection.type === 'selected' ? this.#selection.session : undefined;
   }
 
   get all(): readonly Session[] {
-    return [...this.#sessions.values()];
+    return [...this.#sessionsByContext.values()];
   }
 
   get settings(): WorkerSettings {
@@ -80,13 +99,15 @@ export class Sessions implements Disposable {
   }
 
   get state(): ConnectionState {
-    const current = this.#current;
+    const { current } = this;
     if (current) {
       return {
         ...current.state,
         namespace: this.defaultNamespace(current),
         readOnly: this.isReadOnly(current.target.context),
-        isOutdated: this.#newer !== undefined && !leadsTo(current.target, this.#newer, this.settings.context),
+        isOutdated:
+          this.#changedKubeconfig !== undefined &&
+          !leadsTo(current.target, this.#changedKubeconfig, this.settings.context),
         error: undefined,
       };
     }
@@ -96,7 +117,7 @@ export class Sessions implements Disposable {
       namespaces: this.settings.namespaces,
       namespace: undefined,
       watch: { type: 'idle' },
-      error: this.#error,
+      error: this.#selection.type === 'failed' ? this.#selection.error : undefined,
       empty: false,
       liveAt: undefined,
     };
@@ -107,45 +128,56 @@ export class Sessions implements Disposable {
     const before = this.#settings;
     this.#settings = settings;
     const sameFiles = before && before.kubeconfig.join('\0') === settings.kubeconfig.join('\0');
-    if (!sameFiles) this.#readAgain();
+    if (!sameFiles) this.#forgetKubeconfig();
     if (!sameFiles || before.context !== settings.context) {
-      this.#choosing = undefined;
-      if (before && this.#visible) await this.#choose().finally(() => void this.#followFiles());
-      else if (this.#current) {
-        this.#leave();
+      this.#pendingSelection = undefined;
+      if (before && this.#isVisible) await this.#select().finally(() => void this.#pollKubeconfig());
+      else if (this.current) {
+        this.#deselect();
         this.#changed.fire();
       }
       return;
     }
-    if (this.#current) this.#confine(this.#current);
+    if (this.current) this.#updateNamespaces(this.current);
     this.#changed.fire();
   }
 
   async setVisible(visible: boolean): Promise<void> {
-    this.#visible = visible;
-    this.#linger?.dispose();
-    this.#linger = undefined;
     if (visible) {
-      await this.#own().then(
+      this.#setVisibility({ type: 'visible' });
+      await this.openCurrentWithoutSignIn().then(
         (session) => session.start(),
         () => undefined, // `state.error` reports the error.
       );
     } else {
-      this.#linger = this.#deps.clock.after(LINGER, () => this.#stopUnused());
+      const timer = this.#deps.clock.after(LINGER_MS, () => {
+        this.#setVisibility({ type: 'hidden' });
+        this.#stopUnused();
+      });
+      this.#setVisibility({ type: 'lingering', timer });
     }
-    await this.#followFiles();
+    await this.#pollKubeconfig();
+  }
+
+  #setVisibility(next: Visibility): void {
+    if (this.#visibility.type === 'lingering') this.#visibility.timer.dispose();
+    this.#visibility = next;
+  }
+
+  get #isVisible(): boolean {
+    return this.#visibility.type === 'visible';
   }
 
   /** Returns the window's session, and creates it if necessary. @throws UserError like `loadKubeconfig` and `target` */
   async openCurrent(): Promise<Session> {
-    const session = await this.#own();
+    const session = await this.openCurrentWithoutSignIn();
     session.allowSignIn();
     return session;
   }
 
-  /** Like {@link openCurrent}, but doesn't allow a sign-in. */
-  openCurrentWithoutSignIn(): Promise<Session> {
-    return this.#own();
+  /** Like {@link openCurrent}, but a credential plugin may not open a login page. */
+  async openCurrentWithoutSignIn(): Promise<Session> {
+    return this.#pendingSelection ?? this.current ?? this.#select();
   }
 
   /** Waits until these resources have loaded or failed to load, then returns the window's session. Starts the session if necessary. */
@@ -153,11 +185,12 @@ export class Sessions implements Disposable {
     for (;;) {
       const session = await this.openCurrent();
       session.start();
-      if (!this.#visible) await this.setVisible(false);
+      // Without a visible view, the session stops again after lingering.
+      if (!this.#isVisible) await this.setVisible(false);
       // If the session was replaced, continue with the new one.
-      if (session !== this.#current) continue;
+      if (session !== this.current) continue;
       if (!session.isLoading(names)) return session;
-      await until(this.onDidChange, () => session !== this.#current || !session.isLoading(names), signal);
+      await until(this.onDidChange, () => session !== this.current || !session.isLoading(names), signal);
     }
   }
 
@@ -171,43 +204,42 @@ export class Sessions implements Disposable {
    * @throws UserError (`conflict`) if `wanted` refers to a different server or user
    */
   async openForCluster(wanted: Wanted): Promise<Session> {
-    const session = sameCluster(this.#session(await this.#load(wanted.context), wanted.context), wanted);
+    const kubeconfig = await this.#loadKubeconfig(wanted.context);
+    const session = sameCluster(this.#reuseOrCreate(kubeconfig, wanted.context), wanted);
     session.allowSignIn();
     return session;
   }
 
-  /** Returns the session of exactly this target, or undefined. */
+  /** Returns the existing session of exactly this context, server and user, or undefined. Never creates one. */
   findForCluster({ context, clusterId }: ClusterRef): Session | undefined {
-    const session = this.#sessions.get(context);
+    const session = this.#sessionsByContext.get(context);
     return session?.store.clusterId === clusterId ? session : undefined;
   }
 
   /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
   keepAlive({ store: { context } }: Session, namespace?: string): Disposable {
-    const pins = this.#pins.get(context) ?? new Map<string | undefined, number>();
-    this.#pins.set(context, pins);
-    pins.set(namespace, (pins.get(namespace) ?? 0) + 1);
-    this.#pinned(context);
+    const keepAlives = this.#keepAlivesByContext.get(context) ?? new KeepAlives();
+    this.#keepAlivesByContext.set(context, keepAlives);
+    const remove = keepAlives.add(namespace);
+    this.#applyKeepAlives(context);
     return toDisposable(() => {
-      const left = (pins.get(namespace) ?? 1) - 1;
-      if (left > 0) pins.set(namespace, left);
-      else pins.delete(namespace);
-      // The context now refers to a different server or user, so this pin no longer counts.
-      if (this.#pins.get(context) !== pins) return;
-      if (pins.size === 0) this.#pins.delete(context);
-      const session = this.#sessions.get(context);
-      if (session) this.#confine(session);
-      if (!this.#visible || session !== this.#current) this.#stopUnused();
+      remove();
+      // The context now refers to a different server or user, whose session this entry doesn't affect.
+      if (this.#keepAlivesByContext.get(context) !== keepAlives) return;
+      if (keepAlives.isEmpty) this.#keepAlivesByContext.delete(context);
+      const session = this.#sessionsByContext.get(context);
+      if (session) this.#updateNamespaces(session);
+      if (!this.#isVisible || session !== this.current) this.#stopUnused();
     });
   }
 
   /** Keeps a session until `work` is done, even if the window switches to another context. */
   async keepAliveDuring<T>(session: Session, work: () => Promise<T>): Promise<T> {
-    const pin = this.keepAlive(session);
+    const keepAlive = this.keepAlive(session);
     try {
       return await work();
     } finally {
-      pin.dispose();
+      keepAlive.dispose();
     }
   }
 
@@ -230,18 +262,18 @@ export class Sessions implements Disposable {
 
   /** Reads the kubeconfig and lists all resources again. If the kubeconfig can't be read, `state.error` contains the reason. */
   async refresh(): Promise<void> {
-    this.#readAgain();
-    const before = this.#current;
-    const session = await this.#choose().catch(() => undefined);
+    this.#forgetKubeconfig();
+    const before = this.current;
+    const session = await this.#select().catch(() => undefined);
     if (session && session === before) session.refresh();
     else session?.start();
-    if (session) await this.#reviewOthers();
-    void this.#followFiles();
+    if (session) await this.#replaceOutdatedSessions();
+    void this.#pollKubeconfig();
   }
 
-  #readAgain(): void {
+  #forgetKubeconfig(): void {
     this.#files.use(undefined);
-    this.#newer = undefined;
+    this.#changedKubeconfig = undefined;
   }
 
   /**
@@ -249,104 +281,109 @@ export class Sessions implements Disposable {
    * After that, the user must run *Refresh* to apply changes that affect a session, so the view never switches clusters unexpectedly.
    * New credentials for the same user are the exception.
    */
-  async #followFiles(): Promise<void> {
-    this.#recheck?.dispose();
+  async #pollKubeconfig(): Promise<void> {
+    this.#nextKubeconfigCheck?.dispose();
     const haveChanged = await this.#files.haveChanged();
-    this.#recheck?.dispose();
-    if (!this.#visible && this.state.watch.type === 'idle') return;
-    this.#recheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#followFiles());
+    this.#nextKubeconfigCheck?.dispose();
+    if (!this.#isVisible && this.state.watch.type === 'idle') return;
+    this.#nextKubeconfigCheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#pollKubeconfig());
     if (!haveChanged) return;
-    if (this.#current?.hasAnswered) return this.#compareFiles();
-    this.#readAgain();
-    await this.#choose().catch(() => undefined); // `state.error` reports the error.
+    if (this.current?.hasAnswered) return this.#reviewChangedKubeconfig();
+    this.#forgetKubeconfig();
+    await this.#select().catch(() => undefined); // `state.error` reports the error.
   }
 
-  async #compareFiles(): Promise<void> {
-    const read = await this.#files.readNewer();
-    if (!read || !this.#current) return;
-    await Promise.all(this.all.map(async (session) => this.#renewals.review(session, read)));
-    if (!this.#files.isNewest(read) || !this.#current) return;
-    const isSame = this.all.every((session) => {
-      const now = identityIn(read, session.store.context);
-      return now !== undefined && this.#renewals.continues(session, now);
+  /** Uses the changed files at once if every session can continue with them. Otherwise, `state.isOutdated` may offer *Refresh*. */
+  async #reviewChangedKubeconfig(): Promise<void> {
+    const kubeconfig = await this.#files.readNewer();
+    if (!kubeconfig || !this.current) return;
+    await Promise.all(this.all.map(async (session) => this.#renewals.review(session, kubeconfig)));
+    if (!this.#files.isNewest(kubeconfig) || !this.current) return;
+    const allContinue = this.all.every((session) => {
+      const target = identityIn(kubeconfig, session.store.context);
+      return target !== undefined && this.#renewals.continues(session, target);
     });
-    const { name, namespace } = this.#current.target.context;
-    const next = identityIn(read, this.settings.context)?.context;
-    if (isSame && next?.name === name && next.namespace === namespace) {
-      this.#files.use(read);
-      for (const { store } of this.all) this.#session(read, store.context);
+    const { name, namespace } = this.current.target.context;
+    const next = identityIn(kubeconfig, this.settings.context)?.context;
+    if (allContinue && next?.name === name && next.namespace === namespace) {
+      this.#files.use(kubeconfig);
+      for (const { store } of this.all) this.#reuseOrCreate(kubeconfig, store.context);
     }
-    this.#newer = read;
+    this.#changedKubeconfig = kubeconfig;
     this.#changed.fire();
   }
 
   /** Replaces each session whose context now refers to a different server or user. */
-  async #reviewOthers(): Promise<void> {
+  async #replaceOutdatedSessions(): Promise<void> {
     const review = async ({ store: { context } }: Session): Promise<void> => {
-      const kubeconfig = await this.#load(context);
-      if (this.#sessions.has(context) && kubeconfig.contexts.some(({ name }) => name === context))
-        this.#session(kubeconfig, context);
+      const kubeconfig = await this.#loadKubeconfig(context);
+      if (this.#sessionsByContext.has(context) && kubeconfig.contexts.some(({ name }) => name === context))
+        this.#reuseOrCreate(kubeconfig, context);
     };
     await Promise.all(this.all.map(review));
   }
 
   /** Returns the kubeconfig in use. If it has new credentials for the context's session, first asks the server whose they are. */
-  async #load(context: string | undefined): Promise<Kubeconfig> {
+  async #loadKubeconfig(context: string | undefined): Promise<Kubeconfig> {
     const kubeconfig = await this.#files.load();
-    const known = this.#sessions.get(identityIn(kubeconfig, context)?.context.name ?? '');
+    const known = this.#sessionsByContext.get(identityIn(kubeconfig, context)?.context.name ?? '');
     const review = known && this.#renewals.review(known, kubeconfig);
     if (!review) return kubeconfig;
     await review;
-    return (await this.#files.load()) === kubeconfig ? kubeconfig : this.#load(context);
+    return (await this.#files.load()) === kubeconfig ? kubeconfig : this.#loadKubeconfig(context);
   }
 
-  async #own(): Promise<Session> {
-    return this.#choosing ?? this.#current ?? this.#choose();
-  }
-
-  #choose(): Promise<Session> {
-    const choosing: Promise<Session> = this.#createSession(() => this.#choosing === choosing).finally(() => {
-      if (this.#choosing === choosing) this.#choosing = undefined;
+  /** Selects the session that the settings name. Supersedes a pending selection. */
+  #select(): Promise<Session> {
+    const isLatest = (): boolean => this.#pendingSelection === pending;
+    const pending: Promise<Session> = this.#loadAndSelect(isLatest).finally(() => {
+      if (isLatest()) this.#pendingSelection = undefined;
     });
-    this.#choosing = choosing;
-    return choosing;
+    this.#pendingSelection = pending;
+    return pending;
   }
 
-  /** `newest` returns false once a later call to this method has superseded this one. */
-  async #createSession(newest: () => boolean): Promise<Session> {
-    let session: Session | undefined;
-    let failure: unknown;
+  /** `isLatest` returns false once this attempt was superseded. The result is then that of the later attempt. */
+  async #loadAndSelect(isLatest: () => boolean): Promise<Session> {
+    let session: Session;
     try {
-      const kubeconfig = await this.#load(this.settings.context);
-      if (!newest()) return this.#own();
-      session = this.#session(kubeconfig, kubeconfig.target(this.settings.context).context.name);
+      const kubeconfig = await this.#loadKubeconfig(this.settings.context);
+      if (!isLatest()) return this.openCurrentWithoutSignIn();
+      const { context } = kubeconfig.target(this.settings.context);
+      session = this.#reuseOrCreate(kubeconfig, context.name);
     } catch (error) {
-      if (!newest()) return this.#own();
-      failure = error;
+      if (!isLatest()) return this.openCurrentWithoutSignIn();
+      this.#failSelection(toErrorData(error));
+      throw error;
     }
-    const other = session !== this.#current;
-    if (other) this.#leave();
-    this.#current = session;
-    if (!session) {
-      this.#files.use(undefined);
-      this.#error = toErrorData(failure);
-      this.#deps.log('error', [this.#error.message, this.#error.remedy].filter(Boolean).join(' '));
-      if (other) this.#replaced.fire();
-      this.#changed.fire();
-      throw failure;
-    }
-    this.#error = undefined;
-    this.#confine(session);
-    if (this.#visible) session.start();
-    if (other) this.#replaced.fire();
+    const isReplacement = session !== this.current;
+    if (isReplacement) this.#deselect();
+    this.#makeCurrent(session);
+    if (isReplacement) this.#replaced.fire();
     this.#changed.fire();
     return session;
   }
 
+  #makeCurrent(session: Session): void {
+    this.#selection = { type: 'selected', session };
+    this.#updateNamespaces(session);
+    if (this.#isVisible) session.start();
+  }
+
+  #failSelection(error: ErrorData): void {
+    const hadSession = this.#selection.type === 'selected';
+    this.#deselect();
+    this.#files.use(undefined);
+    this.#selection = { type: 'failed', error };
+    this.#deps.log('error', [error.message, error.remedy].filter(Boolean).join(' '));
+    if (hadSession) this.#replaced.fire();
+    this.#changed.fire();
+  }
+
   /** Returns the session for a context. If the context's server or user has changed, ends the old session first. */
-  #session(kubeconfig: Kubeconfig, context: string): Session {
+  #reuseOrCreate(kubeconfig: Kubeconfig, context: string): Session {
     const target = kubeconfig.target(context);
-    const known = this.#sessions.get(context);
+    const known = this.#sessionsByContext.get(context);
     if (known && this.#renewals.continues(known, target)) {
       this.#renewals.adopt(known, target);
       return known;
@@ -361,74 +398,70 @@ export class Sessions implements Disposable {
       log,
     });
     this.#renewals.track(session);
-    session.onDidChange(() => session === this.#current && this.#changed.fire());
+    session.onDidChange(() => session === this.current && this.#changed.fire());
     client.onDidChangePlugin(() => this.#changed.fire());
-    this.#sessions.set(context, session);
-    if (known?.store.clusterId !== session.store.clusterId) this.#pins.delete(context);
+    this.#sessionsByContext.set(context, session);
+    if (known?.store.clusterId !== session.store.clusterId) this.#keepAlivesByContext.delete(context);
     log('info', `Context ${context}: ${target.cluster.server}`);
-    this.#pinned(context);
+    this.#applyKeepAlives(context);
     if (!known) return session;
-    if (known === this.#current) {
-      this.#current = session;
-      this.#confine(session);
-      if (this.#visible) session.start();
-    }
+    if (known === this.current) this.#makeCurrent(session);
     known.dispose();
     this.#replaced.fire();
     return session;
   }
 
-  /** Detaches the window's session. */
-  #leave(): void {
-    const left = this.#current;
-    this.#current = undefined;
-    if (!left) return;
-    if (this.#pins.has(left.store.context)) this.#confine(left);
-    else this.#close(left);
+  /** Detaches the window's session, and ends it unless it is kept alive. */
+  #deselect(): void {
+    if (this.#selection.type !== 'selected') return;
+    const { session } = this.#selection;
+    this.#selection = { type: 'none' };
+    if (this.#keepAlivesByContext.has(session.store.context)) this.#updateNamespaces(session);
+    else this.#close(session);
   }
 
   #close(session: Session): void {
-    this.#sessions.delete(session.store.context);
+    this.#sessionsByContext.delete(session.store.context);
     session.dispose();
   }
 
-  #pinned(context: string): void {
-    const session = this.#sessions.get(context);
-    if (!session || !this.#pins.has(context)) return;
-    this.#confine(session);
-    if (this.#isWatched(context)) session.start();
+  /** Starts the watches that the context's keep-alives need. */
+  #applyKeepAlives(context: string): void {
+    const session = this.#sessionsByContext.get(context);
+    if (!session || !this.#keepAlivesByContext.has(context)) return;
+    this.#updateNamespaces(session);
+    if (this.#needsWatches(context)) session.start();
   }
 
   /** Returns whether a port forward, stream or document needs the watches of the context. */
-  #isWatched(context: string): boolean {
-    return [...(this.#pins.get(context)?.keys() ?? [])].some((namespace) => namespace !== undefined);
+  #needsWatches(context: string): boolean {
+    const namespaces = this.#keepAlivesByContext.get(context)?.namespaces ?? [];
+    return namespaces.length > 0;
   }
 
-  #confine(session: Session): void {
-    const pins = this.#pins.get(session.store.context);
-    const pinned = [...(pins?.keys() ?? [])]
-      .filter((key) => key !== undefined)
-      .filter((key) => key !== CLUSTER_SCOPE);
-    const chosen = session === this.#current ? this.settings.namespaces : pinned;
-    session.setNamespaces(chosen, pinned);
+  /** The window's session watches the selected namespaces, and every session watches those that are kept alive. */
+  #updateNamespaces(session: Session): void {
+    const namespaces = this.#keepAlivesByContext.get(session.store.context)?.namespaces ?? [];
+    const keptAlive = namespaces.filter((namespace) => namespace !== CLUSTER_SCOPE);
+    const selected = session === this.current ? this.settings.namespaces : keptAlive;
+    session.setNamespaces(selected, keptAlive);
   }
 
   /** Stops sessions that no view, port forward or stream needs. */
   #stopUnused(): void {
     for (const session of this.all) {
       const { context } = session.store;
-      if (this.#isWatched(context) || (session === this.#current && this.#visible)) continue;
-      if (session === this.#current || this.#pins.has(context)) session.stop();
+      if (this.#needsWatches(context) || (session === this.current && this.#isVisible)) continue;
+      if (session === this.current || this.#keepAlivesByContext.has(context)) session.stop();
       else this.#close(session);
     }
   }
 
   dispose(): void {
-    this.#visible = false;
-    this.#linger?.dispose();
-    this.#recheck?.dispose();
+    this.#setVisibility({ type: 'hidden' });
+    this.#nextKubeconfigCheck?.dispose();
     for (const session of this.all) session.dispose();
-    this.#sessions.clear();
+    this.#sessionsByContext.clear();
     this.#changed.dispose();
     this.#replaced.dispose();
   }

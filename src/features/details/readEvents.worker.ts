@@ -1,7 +1,6 @@
-import type { CoreV1Event } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { visibleLine } from '../../base/visible.ts';
-import { apiPath } from '../../kube/api/paths.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
 import { isResolved } from '../../state/causes/podReasons.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import type { Node, SetObject, Warning } from '../../state/objects/objects.ts';
@@ -10,7 +9,7 @@ import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
 import { eventLines, type TypedEvent } from './events.ts';
 import type { Page } from './page.ts';
-import { list, type PageSources, type PodRow } from './readPage.worker.ts';
+import { firstPage, type PageSources, type PodRow } from './readPage.worker.ts';
 import type { Read } from './reads.worker.ts';
 
 const MAX_EVENTS = 30;
@@ -114,18 +113,16 @@ function listEvents(
   { session, reads }: PageSources,
   interval?: number,
 ): Events {
-  const path = apiPath('v1', 'events', { namespace });
   const read = async (signal: AbortSignal) => {
-    const { items, isCut } = await list<CoreV1Event>(session.client, {
-      path,
-      query: { fieldSelector },
-      signal,
-    });
+    const { core } = await typedClients(session.client, { signal });
+    const { items, isCut } = await firstPage((page) =>
+      core.listNamespacedEvent({ namespace, fieldSelector, ...page }),
+    );
     const typed = items.map((event): TypedEvent => ({
       ...trimWarning(event),
       type: event.type === 'Warning' ? 'warning' : 'normal',
     }));
     return { items: typed, isCut };
   };
-  return reads.get(`${path} ${fieldSelector}`, read, interval);
+  return reads.get(`events ${namespace} ${fieldSelector}`, read, interval);
 }

@@ -1,10 +1,10 @@
-import type { V1ControllerRevision, V1Node, V1Pod, V1Service } from '@kubernetes/client-node';
+import type { V1ListMeta, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { formatJsonLine } from '../../base/jsonLine.ts';
 import { visible, visibleLine, withoutControls } from '../../base/visible.ts';
 import { apiPath, podPath } from '../../kube/api/paths.ts';
-import { getObject } from '../../kube/api/typedClients.ts';
+import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import type { NodeMemberRow, NodePodRow, OrdinalRow } from '../../views/rows/rows.ts';
@@ -34,26 +34,12 @@ const LOG_QUERY = { tailLines: 12, limitBytes: 64 * 1024 };
 /** How long (ms) Services are current. */
 const SLOW_INTERVAL = 60_000;
 
-/** Reads the first page of a list. */
-export async function list<T>(
-  client: Session['client'],
-  request: {
-    readonly path: string;
-    readonly query?: Readonly<Record<string, string>>;
-    readonly signal: AbortSignal;
-  },
-): Promise<{ readonly items: readonly Json<T>[]; readonly isCut: boolean }> {
-  const { items = [], metadata } = await client.json<{ items?: Json<T>[]; metadata?: { continue?: string } }>(
-    {
-      ...request,
-      query: { ...request.query, limit: MAX_OBJECTS },
-    },
-  );
-  return { items, isCut: Boolean(metadata?.continue) };
-}
-
-function get<T>(path: string, { session, reads }: PageSources): Read<T | undefined> {
-  return reads.get(path, (signal) => getObject<T>(session.client, path, signal));
+/** Calls a generated client's list method for the first page. */
+export async function firstPage<T>(
+  list: (page: { limit: number }) => Promise<{ items?: readonly T[]; metadata?: V1ListMeta }>,
+): Promise<{ readonly items: readonly T[]; readonly isCut: boolean }> {
+  const { items = [], metadata } = await list({ limit: MAX_OBJECTS });
+  return { items, isCut: Boolean(metadata?._continue) };
 }
 
 /** Returns the image tags of the revisions that these rows have, or had in these timelines. */
@@ -94,14 +80,18 @@ function readImages(
   { session: { client }, reads }: PageSources,
 ): ReadonlyMap<string, string> | undefined {
   const read = async (signal: AbortSignal) => {
-    const path = pod
-      ? apiPath('v1', 'pods', pod.meta)
-      : apiPath('apps/v1', 'controllerrevisions', { namespace, name: revision });
-    const raw = await getObject<Json<V1Pod> & Pick<V1ControllerRevision, 'data'>>(client, path, signal);
-    // The pod may have been replaced in the meantime.
-    if (pod && raw?.metadata?.uid !== pod.meta.uid) throw new UserError({ code: 'not-found', message: path });
-    const stored = raw?.data as { spec?: { template?: Json<V1Pod> } } | undefined;
-    const { containers } = (stored?.spec?.template ?? raw)?.spec ?? {};
+    const { apps, core } = await typedClients(client, { signal });
+    let source: Json<V1Pod> | undefined;
+    if (pod) {
+      const { name, uid } = pod.meta;
+      source = await ifExists(core.readNamespacedPod({ namespace: pod.meta.namespace, name }));
+      // The pod may have been replaced in the meantime.
+      if (source?.metadata?.uid !== uid) throw new UserError({ code: 'not-found', message: name });
+    } else {
+      const stored = await ifExists(apps.readNamespacedControllerRevision({ namespace, name: revision }));
+      source = (stored?.data as { spec?: { template?: Json<V1Pod> } } | undefined)?.spec?.template;
+    }
+    const containers = source?.spec?.containers;
     return containers && new Map(containers.map(({ name = '', image = '' }) => [name, image]));
   };
   return reads.get(`images ${pod?.meta.namespace ?? namespace}/${revision}`, read, Infinity).value;
@@ -109,7 +99,11 @@ function readImages(
 
 /** Returns the conditions of a node that indicate a problem, such as `DiskPressure`. */
 export function readConditions(name: string, from: PageSources): readonly string[] {
-  const { value, problem = '' } = get<Json<V1Node>>(apiPath('v1', 'nodes', { name }), from);
+  const read = async (signal: AbortSignal) => {
+    const { core } = await typedClients(from.session.client, { signal });
+    return ifExists(core.readNode({ name }));
+  };
+  const { value, problem = '' } = from.reads.get(`node ${name}`, read);
   const active = value?.status?.conditions?.filter(
     ({ type, status }) => type !== 'Ready' && status === 'True',
   );
@@ -119,14 +113,18 @@ export function readConditions(name: string, from: PageSources): readonly string
 /** Describes the containers, addresses and volumes of a pod, and its last crash. */
 export function readPod(pod: Pod, from: PageSources): Pick<MemberDetails, 'facts' | 'log'> {
   const { session, service, sources, reads } = from;
-  const { value, problem } = get<Json<V1Pod>>(apiPath('v1', 'pods', pod.meta), from);
-  const raw = value?.metadata?.uid === pod.meta.uid ? value : {};
-  const path = apiPath('v1', 'services', { namespace: pod.meta.namespace });
-  const services = reads.get(
-    path,
-    (signal) => list<V1Service>(session.client, { path, signal }),
-    SLOW_INTERVAL,
+  // The generated client would drop the types of volumes that it doesn't know.
+  const path = apiPath('v1', 'pods', pod.meta);
+  const { value, problem } = reads.get(path, (signal) =>
+    getObject<Json<V1Pod>>(session.client, path, signal),
   );
+  const raw = value?.metadata?.uid === pod.meta.uid ? value : {};
+  const { namespace } = pod.meta;
+  const readServices = async (signal: AbortSignal) => {
+    const { core } = await typedClients(session.client, { signal });
+    return firstPage((page) => core.listNamespacedService({ namespace, ...page }));
+  };
+  const services = reads.get(`services ${namespace}`, readServices, SLOW_INTERVAL);
   const specs = [...(raw.spec?.containers ?? []), ...(raw.spec?.initContainers ?? [])];
   const usage = service.usage.ofContainers(pod.meta.uid);
   const facts = [

@@ -1,7 +1,7 @@
 import { hasCode } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
 import { visible } from '../base/visible.ts';
-import { apiPath } from '../kube/api/paths.ts';
+import { typedClients } from '../kube/api/typedClients.ts';
 import type { Client } from '../kube/client.ts';
 import { setResources } from '../state/objects/refs.ts';
 import { Session } from '../state/session/session.ts';
@@ -49,8 +49,9 @@ export async function printStatus(options: Options): Promise<boolean> {
 
 /** A mistyped namespace in a pipeline must not look like a healthy one. Users who may not read it get the benefit of the doubt. */
 async function checkNamespace(client: Client, name: string): Promise<void> {
+  const { core } = await typedClients(client);
   try {
-    await client.json({ path: apiPath('v1', 'namespaces', { name }) });
+    await core.readNamespace({ name });
   } catch (error) {
     if (hasCode(error, 'not-found')) throw new UsageError(`Namespace ${visible(name)} doesn't exist.`);
     if (!hasCode(error, 'forbidden')) throw error;

@@ -8,9 +8,8 @@ import {
 import {
   ObjectAppsV1Api,
   ObjectAuthorizationV1Api,
-  ObjectAutoscalingV2Api,
   ObjectCoreV1Api,
-  ObjectPolicyV1Api,
+  ObjectStorageV1Api,
 } from '@kubernetes/client-node/dist/gen/types/ObjectParamAPI.js';
 import { MERGE_PATCH, type Api, type ApiRequest } from './api.ts';
 import { assertPathSegment } from './paths.ts';
@@ -37,9 +36,8 @@ export function createClients(api: Api, options: RequestOptions) {
   return {
     apps: new ObjectAppsV1Api(configuration),
     authorization: new ObjectAuthorizationV1Api(configuration),
-    autoscaling: new ObjectAutoscalingV2Api(configuration),
     core: new ObjectCoreV1Api(configuration),
-    policy: new ObjectPolicyV1Api(configuration),
+    storage: new ObjectStorageV1Api(configuration),
   };
 }
 

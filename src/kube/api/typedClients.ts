@@ -5,6 +5,8 @@ import type { Api } from './api.ts';
 import type { createClients, RequestOptions } from './httpApi.ts';
 import type { Permission, RawObject } from './types.ts';
 
+export type TypedClients = ReturnType<typeof createClients>;
+
 /**
  * Returns the generated clients of `@kubernetes/client-node`. They send each request through `api` with `options`, and reject with its
  * errors. Patches are merge patches unless `contentType` is set. The first call loads the library.
@@ -12,10 +14,7 @@ import type { Permission, RawObject } from './types.ts';
  * The clients turn times into Dates and drop unknown fields, except in patches. To read an object that is shown as YAML or sent back to
  * the server, use `getObject`.
  */
-export async function typedClients(
-  api: Api,
-  options: RequestOptions = {},
-): Promise<ReturnType<typeof createClients>> {
+export async function typedClients(api: Api, options: RequestOptions = {}): Promise<TypedClients> {
   return (await import('./httpApi.ts')).createClients(api, options);
 }
 

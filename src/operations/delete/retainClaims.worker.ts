@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
-import { apiPath } from '../../kube/api/paths.ts';
+import { METADATA_LIST } from '../../kube/api/list.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { StepOf } from '../plan/protocol.ts';
 import { patchSame, readSame, untilObserved } from '../plan/requests.worker.ts';
@@ -41,8 +41,10 @@ export async function retainClaims(
     }
   }
   const toItem = (raw: unknown) => metadataItem(types.Claim, raw as RawObject);
-  const path = apiPath('v1', types.Claim.resource, { namespace: object.namespace });
-  const { objects } = await listAll({ client, path, accept: METADATA_LIST, trim: toItem, signal });
+  const { namespace = '' } = object;
+  const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
+  const claims = await allItems((page) => core.listNamespacedPersistentVolumeClaim({ namespace, ...page }));
+  const objects = claims.map(toItem);
   for (const claim of objects.filter((one) => retainedOwners(set, one, others).length < one.owners.length)) {
     const patchOf = (live: RawObject) => {
       const kept = new Set(retainedOwners(set, toItem(live), others).map(({ uid }) => uid));

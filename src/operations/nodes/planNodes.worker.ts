@@ -1,9 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { dryRun } from '../../kube/api/api.ts';
-import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
-import { apiPath } from '../../kube/api/paths.ts';
-import { typedClients } from '../../kube/api/typedClients.ts';
-import type { RawObject } from '../../kube/api/types.ts';
+import { METADATA_LIST } from '../../kube/api/list.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectsText } from '../model/changeText.ts';
 import type { Draft } from '../plan/draft.worker.ts';
@@ -31,14 +29,10 @@ export async function planCordon(
 /** Plans to evict the pods of a node. DaemonSet pods and static pods stay, as with `kubectl drain --ignore-daemonsets`. */
 export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain'>): Promise<Draft> {
   const { client, signal } = snapshot;
-  const { objects } = await listAll({
-    client,
-    signal,
-    path: apiPath('v1', 'pods'),
-    accept: METADATA_LIST,
-    query: { fieldSelector: `spec.nodeName=${node},status.phase!=Succeeded,status.phase!=Failed` },
-    trim: (raw) => metadataItem(types.Pod, raw as RawObject),
-  });
+  const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
+  const fieldSelector = `spec.nodeName=${node},status.phase!=Succeeded,status.phase!=Failed`;
+  const podsOnNode = await allItems((page) => core.listPodForAllNamespaces({ fieldSelector, ...page }));
+  const objects = podsOnNode.map(({ metadata }) => metadataItem(types.Pod, { metadata }));
   const pods = objects.filter((pod) => !['DaemonSet', 'Node'].includes(controllerOf(pod)?.kind ?? ''));
   const problems = new Map<Item, string | undefined>();
   await inParallel(pods, async (pod) => problems.set(pod, await evictionProblem(snapshot, pod)));

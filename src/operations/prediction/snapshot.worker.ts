@@ -5,7 +5,7 @@ import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
 import { listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
-import { getObject, METADATA } from '../../kube/api/typedClients.ts';
+import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
@@ -198,7 +198,8 @@ export class Snapshot implements ClusterState {
       await inParallel(names, (name) =>
         this.#once(`node ${name}`, () =>
           this.#orUnchecked(types.Node, undefined, async () => {
-            const raw = await getObject(this.client, apiPath('v1', 'nodes', { name }), this.signal);
+            const { core } = await typedClients(this.client, { signal: this.signal });
+            const raw = await ifExists(core.readNode({ name }));
             this.nodes.set(name, raw && trimNode(raw));
           }),
         ),

@@ -1,8 +1,7 @@
-import type { V1PersistentVolume, V1PersistentVolumeClaim, V1StorageClass } from '@kubernetes/client-node';
+import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { ifForbidden } from '../../base/errors.ts';
-import { apiPath } from '../../kube/api/paths.ts';
-import { getObject } from '../../kube/api/typedClients.ts';
+import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimName, podName } from '../../domain/names.ts';
@@ -165,9 +164,8 @@ async function checkNewClaim({ client, signal }: Snapshot, member: Member, claim
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   // The old claim has got the default class.
   const name = spec.storageClassName ?? (claim.raw as Template).spec?.storageClassName ?? '';
-  const path = name && apiPath('storage.k8s.io/v1', 'storageclasses', { name });
-  const found =
-    path && (await getObject<Json<V1StorageClass>>(client, path, signal).catch(ifForbidden(null)));
+  const { storage } = await typedClients(client, { signal });
+  const found = name && (await ifExists(storage.readStorageClass({ name })).catch(ifForbidden(null)));
   const isStatic = found !== null && (!found || found.provisioner === 'kubernetes.io/no-provisioner');
   // Provisioners reject claims that have a selector.
   if (isStatic || spec.selector) {

@@ -4,7 +4,7 @@ import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import { getObject } from '../../kube/api/typedClients.ts';
+import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { retainClaims } from '../delete/retainClaims.worker.ts';
@@ -112,15 +112,17 @@ async function deleteOld(
 ): Promise<void> {
   let mayBeDeleted = false;
   let { generation } = object;
+  const { namespace = '', name } = object;
   const send = async (): Promise<true> => {
-    const live = await getObject<AnySet>(client, pathOf(object));
+    const { apps } = await typedClients(client);
+    const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
     if (mayBeDeleted && (live?.metadata?.uid !== object.uid || live?.metadata?.deletionTimestamp))
       return true;
     mayBeDeleted = false;
     const { uid, resourceVersion } = (await readLiving(client, { ...object, generation })).metadata ?? {};
     const body = { preconditions: { uid, resourceVersion }, propagationPolicy: 'Orphan' };
     try {
-      await client.json({ method: 'DELETE', path: pathOf(object), body });
+      await apps.deleteNamespacedStatefulSet({ namespace, name, body });
     } catch (error) {
       // Without a clear answer, the request may have arrived.
       mayBeDeleted = !(error instanceof ApiError) || error.status >= 500;
@@ -146,7 +148,9 @@ async function deleteOld(
 
 /** Reverts the change of `retainClaims`, unless someone else has changed the set since. */
 async function restorePolicy(client: Client, object: StepObject, saved: SavedSet): Promise<void> {
-  const live = await getObject<AnySet>(client, pathOf(object));
+  const { namespace = '', name } = object;
+  const { apps } = await typedClients(client);
+  const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
   const before = definitionOf(saved);
   const generation = (object.generation ?? 0) + 1;
   const { metadata = {} } = live ?? {};
@@ -247,6 +251,7 @@ async function create(
   body: AnySet,
   signal?: AbortSignal,
 ): Promise<AnySet> {
+  // The generated client would drop unknown fields.
   const path = apiPath('apps/v1', 'statefulsets', { namespace });
   return client.json({ method: 'POST', path, query: { fieldManager: FIELD_MANAGER }, body, signal });
 }

@@ -1,13 +1,8 @@
-import type {
-  CoreV1Event,
-  V1PersistentVolume,
-  V1PersistentVolumeClaim,
-  V1Pod,
-  V1VolumeAttachment,
-} from '@kubernetes/client-node';
+import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
 import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { apiPath, podPath } from '../../kube/api/paths.ts';
+import { typedClients, type TypedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { loopingContainer } from '../causes/containerReasons.ts';
 import { errorLine } from '../causes/messages.ts';
@@ -23,8 +18,6 @@ const TIMEOUT_MS = 3_000;
 const LOG_QUERY = { tailLines: 80, limitBytes: 128 * 1024 };
 /** Old volumes have their zone as a label instead of a node affinity. */
 const ZONE_LABELS = ['topology.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/zone'];
-
-type Query = Readonly<Record<string, string | number | boolean>>;
 
 /** Reads what the store lacks to explain a pod, and only what its stage needs. Never fails: what can't be read is left out. */
 export class Investigator {
@@ -59,8 +52,7 @@ export class Investigator {
   async #vacancy(set: SetObject, member: string): Promise<void> {
     const { store } = this.#session;
     const { namespace, uid } = set.meta;
-    const other =
-      set.kind === 'StatefulSet' ? await this.#get<V1Pod>('pods', { namespace, name: member }) : undefined;
+    const other = set.kind === 'StatefulSet' ? await this.#readPod({ namespace, name: member }) : undefined;
     const { labels = {}, ownerReferences = [] } = other?.metadata ?? {};
     const isOwn = ownerReferences.some((owner) => owner.uid === uid);
     if (
@@ -82,7 +74,7 @@ export class Investigator {
   }
 
   async #scheduling(pod: Pod): Promise<Findings> {
-    const raw = await this.#get<V1Pod>('pods', pod.meta);
+    const raw = await this.#readPod(pod.meta);
     if (raw?.metadata?.uid !== pod.meta.uid) return {};
     const lacksPort = pod.conditions.some(({ message }) => message?.includes('free ports'));
     return {
@@ -99,7 +91,7 @@ export class Investigator {
     const volumes: VolumeFacts[] = [];
     for (const claim of claims) {
       const name = this.#session.store.claim(namespace, claim)?.volume;
-      const volume = name && (await this.#get<V1PersistentVolume>('persistentvolumes', { name }));
+      const volume = name && (await this.#request(name, ({ core }) => core.readPersistentVolume({ name })));
       if (!volume) continue;
       const zones = ZONE_LABELS.map((key) => volume.metadata?.labels?.[key])
         .find(Boolean)
@@ -122,7 +114,9 @@ export class Investigator {
     )) {
       const raw =
         phase === 'Pending'
-          ? await this.#get<V1PersistentVolumeClaim>('persistentvolumeclaims', meta)
+          ? await this.#request(meta.name, ({ core }) =>
+              core.readNamespacedPersistentVolumeClaim({ namespace, name: meta.name }),
+            )
           : undefined;
       const name = raw?.metadata?.annotations?.['volume.kubernetes.io/storage-provisioner'];
       if (name === undefined) continue;
@@ -140,7 +134,10 @@ export class Investigator {
     if (node === undefined) return undefined;
     const wanted = portsOf(raw);
     const fieldSelector = `spec.nodeName=${node},status.phase!=Failed,status.phase!=Succeeded`;
-    for (const other of (await this.#list<V1Pod>('v1', 'pods', undefined, { fieldSelector })) ?? []) {
+    const podsOnNode = await this.#request(node, ({ core }) =>
+      core.listPodForAllNamespaces({ fieldSelector }),
+    );
+    for (const other of podsOnNode?.items ?? []) {
       const port = portsOf(other).find((one) => wanted.includes(one));
       if (port) return { port: parseInt(port), name: workloadOf(other, meta.namespace) };
     }
@@ -183,7 +180,7 @@ export class Investigator {
     const ready = this.#session.store
       .podsOf(meta.owner?.uid ?? '')
       .find((pod) => readySince(pod) !== undefined);
-    const raw = ready && (await this.#get<V1Pod>('pods', ready.meta));
+    const raw = ready && (await this.#readPod(ready.meta));
     return Object.fromEntries(
       (raw?.status?.initContainerStatuses ?? []).map(({ name = '', state: { terminated } = {} }) => [
         name,
@@ -194,50 +191,48 @@ export class Investigator {
 
   /** The server can't select attachments by volume, so this reads one page of them. */
   async #attachments({ meta, claims, nodeName }: Pod): Promise<readonly VolumeFacts[]> {
-    const all =
-      (await this.#list<V1VolumeAttachment>('storage.k8s.io/v1', 'volumeattachments', undefined, {
-        limit: 500,
-      })) ?? [];
+    const page = await this.#request('volumeattachments', ({ storage }) =>
+      storage.listVolumeAttachment({ limit: 500 }),
+    );
+    const all = page?.items ?? [];
     return claims.map((claim) => {
       const name = this.#session.store.claim(meta.namespace, claim)?.volume ?? '';
       const other = all.find(
-        ({ spec }) => spec?.source?.persistentVolumeName === name && spec.nodeName !== nodeName,
+        ({ spec }) => spec.source.persistentVolumeName === name && spec.nodeName !== nodeName,
       );
-      return { name, claim, attachedTo: other?.spec?.nodeName };
+      return { name, claim, attachedTo: other?.spec.nodeName };
     });
   }
 
-  #events(
+  /** Reads raw JSON, because healthy views need events, too, and must not load the generated clients. */
+  async #events(
     namespace: string | undefined,
     fieldSelector: string,
     limit = 100,
   ): Promise<readonly Json<CoreV1Event>[] | undefined> {
-    if (this.#session.denied('statefulsetWarnings', namespace)) return Promise.resolve(undefined);
-    return this.#list<CoreV1Event>('v1', 'events', namespace, { fieldSelector, limit });
-  }
-
-  async #list<T>(
-    apiVersion: string,
-    plural: string,
-    namespace: string | undefined,
-    query: Query,
-  ): Promise<readonly Json<T>[] | undefined> {
-    const path = apiPath(apiVersion, plural, { namespace });
+    if (this.#session.denied('statefulsetWarnings', namespace)) return undefined;
+    const path = apiPath('v1', 'events', { namespace });
+    const query = { fieldSelector, limit };
     const list = await this.#try(path, () =>
-      this.#session.client.json<{ items?: Json<T>[] }>({ path, query, timeout: TIMEOUT_MS }),
+      this.#session.client.json<{ items?: Json<CoreV1Event>[] }>({ path, query, timeout: TIMEOUT_MS }),
     );
     return list && (list.items ?? []);
   }
 
-  #get<T>(
-    plural: string,
-    { namespace, name }: { readonly namespace?: string; readonly name: string },
-  ): Promise<Json<T> | undefined> {
-    return this.#try(name, () =>
-      this.#session.client.json<Json<T>>({
-        path: apiPath('v1', plural, { namespace, name }),
-        timeout: TIMEOUT_MS,
-      }),
+  #readPod({
+    namespace,
+    name,
+  }: {
+    readonly namespace: string;
+    readonly name: string;
+  }): Promise<V1Pod | undefined> {
+    return this.#request(name, ({ core }) => core.readNamespacedPod({ namespace, name }));
+  }
+
+  /** Sends a request with the generated clients. `what` names it in the log if it fails. */
+  #request<T>(what: string, send: (clients: TypedClients) => Promise<T>): Promise<T | undefined> {
+    return this.#try(what, async () =>
+      send(await typedClients(this.#session.client, { timeout: TIMEOUT_MS })),
     );
   }
 

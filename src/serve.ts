@@ -28,7 +28,7 @@ export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable
   const disposables = new DisposableStore();
   const sessions = disposables.add(new Sessions({ env, clock, log }));
   const rows = disposables.add(new WindowRows(router, sessions));
-  const services: ViewServices = { router, sessions, rows, clock, log, disposables, counters: [] };
+  const services: ViewServices = { router, sessions, rows, clock, log, disposables };
 
   const sendState = serveState(services, (session) => denied.of(session));
   const denied: DeniedPermissions = disposables.add(new DeniedPermissions(sendState));

@@ -46,13 +46,6 @@ export interface ClientDeps {
   readonly onPluginOutput?: (text: string) => void;
 }
 
-/** Counts of open connections. Idle connections are closed after 4 s. */
-export interface ClientCounts {
-  readonly sockets: number;
-  readonly streams: number;
-  readonly webSockets: number;
-}
-
 /**
  * Connects to one API server as one user. Most requests and all WebSockets use HTTP/1.1. Streams can be quiet for hours, so they use HTTP/2
  * if possible: its pings detect dead connections. Connections are reused until the client certificate changes. Every failure is a
@@ -76,7 +69,6 @@ export class Client implements Api {
   #plugin: string | undefined;
   #pluginOutput = '';
   #reachable: { readonly at: number; readonly answer: Promise<boolean> } | undefined;
-  #streams = 0;
 
   constructor(target: ClusterIdentity, deps: ClientDeps, lender?: Client) {
     this.target = target;
@@ -164,10 +156,6 @@ export class Client implements Api {
   /** Returns a client for the same server and user that changes nothing and never runs a credential plugin. The caller disposes it. */
   readOnlyCopy(): Client {
     return new Client(this.target, { ...this.#deps, isReadOnly: () => true }, this);
-  }
-
-  counts(): ClientCounts {
-    return { sockets: this.#dialer.open, streams: this.#streams, webSockets: this.#sockets.size };
   }
 
   async json<T>(request: ApiRequest): Promise<T> {
@@ -302,13 +290,11 @@ export class Client implements Api {
   }
 
   async *#chunks(body: Dispatcher.ResponseData['body'], scope: Scope): AsyncGenerator<Uint8Array> {
-    this.#streams++;
     try {
       for await (const chunk of body) yield chunk as Uint8Array;
     } catch (error) {
       throw fromFailure(error, this.server, scope.signal);
     } finally {
-      this.#streams--;
       scope.end();
       body.destroy();
     }

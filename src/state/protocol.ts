@@ -108,8 +108,6 @@ export const stateRequests = {
   /** Reads the kubeconfig and lists everything again. */
   refresh: request<void, void>('refresh'),
   sets: request<void, readonly SetRef[]>('sets'),
-  /** Returns counts of open resources, used to test for leaks. */
-  counts: request<void, Readonly<Record<string, number>>>('counts'),
 };
 
 export const connectionChanged = notification<ConnectionState>('connection');

@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { TestWorker } from '../support/worker.ts';
 import type { SleepyWorker } from './sleepyWorker.ts';
 import { limit, within } from './within.ts';
-import { stateRequests } from '../../src/state/protocol.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 4;
@@ -15,14 +13,12 @@ const growth = 10e6;
 
 type Counts = Readonly<Record<string, number>>;
 
-/** Tracks the worker's heap size and open resources, such as sockets and timers. Uses counts from both the worker and Node.js. */
+/** Tracks the worker's heap size and open resources, such as sockets, streams and timers. */
 export class Resources {
-  readonly #worker: TestWorker;
   readonly #sleepy: SleepyWorker;
   #first: { readonly open: Counts; readonly heap: number } | undefined;
 
-  constructor(worker: TestWorker, sleepy: SleepyWorker) {
-    this.#worker = worker;
+  constructor(sleepy: SleepyWorker) {
     this.#sleepy = sleepy;
   }
 
@@ -46,7 +42,7 @@ export class Resources {
 
   async #now(): Promise<{ open: Counts; heap: number }> {
     const { resources, heap } = await this.#sleepy.held();
-    return { open: { ...resources, ...(await this.#worker.client.request(stateRequests.counts)) }, heap };
+    return { open: resources, heap };
   }
 
   async #more(spare: number): Promise<string | undefined> {

@@ -75,7 +75,7 @@ export async function makeWorld(): Promise<World> {
   const log = new LogReader(worker);
   await log.follow(row.pod.ref);
   const kubeconfig = { faulty, direct };
-  const resources = new Resources(worker, sleepy);
+  const resources = new Resources(sleepy);
   await resources.begin();
   return {
     cluster,

@@ -37,11 +37,6 @@ export class Connections {
     this.#limits = { ...LIMITS, ...options.limits };
   }
 
-  /** Number of connections, including those whose client has hung up. */
-  get size(): number {
-    return this.#all.size;
-  }
-
   /** The number of clients that are still connected, including those waiting for the pod. */
   get open(): number {
     return this.#count((connection) => !connection.hungUp);

@@ -9,11 +9,9 @@ import { memberLabel } from '../../state/members/member.ts';
 import type { ForwardServer, ForwardState, PortConflict } from '../../views/rows/rows.ts';
 import { Connections, type ForwardLimits } from './connections.worker.ts';
 import { isLoopback, listenNear, LOOPBACK, type Listener, type WantedPort } from './listener.worker.ts';
-import { countingClock, type CountingClock } from './counting.worker.ts';
 import { Occupancy } from './occupancy.worker.ts';
 import { Carriers } from './tunnel/carriers.worker.ts';
 import type {
-  ForwardCounts,
   ForwardIdentity,
   Inspection,
   Occupant,
@@ -53,7 +51,6 @@ export class Forward implements Disposable {
   readonly label: string;
   readonly address: string;
   readonly #options: ForwardOptions;
-  readonly #clock: CountingClock;
   readonly #occupancy: Occupancy;
   readonly #carriers: Carriers;
   readonly #connections: Connections;
@@ -77,12 +74,11 @@ export class Forward implements Disposable {
     this.#port = options.localPort;
     this.label = memberLabel(options.identity.member);
     this.address = options.address === undefined || options.address === '' ? LOOPBACK : options.address;
-    this.#clock = countingClock(options.clock);
-    this.#occupancy = new Occupancy(options.member, this.#clock);
-    this.#carriers = new Carriers(options.connector, options.identity.namespace, this.#clock);
-    const { limits, log } = options;
+    const { clock, limits, log } = options;
+    this.#occupancy = new Occupancy(options.member, clock);
+    this.#carriers = new Carriers(options.connector, options.identity.namespace, clock);
     const onChange = (): void => this.#changed.fire();
-    this.#connections = new Connections({ clock: this.#clock, limits, log, onChange });
+    this.#connections = new Connections({ clock, limits, log, onChange });
     this.#watching = options.member.onDidChange((occupant) => this.#onMemberChange(occupant));
   }
 
@@ -162,15 +158,6 @@ export class Forward implements Disposable {
   dispose(): void {
     this.#close(l10n.t('Stopped'));
     this.#changed.dispose();
-  }
-
-  counts(): ForwardCounts {
-    return {
-      listeners: this.#listener?.addresses.length ?? 0,
-      connections: this.#connections.size,
-      websockets: this.#carriers.open,
-      timers: this.#clock.pending,
-    };
   }
 
   #conflictOf({ wasForbidden }: Listener): PortConflict | undefined {

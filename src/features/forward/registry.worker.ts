@@ -9,7 +9,7 @@ import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import type { ForwardLimits } from './connections.worker.ts';
 import { LOOPBACK, type WantedPort } from './listener.worker.ts';
 import { Forward, type ForwardOptions } from './forward.worker.ts';
-import type { AllMembers, ForwardCounts, ForwardIdentity, MemberWatch, PodConnector } from './types.ts';
+import type { AllMembers, ForwardIdentity, MemberWatch, PodConnector } from './types.ts';
 
 export interface ForwardsHost {
   readonly clock: Clock;
@@ -94,18 +94,6 @@ export class Forwards implements Disposable {
     this.#disposed = true;
     this.stopAll();
     this.#changed.dispose();
-  }
-
-  counts(): ForwardCounts {
-    const sum = { listeners: 0, connections: 0, websockets: 0, timers: 0 };
-    for (const forward of this.#forwards.values()) {
-      const counts = forward.counts();
-      sum.listeners += counts.listeners;
-      sum.connections += counts.connections;
-      sum.websockets += counts.websockets;
-      sum.timers += counts.timers;
-    }
-    return sum;
   }
 
   #find(identity: ForwardIdentity, localPort: number): string | undefined {

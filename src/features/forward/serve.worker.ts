@@ -13,15 +13,13 @@ import { Coalescer, type Clock } from '../../base/timers.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 
 export function serveForwards(services: ViewServices): { forwards: Forwards; forwardRows: ForwardRows } {
-  const { router, sessions, rows, clock, log, disposables, counters } = services;
+  const { router, sessions, rows, clock, log, disposables } = services;
   const names = disposables.add(serveNames(router, services));
   const forwards = disposables.add(makeForwards(sessions, clock, () => names.list()));
   const sets = disposables.add(new SetForwards({ sessions, forwards, clock, log }));
   const forwardRows = disposables.add(
     new ForwardRows({ forwards, sets, names }, clock, (changes) => rows.send('forwards', changes)),
   );
-  counters.push(() => ({ ...forwards.counts(), forwardSets: sets.count }));
-  counters.push(() => names.counts());
   router.on(forwardRequests.startForward, async (wanted) => {
     const id = await startForward({ sessions, forwards, sets }, wanted);
     // The command reports the warnings of the new forwards.

@@ -67,10 +67,6 @@ export class SetForwards implements Disposable {
     return [...this.#sets.values()].map((set) => set.row);
   }
 
-  get count(): number {
-    return this.#sets.size;
-  }
-
   dispose(): void {
     for (const id of [...this.#sets.keys()]) this.stop(id);
   }

@@ -72,11 +72,3 @@ export interface PodName {
   readonly namespace: string;
   readonly name: string;
 }
-
-/** Counts of open resources, used to test for leaks. */
-export interface ForwardCounts {
-  readonly listeners: number;
-  readonly connections: number;
-  readonly websockets: number;
-  readonly timers: number;
-}

@@ -7,7 +7,7 @@ import { logData, logRequests } from './protocol.ts';
 import { LogStream } from './logStream.worker.ts';
 
 export function serveLogs(services: Services): void {
-  const { router, clock, disposables, counters } = services;
+  const { router, clock, disposables } = services;
   /** Logs that have ended stay here, because their lines can still be filtered and saved. */
   const logs = new Map<string, { readonly stream: Stream; log?: LogStream }>();
   const close = (id: string): void => {
@@ -22,7 +22,6 @@ export function serveLogs(services: Services): void {
     throw new UserError({ code: 'not-found', message });
   };
   disposables.add({ dispose: () => [...logs.keys()].forEach(close) });
-  counters.push(() => ({ streams: [...logs.values()].filter(({ stream }) => !stream.isDisposed).length }));
 
   router.on(logRequests.openLog, async (request) => {
     const { id, of } = request;

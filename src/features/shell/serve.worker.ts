@@ -11,10 +11,9 @@ import { Coalescer, type Clock } from '../../base/timers.ts';
 const INTERVAL = 10;
 
 export function serveShells(services: ViewServices): void {
-  const { router, clock, disposables, counters } = services;
+  const { router, clock, disposables } = services;
   const shells = new Map<string, { readonly stream: Stream; shell?: Shell }>();
   disposables.add({ dispose: () => shells.forEach(({ stream }) => stream.dispose()) });
-  counters.push(() => ({ streams: shells.size }));
 
   router.on(shellRequests.openShell, ({ id, pod, container, ...size }) => {
     shells.get(id)?.stream.dispose();

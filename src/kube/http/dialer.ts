@@ -37,7 +37,7 @@ interface Shared {
   session?: Buffer;
 }
 
-/** Opens all sockets to an API server. Handles TLS, proxies and timeouts, and counts the sockets. */
+/** Opens all sockets to an API server. Handles TLS, proxies and timeouts. */
 export class Dialer {
   readonly #server: URL;
   readonly #proxy: URL | undefined;
@@ -48,11 +48,6 @@ export class Dialer {
   constructor(server: URL, proxy: URL | undefined) {
     this.#server = server;
     this.#proxy = proxy;
-  }
-
-  /** The number of TCP connections that are open or being opened. */
-  get open(): number {
-    return this.#open.size;
   }
 
   /**

@@ -11,7 +11,7 @@ import type { Services } from './services.ts';
 
 /** Serves the settings, the state of the connection and the watched objects. Returns a function that sends the state again. */
 export function serveState(
-  { router, sessions, clock, disposables, counters }: Services,
+  { router, sessions, clock, disposables }: Services,
   deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,
 ): () => void {
   const push = disposables.add(
@@ -48,14 +48,6 @@ export function serveState(
   router.on(stateRequests.sets, async (_, signal) =>
     allSets(await sessions.openCurrentAndLoad(setResources, signal)),
   );
-  router.on(stateRequests.counts, () => ({
-    ...total(counters.map((count) => count())),
-    ...total(
-      sessions.all.map(({ client }) => client.counts()),
-      'api.',
-    ),
-    sessions: sessions.all.length,
-  }));
   return () => push.request();
 }
 
@@ -63,11 +55,4 @@ async function namespaceNames(client: Client, signal: AbortSignal): Promise<read
   const { core } = await typedClients(client, { signal });
   const namespaces = await allItems((page) => core.listNamespace(page));
   return namespaces.map(({ metadata }) => metadata?.name ?? '').sort(compareNames);
-}
-
-function total(all: readonly object[], prefix = ''): Record<string, number> {
-  const sums: Record<string, number> = {};
-  for (const [name, count] of all.flatMap((one) => Object.entries(one) as [string, number][]))
-    sums[`${prefix}${name}`] = (sums[`${prefix}${name}`] ?? 0) + count;
-  return sums;
 }

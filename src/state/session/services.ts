@@ -12,6 +12,4 @@ export interface Services {
   readonly log: Log;
   /** Disposed when the worker ends. */
   readonly disposables: DisposableStore;
-  /** Each function returns numbers of open resources by name. Tests use their sums to find leaks. */
-  readonly counters: (() => object)[];
 }

@@ -12,6 +12,7 @@ import type { RawObject } from '../../../src/kube/api/types.ts';
 import { eventually } from '../../support/worker.ts';
 import { clientOf, statefulSet, TestProxy } from '../support.ts';
 import type { PodRef } from '../../../src/state/objects/refs.ts';
+import { connectionsTo } from '../../support/openSockets.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-streams-'));
@@ -105,10 +106,7 @@ describe('logs and shells', { concurrency: 5 }, () => {
     await log.done;
     assert.deepEqual(log.received.ends, [], 'no end is reported after stopping');
     client.dispose();
-    await eventually(
-      'all connections are closed',
-      () => client.counts().sockets === 0 && client.counts().streams === 0,
-    );
+    await eventually('all connections are closed', () => connectionsTo(proxy.url()) === 0);
   });
 
   test('reports missing containers and replaced pods instead of their logs', async () => {
@@ -127,7 +125,9 @@ describe('logs and shells', { concurrency: 5 }, () => {
 
   test('runs commands in a shell, and reports its exit code', posix, async () => {
     await using ns = await testNamespace(cluster, 'shell');
-    const client = await clientOf(cluster.kubeconfig);
+    // The proxy tells this client's connections from those of concurrent tests.
+    await using proxy = await new TestProxy().start();
+    const client = await clientOf(cluster.kubeconfig, undefined, { proxyUrl: proxy.url() });
     const pod = await runningPod(ns.name);
     const received = listener();
     const shell = await openShell(client, pod, undefined, { columns: 91, rows: 33 }, received);
@@ -136,7 +136,7 @@ describe('logs and shells', { concurrency: 5 }, () => {
     await shell.write('exit 7\n');
     await eventually('the shell ends', () => received.ends.length === 1);
     assert.deepEqual(received.ends, [{ exitCode: 7 }]);
-    await eventually('the connection is closed', () => client.counts().webSockets === 0);
+    await eventually('the connection is closed', () => connectionsTo(proxy.url()) === 0);
     await assert.rejects(
       openShell(client, { ...pod, uid: 'x' }, undefined, { columns: 1, rows: 1 }, listener()),
       {
@@ -146,7 +146,7 @@ describe('logs and shells', { concurrency: 5 }, () => {
     const closed = listener();
     const other = await openShell(client, pod, 'main', { columns: 80, rows: 24 }, closed);
     other.close();
-    await eventually('the connection is closed', () => client.counts().webSockets === 0);
+    await eventually('the connection is closed', () => connectionsTo(proxy.url()) === 0);
     assert.deepEqual(closed.ends, []);
     client.dispose();
   });

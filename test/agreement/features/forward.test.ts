@@ -21,6 +21,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
 import { rounds } from '../../support/seed.ts';
 import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
+import { acceptedOn, connectionsTo, listenersOn } from '../../support/openSockets.ts';
 
 const RECREATIONS = rounds(5, 100);
 const PORT = 27017;
@@ -131,7 +132,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       };
       // The first request allocates resources that the client keeps, so send one before taking the baseline.
       await client.json({ path: '/version' });
-      await until('idle connections to close', 20_000, () => client.counts().sockets === 0);
+      await until('idle connections to close', 20_000, () => connectionsTo(cluster.server) === 0);
       const atStart = resources();
       const { forward, member } = forwardTo(0, 'mongo', connector);
       await forward.start();
@@ -184,14 +185,14 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       forward.dispose();
       // Don't count the connection from the simulated kubelet to its target. Unlike a real kubelet, the simulated one waits for the target
       // to close the connection.
-      const open = (): string => JSON.stringify({ forward: forward.counts(), client: client.counts() });
-      const nothing = JSON.stringify({
-        forward: { listeners: 0, connections: 0, websockets: 0, timers: 0 },
-        client: { sockets: 0, streams: 0, webSockets: 0 },
-      });
       for (const socket of served) socket.destroy();
-      await until('everything to be closed', 20_000, () => open() === nothing).catch(() => undefined);
-      assert.equal(open(), nothing);
+      await until('the clients to be disconnected', 20_000, () => acceptedOn(port) === 0);
+      await until(
+        'the connections to the server to close',
+        20_000,
+        () => connectionsTo(cluster.server) === 0,
+      );
+      assert.equal(listenersOn(port), 0);
       const extra = Object.entries(resources()).filter(([kind, count]) => count > (atStart[kind] ?? 0));
       assert.deepEqual(extra, [], `at the start: ${JSON.stringify(atStart)}`);
     });

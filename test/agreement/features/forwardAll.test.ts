@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { ForwardSetRow } from '../../../src/views/rows/rows.ts';
@@ -79,7 +79,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     const occupied = createServer().listen(0, '127.0.0.1');
     await once(occupied, 'listening');
     const { port } = occupied.address() as AddressInfo;
-    const { id, forwards } = await start('StatefulSet', 'web', port);
+    const { forwards } = await start('StatefulSet', 'web', port);
     assert.deepEqual(
       forwards.map(({ member }) => member),
       ['web-0', 'web-1'],
@@ -104,10 +104,11 @@ describe('Port Forward All', { concurrency: false }, () => {
     worker.thread?.terminate();
     await restored;
     await eventually('after a crash', async () => (await answering(await current())).join() === 'ping');
-    await worker.forwards.stop((await current())?.id ?? id);
+    const last = (await current()) ?? assert.fail();
+    await worker.forwards.stop(last.id);
     assert.deepEqual(await worker.client.request(forwardRequests.forwards), []);
-    const { listeners, forwardSets } = await worker.client.request(stateRequests.counts);
-    assert.deepEqual({ listeners, forwardSets }, { listeners: 0, forwardSets: 0 });
+    for (const { localPort } of last.forwards)
+      await assert.rejects(once(connect(localPort, '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
     occupied.close();
   });
 

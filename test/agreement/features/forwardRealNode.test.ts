@@ -14,6 +14,8 @@ import { fakeFluentd } from '../../../dev/cluster/realNode/images/fluentd/image.
 import { Caller, channelsThrough, Download, kubectlForward, WatchedPod } from './forwardSupport.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { clientOf } from '../support.ts';
+import { acceptedOn, listenersOn } from '../../support/openSockets.ts';
+import type { PodSocket } from '../../../src/kube/http/webSocket.ts';
 
 const ECHO = 9001;
 const HASTY = 9002;
@@ -102,16 +104,29 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       member: { kind: 'ordinal', set: 'peer', ordinal: 0 },
       remotePort,
     } as const;
-    const forward = new Forward({ identity, localPort: 0, member, connector, clock: systemClock });
+    // Concurrent tests share the client, so count only this forward's WebSockets.
+    const webSockets = new Set<PodSocket>();
+    const track = (socket: PodSocket): PodSocket => {
+      webSockets.add(socket);
+      socket.once('close', () => webSockets.delete(socket));
+      return socket;
+    };
+    const tracking: PodConnector = {
+      server: connector.server,
+      hasTunnels: connector.hasTunnels,
+      openTunnel: (...args) => connector.openTunnel(...args).then(track),
+      openChannel: (...args) => connector.openChannel(...args).then(track),
+    };
+    const forward = new Forward({ identity, localPort: 0, member, connector: tracking, clock: systemClock });
     await until('peer-0 to be ready', 30_000, () => member.occupant.type === 'ready');
     await forward.start();
     return {
       forward,
       async [Symbol.asyncDispose]() {
         forward.dispose();
-        await until('everything to be closed', 30_000, () =>
-          Object.values(forward.counts()).every((count) => count === 0),
-        );
+        const port = forward.localPort;
+        await until('everything to be closed', 30_000, () => acceptedOn(port) === 0 && webSockets.size === 0);
+        assert.equal(listenersOn(port), 0);
       },
     };
   }
@@ -193,7 +208,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       // Without the FIN, the connection would only end after 30 s of silence.
       await until('the end', 20_000, () => caller.over);
 
-      await until('the connection to be closed', 30_000, () => made.forward.counts().connections === 0);
+      await until('the connection to be closed', 30_000, () => acceptedOn(made.forward.localPort) === 0);
       assert.equal(caller.error, undefined);
     });
   });

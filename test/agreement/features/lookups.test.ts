@@ -7,6 +7,7 @@ import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { proxied } from '../../support/proxiedCluster.ts';
+import { stateRequests } from '../../../src/state/protocol.ts';
 
 // Tests the cluster facts that the editor uses to help with writing manifests.
 
@@ -291,8 +292,10 @@ describe('facts about a real cluster', { concurrency: false }, () => {
       await all.worker.client.request(lookups.names, { ...kinds.namespace, namespace: undefined }),
       null,
     );
-    const counts = await all.worker.client.request({ method: 'counts' });
-    assert.equal((counts as Readonly<Record<string, number>>)['sessions'], 0);
+    const hasSession = (): boolean => all.worker.log.some((line) => line.startsWith('info Context '));
+    assert.equal(hasSession(), false);
+    await all.worker.client.request(stateRequests.where);
+    assert.equal(hasSession(), true, 'the log shows each new session');
   });
 
   test('after the connection is lost, returns undefined', async () => {

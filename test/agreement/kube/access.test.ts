@@ -19,6 +19,7 @@ import { eventually } from '../../support/worker.ts';
 import { clientOf, targetOf, TestProxy } from '../support.ts';
 import { seeded } from '../../support/random.ts';
 import { seed } from '../../support/seed.ts';
+import { connectionsTo } from '../../support/openSockets.ts';
 
 const cluster = await sharedCluster();
 const folder = await mkdtemp(join(tmpdir(), 'kubesets-access-'));
@@ -176,9 +177,8 @@ test('works with permissions for one namespace, and reports missing permissions 
     client.connect(`/api/v1/namespaces/${ns.name}/pods/x/exec`, { command: 'sh' }, ['v4.channel.k8s.io']),
     (e: unknown) => e instanceof UserError && e.code === 'forbidden' && e.message.includes(`(user ${name})`),
   );
-  assert.equal(client.counts().webSockets, 0);
+  await eventually('all connections are closed', () => connectionsTo(cluster.server) === 0);
   client.dispose();
-  await eventually('all connections are closed', () => client.counts().sockets === 0);
 });
 
 test('reports unreachable servers, unknown authorities and wrong host names', async () => {
@@ -285,9 +285,11 @@ test("uses a plugin's new client certificate for requests and WebSockets", posix
 });
 
 test('reuses connections, and uses a proxy for requests and WebSockets', async () => {
+  await eventually('the connections of other tests are closed', () => connectionsTo(cluster.server) === 0);
   const client = await clientOf(cluster.kubeconfig);
   for (let i = 0; i < 20; i++) await client.json({ path: '/version' });
-  assert.ok(client.counts().sockets <= 2, `${client.counts().sockets} sockets`);
+  const sockets = connectionsTo(cluster.server);
+  assert.ok(sockets === 1 || sockets === 2, `${sockets} sockets`);
   client.dispose();
 
   await using proxy = await new TestProxy().start();

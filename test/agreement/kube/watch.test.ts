@@ -11,6 +11,7 @@ import { rounds, seed } from '../../support/seed.ts';
 import { simple } from '../operations/deleteSupport.ts';
 import { eventually, TestWorker } from '../../support/worker.ts';
 import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
+import { connectionsTo } from '../../support/openSockets.ts';
 
 const cluster = await exclusiveCluster();
 after(() => cluster.stop());
@@ -179,5 +180,5 @@ test('reconnects after the API server restarts, without missing changes', async 
   await agree(cluster, ns.name, watch.store, 4);
   assert.ok(watch.store.deltas.filter((d) => d === 'replace').length <= 2, watch.store.deltas.join(' '));
   watch.stop();
-  await eventually('all connections are closed', () => watch.client.counts().sockets === 0);
+  await eventually('all connections are closed', () => connectionsTo(cluster.server) === 0);
 });

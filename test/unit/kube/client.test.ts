@@ -6,6 +6,7 @@ import { Client } from '../../../src/kube/client.ts';
 import { answerStatus, clientFor, FakeApiServer, targetFor } from './support.ts';
 import { until } from '../waiting.ts';
 import { fakeSocksProxy } from '../../support/fakeSocksProxy.ts';
+import { connectionsTo } from '../../support/openSockets.ts';
 
 const isError = (code: string) => (e: unknown) => e instanceof UserError && e.code === code;
 
@@ -75,7 +76,7 @@ test('reports invalid responses, timeouts and cancellations, and cancels all req
     assert.rejects(socket, isError('cancelled')),
   ]);
   await assert.rejects(client.json({ path: '/' }), isError('cancelled'));
-  await until('nothing is open', () => client.counts().sockets === 0 && server.open === 0);
+  await until('nothing is open', () => connectionsTo(server.url) === 0 && server.open === 0);
 });
 
 test('closes the connection when the reader stops, and throws immediately if the response is an error', async () => {
@@ -86,7 +87,7 @@ test('closes the connection when the reader stops, and throws immediately if the
     assert.equal(Buffer.from(chunk).toString(), 'one\ntwo\nthr');
     break;
   }
-  await until('nothing is open', () => client.counts().streams === 0 && server.open === 0);
+  await until('nothing is open', () => connectionsTo(server.url) === 0 && server.open === 0);
   server.handle = (_request, response) => answerStatus(response, 403, 'Forbidden', 'no');
   await assert.rejects(client.stream({ path: '/' }), isError('forbidden'));
   client.dispose();
@@ -132,7 +133,7 @@ test('throws when a broken stream is read, even if the connection broke earlier'
   const client = clientFor(server.url);
   const chunks = await client.stream({ path: '/' });
   reset();
-  await until('the connection is closed', () => client.counts().sockets === 0);
+  await until('the connection is closed', () => connectionsTo(server.url) === 0);
   const read = async (): Promise<void> => {
     for await (const chunk of chunks) assert.equal(Buffer.from(chunk).toString(), 'one');
   };

@@ -14,7 +14,6 @@ import { clusterChanged, type Sessions } from '../../../state/session/sessions.t
 import { setConnectionString } from '../connectionStrings.worker.ts';
 import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';
 import { LOOPBACK } from '../listener.worker.ts';
-import type { ForwardCounts } from '../types.ts';
 import { ClusterNames } from './clusterNames.worker.ts';
 import { NameProxy } from './nameProxy.worker.ts';
 import { nameRequests, type ConnectByName, type StartedByName } from './protocol.ts';
@@ -182,15 +181,6 @@ export class NameProxies implements Disposable {
     this.#running.delete(id);
     running.dispose();
     this.#changed.fire({ id });
-  }
-
-  counts(): ForwardCounts {
-    const sum = { listeners: 0, connections: 0, websockets: 0, timers: 0 };
-    for (const { proxy } of this.#running.values()) {
-      const counts = proxy.counts();
-      for (const key of Object.keys(sum) as (keyof ForwardCounts)[]) sum[key] += counts[key];
-    }
-    return sum;
   }
 
   dispose(): void {

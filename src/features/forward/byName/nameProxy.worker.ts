@@ -9,10 +9,9 @@ import type { Clock } from '../../../base/timers.ts';
 import type { ForwardState } from '../../../views/rows/rows.ts';
 import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
 import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
-import { countingClock, type CountingClock } from '../counting.worker.ts';
 import { Occupancy } from '../occupancy.worker.ts';
 import { Carriers } from '../tunnel/carriers.worker.ts';
-import type { ForwardCounts, PodConnector } from '../types.ts';
+import type { PodConnector } from '../types.ts';
 import type { NamedMember } from './clusterNames.worker.ts';
 import {
   FirstBytes,
@@ -40,7 +39,7 @@ interface Options extends WantedPort {
 /** A SOCKS5 and HTTP proxy on a loopback address. Clients request hosts by name, and can only reach pods. */
 export class NameProxy implements Disposable {
   readonly #options: Options;
-  readonly #clock: CountingClock;
+  readonly #clock: Clock;
   readonly #connections: Connections;
   readonly #carriers = new Map<string, Carriers>();
   readonly #handshakes = new Set<Socket>();
@@ -54,7 +53,7 @@ export class NameProxy implements Disposable {
 
   constructor(options: Options) {
     this.#options = options;
-    this.#clock = countingClock(options.clock);
+    this.#clock = options.clock;
     const { limits, log } = options;
     const onChange = (): void => this.#changed.fire();
     this.#connections = new Connections({ clock: this.#clock, limits, log, onChange });
@@ -113,16 +112,6 @@ export class NameProxy implements Disposable {
   dispose(): void {
     this.close(l10n.t('Stopped'));
     this.#changed.dispose();
-  }
-
-  counts(): ForwardCounts {
-    const open = [...this.#carriers.values()].map((carriers) => carriers.open);
-    return {
-      listeners: this.#state.type === 'closed' ? 0 : (this.#listener?.addresses.length ?? 0),
-      connections: this.#connections.size + this.#handshakes.size,
-      websockets: open.reduce((sum, count) => sum + count, 0),
-      timers: this.#clock.pending,
-    };
   }
 
   async #accept(socket: Socket): Promise<void> {

@@ -17,7 +17,6 @@ export class Carriers implements Disposable {
   readonly #connector: PodConnector;
   readonly #namespace: string;
   readonly #pool: TunnelPool<PresentPod>;
-  #channels = 0;
 
   constructor(connector: PodConnector, namespace: string, clock: Clock) {
     this.#connector = connector;
@@ -26,11 +25,6 @@ export class Carriers implements Disposable {
       clock,
       open: (pod, signal) => connector.openTunnel({ namespace, name: pod.name }, signal),
     });
-  }
-
-  /** Number of open WebSockets, including unused tunnels. */
-  get open(): number {
-    return this.#pool.size + this.#channels;
   }
 
   /** Opens a tunnel in advance. This has no effect on the pod. */
@@ -68,8 +62,6 @@ export class Carriers implements Disposable {
   async #channel(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
     const target = { namespace: this.#namespace, name: pod.name };
     const ws = await this.#connector.openChannel(target, port, signal);
-    this.#channels++;
-    ws.once('close', () => this.#channels--);
     return new ChannelCarrier(ws, port);
   }
 }

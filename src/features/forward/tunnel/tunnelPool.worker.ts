@@ -32,10 +32,6 @@ export class TunnelPool<P extends PodTunnels> implements Disposable {
     this.#host = host;
   }
 
-  get size(): number {
-    return this.#tunnels.size;
-  }
-
   /** Opens a tunnel in advance, unless there is an idle one. */
   warm(pod: P): void {
     if (this.#spare || [...this.#idle.keys()].some((tunnel) => this.#tunnels.get(tunnel) === pod.uid)) return;

@@ -10,6 +10,7 @@ import { FakeClock } from './fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready } from './support.ts';
 import { chanceToTransfer, until } from '../../waiting.ts';
+import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSockets.ts';
 
 const identity: ForwardIdentity = {
   context: 'kind',
@@ -36,14 +37,16 @@ beforeEach(async () => {
 afterEach(async () => {
   const stopped = forward;
   forward = undefined;
+  const { server } = kubelet;
   stopped?.dispose();
   await kubelet.stop();
   if (!stopped) return;
   await until(
     'nothing is left open',
-    () => stopped.counts().connections === 0 && stopped.counts().websockets === 0,
+    () => acceptedOn(stopped.localPort) === 0 && connectionsTo(server) === 0,
   );
-  assert.deepEqual(stopped.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
+  assert.equal(listenersOn(stopped.localPort), 0);
+  assert.equal(clock.pending, 0, 'no timer is left');
 });
 
 async function start(
@@ -73,7 +76,7 @@ test('listens on the same port of both loopback addresses, and reaches the pod t
   const f = await start();
   assert.deepEqual(f.state, { type: 'listening' });
   assert.equal(f.exposed, false);
-  for (const host of f.counts().listeners === 2 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
+  for (const host of listenersOn(f.localPort) === 2 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
     const client = new Client(f.localPort, host);
     await until(`banner by ${host}`, () => client.text === '<mongodb-0.a>');
     client.socket.destroy();
@@ -328,7 +331,8 @@ test('treats a port as in use even if it is only in use on ::1', async (t) => {
 
 test('listens only on 127.0.0.1 if the machine has no ::1', async (t) => {
   failOnIpv6(t, 'EADDRNOTAVAIL');
-  assert.equal((await start()).counts().listeners, 1);
+  const { localPort } = await start();
+  assert.equal(listenersOn(localPort), 1);
 });
 
 test('stops connecting to a pod that has been replaced in the meantime', async () => {
@@ -374,7 +378,7 @@ test('applies the time limit to all attempts together', async () => {
   };
   const f = await start({ connector, limits: { dial: 400 } });
   const client = new Client(f.localPort);
-  await clock.advanceUntil('closed', () => client.closed && f.counts().connections === 0, 10);
+  await clock.advanceUntil('closed', () => client.closed && acceptedOn(f.localPort) === 0, 10);
   assert.ok(dials > 1, 'tried again');
   assert.deepEqual([client.error, f.lastError], ['ECONNRESET', 'No way there']);
 });

@@ -8,23 +8,26 @@ import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch } from './support.ts';
 import { until } from '../../waiting.ts';
 import { FakeClock } from './fakeClock.ts';
+import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSockets.ts';
 
 function forwardTo(ordinal: number): ForwardIdentity {
   const member = { kind: 'ordinal', set: 'mongodb', ordinal } as const;
   return { context: 'kind', namespace: 'ns', member, remotePort: 27017 };
 }
 
+let clock: FakeClock;
 let kubelet: FakeKubelet;
 let forwards: Forwards;
 let members: FakeMemberWatch[];
 let address = '127.0.0.1';
 
 beforeEach(async () => {
+  clock = new FakeClock();
   kubelet = await FakeKubelet.start();
   members = [];
   address = '127.0.0.1';
   forwards = new Forwards({
-    clock: new FakeClock(),
+    clock,
     address: () => address,
     watchMember() {
       const member = new FakeMemberWatch();
@@ -36,8 +39,14 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
+  const ports = forwards.list().map(({ localPort }) => localPort);
   forwards.dispose();
-  assert.deepEqual(forwards.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
+  for (const port of ports) {
+    assert.equal(listenersOn(port), 0);
+    await until('no client is left', () => acceptedOn(port) === 0);
+  }
+  await until('no WebSocket is left open', () => connectionsTo(kubelet.server) === 0);
+  assert.equal(clock.pending, 0, 'no timer is left');
   assert.ok(members.every((member) => member.disposed));
   await kubelet.stop();
 });

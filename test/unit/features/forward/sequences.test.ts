@@ -7,6 +7,7 @@ import { absent, Client, FakeMemberWatch, leaving, pod, ready } from './support.
 import { type Arbitrary, fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
 import { until } from '../../waiting.ts';
+import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSockets.ts';
 
 // Tests a port forward with random sequences of events. Pods are deleted, are replaced or become unready. Clients connect and disconnect.
 // The API server rejects requests. The sockets are real, but the clock is fake.
@@ -161,13 +162,10 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
         forward.dispose();
         await clock.advanceUntil(
           'everything is closed',
-          () => {
-            const { connections, websockets } = forward.counts();
-            return connections === 0 && websockets === 0;
-          },
+          () => acceptedOn(forward.localPort) === 0 && connectionsTo(kubelet.server) === 0,
           5_000,
         );
-        assert.deepEqual(forward.counts(), { listeners: 0, connections: 0, websockets: 0, timers: 0 });
+        assert.equal(listenersOn(forward.localPort), 0);
         assert.equal(clock.pending, 0);
         await kubelet.stop();
       }

@@ -424,7 +424,7 @@ for (const when of ['list', 'wait', 'stream'] as const) {
     bench.watched.stop();
     bench.send('ADDED', thing('late', '9', '99'));
     const requests = [t.mock.method(bench.client, 'request'), t.mock.method(bench.client, 'stream')];
-    await until('the stream has ended', () => bench.client.counts().streams === 0);
+    await until('the stream has ended', () => bench.streams.every((stream) => stream.closed));
     await setImmediate();
     assert.equal(bench.clock.pending, 0);
     bench.client.dispose();

@@ -18,6 +18,7 @@ import { FakeKubelet } from '../fakeKubelet.ts';
 import { Client, FakeMemberWatch, ready } from '../support.ts';
 import { until } from '../../../waiting.ts';
 import { FakeClock } from '../fakeClock.ts';
+import { acceptedOn } from '../../../../support/openSockets.ts';
 
 let clock: FakeClock;
 let kubelet: FakeKubelet;
@@ -40,7 +41,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   proxy.dispose();
-  await until('nothing is left open', () => proxy.counts().connections === 0 && proxy.counts().timers === 0);
+  await until('nothing is left open', () => acceptedOn(proxy.localPort) === 0 && clock.pending === 0);
   await kubelet.stop();
 });
 

@@ -10,6 +10,7 @@ import { FakeKubelet } from '../fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, otherAddresses, ready } from '../support.ts';
 import { until } from '../../../waiting.ts';
 import { FakeClock } from '../fakeClock.ts';
+import { acceptedOn, connectionsTo, listenersOn } from '../../../../support/openSockets.ts';
 
 let clock: FakeClock;
 let kubelet: FakeKubelet;
@@ -31,15 +32,13 @@ beforeEach(async () => {
 afterEach(async () => {
   const stopped = proxy;
   proxy = undefined;
+  const { server } = kubelet;
   stopped?.dispose();
   await kubelet.stop();
   if (!stopped) return;
-  await until(
-    'nothing is left open',
-    () => stopped.counts().connections === 0 && stopped.counts().timers === 0,
-  );
-  await until('no WebSocket is left open', () => stopped.counts().websockets === 0);
-  assert.equal(stopped.counts().listeners, 0);
+  await until('nothing is left open', () => acceptedOn(stopped.localPort) === 0 && clock.pending === 0);
+  await until('no WebSocket is left open', () => connectionsTo(server) === 0);
+  assert.equal(listenersOn(stopped.localPort), 0);
 });
 
 /** Starts a proxy that only resolves `mongodb-0.mongodb`. */
@@ -206,7 +205,7 @@ test('limits the size and duration of a handshake, and the number of waiting cli
 test("idle clients don't lock others out", async () => {
   const started = await start();
   const idle = Array.from({ length: 100 }, () => new Client(started.localPort));
-  await until('idle clients are connected', () => started.counts().connections === 100);
+  await until('idle clients are connected', () => acceptedOn(started.localPort) === 100);
   const { length } = await exchange(Buffer.concat([greeting, connectTo('mongodb-0.mongodb', 80)]), 16);
   assert.equal(length, 16);
   await until('an idle client is disconnected', () => idle.some(({ closed }) => closed));

@@ -12,6 +12,7 @@ import { FakeKubelet, PairStream } from '../fakeKubelet.ts';
 import type { FakeSpdySession } from '../fakeSpdy.ts';
 import { pod } from '../support.ts';
 import { until } from '../../../waiting.ts';
+import { connectionsTo } from '../../../../support/openSockets.ts';
 
 const never = new AbortController().signal;
 
@@ -42,7 +43,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   carriers.dispose();
-  await until('nothing is left open', () => carriers.open === 0 && kubelet.sockets === 0);
+  await until('nothing is left open', () => connectionsTo(kubelet.server) === 0 && kubelet.sockets === 0);
   assert.equal(clock.pending, 0, 'no timer is left');
   await kubelet.stop();
 });
@@ -149,7 +150,7 @@ test("doesn't reuse a tunnel after an error from the kubelet", async () => {
   const { events, stream } = await connect();
   stream.error('no such sandbox');
   await until('the end', () => events.end !== '');
-  await until('closed', () => carriers.open === 0);
+  await until('closed', () => connectionsTo(kubelet.server) === 0);
   assert.equal(events.errors, 'no such sandbox');
   await connect();
   assert.equal(kubelet.sessions.length, 2);
@@ -177,19 +178,19 @@ test('if a tunnel accepts no more streams, closes it when its connection ends', 
   stream.data('on');
   await until('the connection continues', () => events.text === 'on');
   carrier.close();
-  await until('closed', () => carriers.open === 0);
+  await until('closed', () => connectionsTo(kubelet.server) === 0);
 });
 
 test('keeps at most four idle tunnels, for 30 s', async () => {
   const all = await Promise.all([1, 2, 3, 4, 5, 6].map(() => connect()));
-  assert.equal(carriers.open, 6);
+  assert.equal(connectionsTo(kubelet.server), 6);
   for (const { carrier } of all) carrier.close();
-  await until('two are closed', () => carriers.open === 4);
+  await until('two are closed', () => connectionsTo(kubelet.server) === 4);
   await until('four are idle', () => clock.pending === 4);
   clock.advance(29_999);
   await connect();
   clock.advance(1);
-  await until('the unused ones are closed', () => carriers.open === 1);
+  await until('the unused ones are closed', () => connectionsTo(kubelet.server) === 1);
 });
 
 test('reuses a tunnel only after the kubelet has finished the previous connection', async () => {
@@ -200,7 +201,7 @@ test('reuses a tunnel only after the kubelet has finished the previous connectio
   assert.equal(kubelet.sessions.length, 2);
   await until('waiting for the echoes', () => clock.pending === 1);
   clock.advance(5_000);
-  await until('closed', () => carriers.open === 1);
+  await until('closed', () => connectionsTo(kubelet.server) === 1);
 });
 
 test("sends no more than the kubelet can buffer while the pod isn't reading", async () => {
@@ -245,7 +246,7 @@ test('leaves nothing open when connecting is cancelled', async () => {
   await until('a new stream', () => stream.session.streams.size === 4);
   abort.abort(new Error('cancelled'));
   await assert.rejects(attempt, /cancelled/);
-  await until('closed', () => carriers.open === 0);
+  await until('closed', () => connectionsTo(kubelet.server) === 0);
 });
 
 test('closes the tunnels to a deleted pod', async () => {
@@ -253,13 +254,19 @@ test('closes the tunnels to a deleted pod', async () => {
   idle.carrier.close();
   await echoed(1);
   carriers.keepOnly('a');
-  assert.equal(carriers.open, 1);
+  const reused = await connect('a');
+  assert.equal(kubelet.sessions.length, 1, 'the tunnel to a is kept');
+  reused.carrier.close();
+  await echoed(2);
   carriers.keepOnly('b');
-  await until('closed', () => carriers.open === 0 && kubelet.sockets === 0);
+  await until('closed', () => connectionsTo(kubelet.server) === 0 && kubelet.sockets === 0);
   carriers.warm(pod('b'));
   carriers.keepOnly('c');
   await connect('c');
-  await until('the tunnel to b is closed', () => carriers.open === 1 && kubelet.sockets === 1);
+  await until(
+    'the tunnel to b is closed',
+    () => connectionsTo(kubelet.server) === 1 && kubelet.sockets === 1,
+  );
   assert.equal(kubelet.streams.at(-1)?.pod, 'mongodb-0.c');
 });
 
@@ -268,7 +275,7 @@ test('opens a tunnel in advance for the first connection', async () => {
   const early = await connect();
   assert.equal(kubelet.sessions.length, 1);
   carriers.warm(pod('a'));
-  await until('another one', () => carriers.open === 2 && clock.pending === 1);
+  await until('another one', () => connectionsTo(kubelet.server) === 2 && clock.pending === 1);
   assert.equal(kubelet.streams.length, 1);
   carriers.warm(pod('a'));
   await connect();
@@ -293,7 +300,7 @@ test('uses channels if the server rejects tunnels but accepts channels', async (
   await until('echo', () => events.text === 'by channel');
   assert.equal(kubelet.streams[0]?.protocol, 'channel');
   assert.equal(kubelet.hasTunnels, false);
-  assert.equal(carriers.open, 1);
+  await until('only the channel is open', () => connectionsTo(kubelet.server) === 1);
   carrier.terminate();
 });
 

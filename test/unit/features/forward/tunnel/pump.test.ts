@@ -8,6 +8,7 @@ import { FakeClock } from '../fakeClock.ts';
 import { FakeKubelet, type FakeStream, type Protocol } from '../fakeKubelet.ts';
 import { pod, socketPair, type Client } from '../support.ts';
 import { chanceToTransfer, until } from '../../../waiting.ts';
+import { connectionsTo } from '../../../../support/openSockets.ts';
 
 const MiB = 1 << 20;
 const never = new AbortController().signal;
@@ -41,7 +42,10 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
       await clock.advanceDuring(pump.done, 500);
       client.socket.destroy();
       carriers.dispose();
-      await until('all connections are closed', () => kubelet.open === 0 && carriers.open === 0);
+      await until(
+        'all connections are closed',
+        () => kubelet.open === 0 && connectionsTo(kubelet.server) === 0,
+      );
       assert.equal(clock.pending, 0, 'no timer is left');
     }
 
@@ -299,7 +303,7 @@ for (const protocol of ['tunnel', 'channel'] as const satisfies Protocol[]) {
         client.socket.destroy();
       }
       carriers.dispose();
-      await until('all closed', () => kubelet.open === 0 && carriers.open === 0);
+      await until('all closed', () => kubelet.open === 0 && connectionsTo(kubelet.server) === 0);
       assert.equal(clock.pending, 0);
     });
   });

@@ -11,7 +11,7 @@ import type { Services } from './services.ts';
 
 /** Serves the settings, the state of the connection and the watched objects. Returns a function that sends the state again. */
 export function serveState(
-  { router, sessions, clock, disposables, counters }: Services,
+  { router, sessions, clock, disposables }: Services,
   deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,
 ): () => void {
   const push = disposables.add(
@@ -38,22 +38,16 @@ export function serveState(
   router.on(stateRequests.refresh, () => sessions.refresh());
   router.on(stateRequests.contexts, () => sessions.contexts());
   router.on(stateRequests.namespaces, async (_, signal) =>
-    namespaceNames((await sessions.own()).client, signal),
+    namespaceNames((await sessions.openCurrent()).client, signal),
   );
   router.on(stateRequests.where, async () => {
-    const session = await sessions.own();
+    const session = await sessions.openCurrent();
     const { server } = session.client;
     return { ...clusterRef(session.store), server, namespace: sessions.defaultNamespace(session) };
   });
-  router.on(stateRequests.sets, async (_, signal) => allSets(await sessions.live(setResources, signal)));
-  router.on(stateRequests.counts, () => ({
-    ...total(counters.map((count) => count())),
-    ...total(
-      sessions.all.map(({ client }) => client.counts()),
-      'api.',
-    ),
-    sessions: sessions.all.length,
-  }));
+  router.on(stateRequests.sets, async (_, signal) =>
+    allSets(await sessions.openCurrentAndLoad(setResources, signal)),
+  );
   return () => push.request();
 }
 
@@ -61,11 +55,4 @@ async function namespaceNames(client: Client, signal: AbortSignal): Promise<read
   const { core } = await typedClients(client, { signal });
   const namespaces = await allItems((page) => core.listNamespace(page));
   return namespaces.map(({ metadata }) => metadata?.name ?? '').sort(compareNames);
-}
-
-function total(all: readonly object[], prefix = ''): Record<string, number> {
-  const sums: Record<string, number> = {};
-  for (const [name, count] of all.flatMap((one) => Object.entries(one) as [string, number][]))
-    sums[`${prefix}${name}`] = (sums[`${prefix}${name}`] ?? 0) + count;
-  return sums;
 }

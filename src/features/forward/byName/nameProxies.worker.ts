@@ -14,7 +14,6 @@ import { clusterChanged, type Sessions } from '../../../state/session/sessions.t
 import { setConnectionString } from '../connectionStrings.worker.ts';
 import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';
 import { LOOPBACK } from '../listener.worker.ts';
-import type { ForwardCounts } from '../types.ts';
 import { ClusterNames } from './clusterNames.worker.ts';
 import { NameProxy } from './nameProxy.worker.ts';
 import { nameRequests, type ConnectByName, type StartedByName } from './protocol.ts';
@@ -56,7 +55,7 @@ async function statefulSets(
   proxy: ConnectByName,
   signal: AbortSignal,
 ): Promise<readonly SetRef[]> {
-  const { client } = await sessions.of(proxy);
+  const { client } = await sessions.openForCluster(proxy);
   const { apps } = await typedClients(client, { signal });
   const lists = await Promise.all(
     proxy.namespaces.map((namespace) =>
@@ -89,7 +88,7 @@ export class NameProxies implements Disposable {
   /** Starts a proxy, or returns the existing one for these namespaces. @throws UserError */
   async start(wanted: ConnectByName): Promise<StartedByName> {
     const { sessions, clock, log } = this.#deps;
-    const session = await sessions.of(wanted);
+    const session = await sessions.openForCluster(wanted);
     const target = clusterRef(session.store);
     const namespaces = [...new Set(wanted.namespaces)].sort();
     const id = `names:${JSON.stringify([target.context, target.clusterId, ...namespaces])}`;
@@ -100,7 +99,7 @@ export class NameProxies implements Disposable {
     const domain = wanted.domain ?? clusterDomain(sessions.settings.clusterDomain);
     const own = new DisposableStore();
     try {
-      own.add(sessions.pin(session));
+      own.add(sessions.keepAlive(session));
       for (const namespace of namespaces)
         await assertMayForward(session, namespace, wanted.restores !== undefined);
       const names = own.add(
@@ -129,7 +128,7 @@ export class NameProxies implements Disposable {
       await proxy.start();
       const follow = (): void => {
         if (proxy.state.type === 'closed') return;
-        const now = sessions.get(target);
+        const now = sessions.findForCluster(target);
         if (!now) {
           names.dispose();
           const why = l10n.t('Run Connect by Name again.');
@@ -182,15 +181,6 @@ export class NameProxies implements Disposable {
     this.#running.delete(id);
     running.dispose();
     this.#changed.fire({ id });
-  }
-
-  counts(): ForwardCounts {
-    const sum = { listeners: 0, connections: 0, websockets: 0, timers: 0 };
-    for (const { proxy } of this.#running.values()) {
-      const counts = proxy.counts();
-      for (const key of Object.keys(sum) as (keyof ForwardCounts)[]) sum[key] += counts[key];
-    }
-    return sum;
   }
 
   dispose(): void {

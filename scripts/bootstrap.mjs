@@ -20,7 +20,6 @@ const targets = {
   'lint-manifests': 'src/cli.ts',
   package: 'scripts/package.ts',
   scaffolds: 'scripts/scaffolds.ts',
-  score: 'scripts/scoreCorpus.ts',
   start: 'dev/demo/start.ts',
   test: 'scripts/test.ts',
 };

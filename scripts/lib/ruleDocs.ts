@@ -21,7 +21,7 @@ export function readRuleDocs(): ReadonlyMap<string, RuleDocs> {
 }
 
 /** Returns the sections of a page as pairs of rule code and documentation. */
-export function readSections(file: string): readonly (readonly [string, RuleDocs])[] {
+function readSections(file: string): readonly (readonly [string, RuleDocs])[] {
   const [, ...sections] = readFileSync(file, 'utf8')
     .replaceAll('\r\n', '\n')
     .split(/^(?=## )/m);
@@ -31,18 +31,30 @@ export function readSections(file: string): readonly (readonly [string, RuleDocs
 function parseSection(page: string, section: string): readonly [string, RuleDocs] {
   const [, code = ''] = /^## (\S+)\n/.exec(section) ?? [];
   const [, title = ''] = /^\*\*(.+?)\.?\*\*/m.exec(section) ?? [];
-  const [before, incorrect, correct] = ['Before', 'Incorrect', 'Correct'].map((name) =>
-    example(section, name),
-  );
-  if (incorrect === undefined || correct === undefined)
-    throw new Error(`${page}: the section "${section.split('\n')[0]}" has no example.`);
+  const [, before] = /^Before:\n\n```yaml\n(.*?)^```/ms.exec(section) ?? [];
+  const [, diff] = /^```diff\n(.*?)^```/ms.exec(section) ?? [];
+  if (diff === undefined) throw new Error(`${page}: the section "${code}" has no example.`);
+  const { incorrect, correct } = splitDiff(expandLongStrings(diff));
   return [code, { page, title, incorrect, correct, ...(before === undefined ? {} : { before }) }];
 }
 
-/** Returns an example from a section. A placeholder such as `xxx…` (one letter three times, then `…`) stands for a very long string. */
-function example(section: string, name: string): string | undefined {
-  const start = section.indexOf(`\n${name}:\n\n\`\`\`yaml\n`);
-  if (start < 0) return undefined;
-  const text = section.slice(section.indexOf('```yaml\n', start) + 8);
-  return text.slice(0, text.indexOf('```')).replace(/(.)\1\1…/g, (_, letter: string) => letter.repeat(1.2e6));
+/** Replaces each placeholder such as `xxx…` (one letter three times, then `…`) with a very long string. */
+function expandLongStrings(text: string): string {
+  return text.replace(/(.)\1\1…/g, (_, letter: string) => letter.repeat(1.2e6));
+}
+
+/**
+ * Returns the two manifests that a diff shows. The first character of a line is `-` if only the incorrect manifest has the line, `+` if
+ * only the correct one has it, and a space if both have it. Throws if a line that isn't empty starts with anything else.
+ */
+export function splitDiff(diff: string): Pick<RuleDocs, 'incorrect' | 'correct'> {
+  const lines = diff.split('\n');
+  const unmarked = lines.find((line) => /^[^-+ ]/.test(line));
+  if (unmarked !== undefined) throw new Error(`The line "${unmarked}" must start with "-", "+" or a space.`);
+  const withoutLines = (marker: string): string =>
+    lines
+      .filter((line) => !line.startsWith(marker))
+      .map((line) => line.slice(1))
+      .join('\n');
+  return { incorrect: withoutLines('+'), correct: withoutLines('-') };
 }

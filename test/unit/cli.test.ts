@@ -199,7 +199,7 @@ test('writes SARIF with the properties that GitHub code scanning requires', () =
     rule['helpUri'],
     `https://example.com/kube-sets/blob/HEAD/docs/rules/${docs.get('selector-mismatch')?.page}#selector-mismatch`,
   );
-  assert.match(JSON.stringify(rule['help']), /Incorrect:/);
+  assert.match(JSON.stringify(rule['help']), /Incorrect .*```diff/);
   const [{ message, partialFingerprints, ...first } = {}, second] = run?.results ?? [];
   assert.ok((message as { text: string }).text);
   assert.match(

@@ -1,22 +1,17 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../../../dev/lib/paths.ts';
-import { readSections } from '../../../../scripts/lib/ruleDocs.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import type { Finding } from '../../../../src/manifests/lint/rule.ts';
 import * as constraintRules from '../../../../src/manifests/lint/rules/constraints.ts';
+import { readConstraintCases } from './constraintCases.ts';
 import { find, fixesOf } from './support.ts';
 
 const errors = (text: string): readonly Finding[] =>
   find(text).filter((finding) => finding.severity === 'error');
 
 const codes = new Set(['number-out-of-range', ...Object.values(constraintRules).map(({ code }) => code)]);
-const folder = join(root, 'test/fixtures/constraints');
-const examples = readdirSync(folder).flatMap((page) => readSections(join(folder, page)));
 
-for (const [title, { incorrect, correct }] of examples) {
+for (const { title, incorrect, correct } of readConstraintCases()) {
   test(`${title}: constraints report the incorrect example, and fixes correct it`, () => {
     const found = errors(incorrect);
     assert.ok(found.length > 0);

@@ -45,8 +45,8 @@ const sleeps = [
   'MemberExpression[object.name="AbortSignal"][property.name="timeout"]',
   // A test may read the system clock or mock it, but not wait with it or pass it on.
   'Identifier[name="systemClock"]:not(ImportSpecifier[local.name="systemClock"] > *, MemberExpression[property.name=/^(now|date)$/] > *, CallExpression[callee.property.name="method"] > *)',
-  // The helper of the cluster tests, which has a time limit.
-  'ImportSpecifier[imported.name="eventually"]',
+  // The helpers in dev/lib/waiting.ts, which have time limits.
+  'ImportSpecifier[imported.name=/^(eventually|untilPasses)$/]',
 ].map((selector) => ({
   selector,
   message: 'No real time in unit tests. Use FakeClock, mock timers, or `until` from test/unit/waiting.ts.',

@@ -8,9 +8,10 @@ import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { openWindow } from '../../test/journeys/window.ts';
 import { loggingPods, openLog } from '../../test/support/logs.ts';
-import { eventually, TestWorker } from '../../test/support/worker.ts';
+import { TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { eventually } from '../lib/waiting.ts';
 import { logRequests, logData } from '../../src/features/logs/protocol.ts';
 
 const PODS = 50;

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { condaForge } from '../cluster/condaForge.ts';
-import { freePorts, until } from '../cluster/processes.ts';
+import { freePorts } from '../cluster/processes.ts';
+import { eventually } from '../lib/waiting.ts';
 
 export interface Postgres extends AsyncDisposable {
   readonly port: number;
@@ -37,7 +38,7 @@ export async function startPostgres(): Promise<Postgres> {
       const socket = connect(port, '127.0.0.1', () => (socket.destroy(), resolve(true)));
       socket.once('error', () => resolve(false));
     });
-  await until('PostgreSQL to listen', 60_000, answers);
+  await eventually('PostgreSQL to listen', answers);
   return {
     port,
     async [Symbol.asyncDispose]() {

@@ -8,9 +8,10 @@ import { readFile } from 'node:fs/promises';
 import { rowsChanged } from '../../src/views/protocol.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster } from '../cluster/cluster.ts';
-import { eventually, TestWorker } from '../../test/support/worker.ts';
+import { TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { eventually } from '../lib/waiting.ts';
 
 const SETS = 20;
 const CHANGES = 400;

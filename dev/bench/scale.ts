@@ -8,11 +8,12 @@ import { startThread } from '../../src/rpc/thread.ts';
 import { SleepyWorker } from '../../test/chaos/sleepyWorker.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { joinCluster, type Cluster } from '../cluster/cluster.ts';
-import { eventually, TestWorker } from '../../test/support/worker.ts';
+import { TestWorker } from '../../test/support/worker.ts';
 import { NODES, PODS, startBigCluster } from './bigCluster.ts';
 import { startFakeApiServer } from './fakeApiServer.ts';
 import { median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { eventually } from '../lib/waiting.ts';
 
 const ROUNDS = 5;
 const WORKER = pathToFileURL(join(root, 'dist/worker.js'));

@@ -2,9 +2,10 @@ import { statSync } from 'node:fs';
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { runPrefix, runsFolder } from './paths.ts';
-import { belongsTo, signal, until } from './processes.ts';
+import { belongsTo, signal } from './processes.ts';
 import { layout } from './realNode/layout.ts';
 import { pidsFile, readJson, volumesFile } from './state.ts';
+import { eventually } from '../lib/waiting.ts';
 
 /** The folder in which the controller manager's host-path provisioner creates volumes. The path is hard-coded in Kubernetes. */
 export const volumesFolder = '/tmp/hostpath_pv/';
@@ -34,11 +35,15 @@ async function endProcesses(dir: string, pids: readonly number[]): Promise<void>
     );
     return answers.filter((pid) => pid !== undefined);
   };
-  await until(`the processes of ${dir} to end`, 10_000, async () => {
-    const left = await ours();
-    for (const pid of left) signal(pid, 'SIGKILL');
-    return left.length === 0;
-  });
+  await eventually(
+    `the processes of ${dir} to end`,
+    async () => {
+      const left = await ours();
+      for (const pid of left) signal(pid, 'SIGKILL');
+      return left.length === 0;
+    },
+    10_000,
+  );
 }
 
 /** Cleans up the processes and folders left behind by killed supervisors. Doesn't affect active runs or those of other users. Returns the removed folders. */

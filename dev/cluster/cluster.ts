@@ -18,7 +18,6 @@ import { isSettled, nodeObject, type LiveNode, type NodeOptions } from './nodes.
 import { Objects } from './objects.ts';
 import { clusterSource, runPrefix, runsFolder } from './paths.ts';
 import { untilRolesApply } from './roles.ts';
-import { until } from './processes.ts';
 import { ensureImage, type Image } from './realNode/images/build.ts';
 import { busybox } from './realNode/images/busybox/image.ts';
 import { distroless } from './realNode/images/distroless/image.ts';
@@ -37,6 +36,7 @@ import {
   type ClusterState,
   type SupervisorOptions,
 } from './state.ts';
+import { eventually } from '../lib/waiting.ts';
 
 export interface ClusterOptions {
   /** The number of simulated nodes. The default is 4, one of each kind in `nodeObjects`. */
@@ -150,7 +150,7 @@ export class Cluster extends Objects {
   }
 
   async #untilSettled(name: string, isReady: boolean): Promise<void> {
-    await until(`the condition and taints of ${name}`, 60_000, async () => {
+    await eventually(`the condition and taints of ${name}`, async () => {
       const node = await this.get<LiveNode>('node', name);
       return node && isSettled(node, isReady);
     });
@@ -318,13 +318,17 @@ async function launch(
     },
   );
   closeSync(log);
-  const state = await until('the control plane to be ready', 240_000, async () => {
-    const ready = await readJson<ClusterState>(stateFile(dir));
-    if (ready) return ready;
-    if (child.exitCode === null) return undefined;
-    const why = await readFile(failureFile(dir), 'utf8').catch(() => readFile(logFile, 'utf8'));
-    throw new Error(`The control plane didn't start (logs in ${dir}):\n${why}`);
-  });
+  const state = await eventually(
+    'the control plane to be ready',
+    async () => {
+      const ready = await readJson<ClusterState>(stateFile(dir));
+      if (ready) return ready;
+      if (child.exitCode === null) return undefined;
+      const why = await readFile(failureFile(dir), 'utf8').catch(() => readFile(logFile, 'utf8'));
+      throw new Error(`The control plane didn't start (logs in ${dir}):\n${why}`);
+    },
+    240_000,
+  );
   child.unref();
   (child.stdin as { unref?: () => void } | null)?.unref?.();
   const stop = async (): Promise<void> => {

@@ -2,7 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { openSync, closeSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pidsFile, writeWhole } from './state.ts';
-import { signal, until } from './processes.ts';
+import { signal } from './processes.ts';
+import { eventually } from '../lib/waiting.ts';
 
 /** A process to run. If `again` is set, the process is restarted whenever it exits. */
 export interface Kept {
@@ -61,7 +62,7 @@ export class Keeper {
   async kill(name: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     this.#stopped.add(name);
     this.#children.get(name)?.kill(signal);
-    await until(`${name} to end`, 30_000, () => !this.#children.has(name));
+    await eventually(`${name} to end`, () => !this.#children.has(name), 30_000);
   }
 
   signal(name: string, signal: 'SIGSTOP' | 'SIGCONT'): void {
@@ -77,7 +78,7 @@ export class Keeper {
     for (const child of [...this.#children.values()].reverse()) {
       if (child.pid !== undefined) signal(child.pid, 'SIGKILL');
     }
-    await until('the processes to end', 10_000, () => this.#children.size === 0);
+    await eventually('the processes to end', () => this.#children.size === 0, 10_000);
   }
 
   logFile(name: string): string {

@@ -6,8 +6,9 @@ import { UserError } from '../../src/base/errors.ts';
 import { joinCluster, sendOrder, startCluster, type Cluster } from './cluster.ts';
 import { hasMongo } from './mongo.ts';
 import { upFile } from './paths.ts';
-import { belongsTo, until } from './processes.ts';
+import { belongsTo } from './processes.ts';
 import { readJson, stateFile, writeWhole, type ClusterState } from './state.ts';
+import { eventually } from '../lib/waiting.ts';
 
 const usage = `Usage: npm run cluster -- <command>
 
@@ -64,7 +65,11 @@ async function down(): Promise<void> {
   const state = await running();
   if (state) {
     await sendOrder(state, 'end');
-    await until('the cluster to stop', 30_000, async () => !(await belongsTo(state.supervisor, state.dir)));
+    await eventually(
+      'the cluster to stop',
+      async () => !(await belongsTo(state.supervisor, state.dir)),
+      30_000,
+    );
   }
   await rm(upFile, { force: true });
   print(state ? 'Cluster stopped.' : 'No cluster is running.');

@@ -1,5 +1,5 @@
 import type { Api } from './api.ts';
-import { until } from './processes.ts';
+import { eventually } from '../lib/waiting.ts';
 
 /** The fields that every listed object has. */
 export interface Listed {
@@ -76,10 +76,14 @@ export class Objects {
 
   /** Finds a resource. Waits for it, because a new CustomResourceDefinition takes a moment to be served. */
   #resource(kind: string, matches: (resource: Resource) => boolean): Promise<Resource> {
-    return until(`the kind ${kind}`, 20_000, async () => {
-      if (!this.#resources.some(matches)) this.#resources = await discover(this.api);
-      return this.#resources.find(matches);
-    });
+    return eventually(
+      `the kind ${kind}`,
+      async () => {
+        if (!this.#resources.some(matches)) this.#resources = await discover(this.api);
+        return this.#resources.find(matches);
+      },
+      20_000,
+    );
   }
 }
 

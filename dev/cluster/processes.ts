@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Returns `count` free TCP ports on 127.0.0.1. The ports aren't reserved, so another program may take them first. */
 export async function freePorts(count: number): Promise<readonly number[]> {
@@ -58,21 +57,5 @@ export function signal(pid: number, name: NodeJS.Signals): void {
     process.kill(pid, name);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-  }
-}
-
-/** Waits until `done` returns anything but undefined or false. After `ms`, throws a timeout error that mentions `what`. */
-export async function until<T>(
-  what: string,
-  ms: number,
-  done: () => Promise<T | undefined | false> | T | undefined | false,
-  every = 50,
-): Promise<T> {
-  const end = Date.now() + ms;
-  for (;;) {
-    const value = await done();
-    if (value !== undefined && value !== false) return value;
-    if (Date.now() > end) throw new Error(`Timed out after ${Math.round(ms / 1000)} s waiting for ${what}`);
-    await sleep(every);
   }
 }

@@ -1,5 +1,5 @@
 import type { Objects } from './objects.ts';
-import { until } from './processes.ts';
+import { eventually } from '../lib/waiting.ts';
 
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
@@ -23,7 +23,7 @@ async function untilNewRoleApplies(cluster: Objects, kind: string): Promise<void
     { apiVersion, kind: `${kind}Binding`, metadata, roleRef: { kind, name }, subjects },
   );
   const review = { spec: { user: name, resourceAttributes: { namespace, resource, verb } } };
-  await until(`a new ${kind} to apply`, 60_000, async () => {
+  await eventually(`a new ${kind} to apply`, async () => {
     const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
     return (await cluster.api.create<{ status: { allowed: boolean } }>(path, review)).status.allowed;
   });

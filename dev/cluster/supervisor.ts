@@ -23,7 +23,7 @@ import {
   issueCertificate,
   kubeconfigText,
 } from './pki.ts';
-import { freePorts, until } from './processes.ts';
+import { freePorts } from './processes.ts';
 import { followVolumes } from './volumes.ts';
 import {
   failureFile,
@@ -34,6 +34,7 @@ import {
   type ClusterState,
   type SupervisorOptions,
 } from './state.ts';
+import { eventually } from '../lib/waiting.ts';
 
 const [dir, mode] = process.argv.slice(2);
 if (dir === undefined) throw new Error('usage: supervisor.ts <data folder> [--keep]');
@@ -78,15 +79,15 @@ async function isReady(server: string): Promise<boolean> {
 }
 
 async function serverReady(server: string): Promise<void> {
-  await until(
+  await eventually(
     'the API server to be ready',
-    120_000,
     async () => {
       for (const name of ['etcd', 'kube-apiserver']) {
         if (!keeper.runs(name)) throw new Error(`${name} exited while starting:\n${keeper.tail(name)}`);
       }
       return isReady(server);
     },
+    120_000,
     200,
   );
 }
@@ -199,9 +200,8 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
     void new LocalDatabases({ api, keeper, binary: options.mongo, dir: folder }).run();
   }
   // A real node first imports its images.
-  await until(
+  await eventually(
     'the nodes to be ready',
-    180_000,
     async () => {
       if (options.realNode !== undefined && !keeper.runs('real-node')) {
         throw new Error(`The real node didn't start:\n${keeper.tail('real-node')}`);
@@ -212,6 +212,7 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
         options.nodes + (options.realNode === undefined ? 0 : 1)
       );
     },
+    180_000,
     200,
   );
   return state;

@@ -5,13 +5,13 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
-import { eventually } from '../../test/journeys/driver.ts';
 import { statefulSet } from '../../test/journeys/sets.ts';
 import { noWindow, openWindow, type JourneyWindow } from '../../test/journeys/window.ts';
 import { endChildren, runChild, runNode } from '../lib/child.ts';
 import { atEnd, end, endOnSignals } from '../lib/endings.ts';
 import { root } from '../lib/paths.ts';
 import { ensurePackages } from '../lib/systemPackages.ts';
+import { untilPasses } from '../lib/waiting.ts';
 
 // `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated cluster. Each frame is captured
 // when the window is ready, so the result doesn't depend on the speed of the machine.
@@ -91,7 +91,7 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
   };
   const menu = async (label: string, entry: string): Promise<void> => {
     const item = window.menuItem(entry);
-    await eventually(async () => {
+    await untilPasses(async () => {
       await window.row(label).click({ button: 'right' });
       await item.waitFor({ timeout: 10_000 });
     });
@@ -143,7 +143,7 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
 
   await caption('Use the database');
   await window.menu(forward, 'Copy Connection String', 'Port Forwards');
-  const uri = await eventually(async () => {
+  const uri = await untilPasses(async () => {
     const text = await page.evaluate<string>('navigator.clipboard.readText()');
     if (!text.startsWith('mongodb://')) throw new Error(`The clipboard contains ${text}`);
     return text;
@@ -152,7 +152,7 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
   await window.palette('Terminal: Create New Terminal');
   const run = async (line: string, answers: number): Promise<void> => {
     await window.terminal(line);
-    await eventually(async () => {
+    await untilPasses(async () => {
       const found = (await window.terminalText()).match(/^100 orders/gm) ?? [];
       if (found.length !== answers) throw new Error(`${found.length} answers`);
     });

@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { V1Pod } from '@kubernetes/client-node';
-import { eventually } from '../../test/journeys/driver.ts';
 import { RecordingProxy } from '../../test/support/recordingProxy.ts';
 import { targetOf } from '../../test/agreement/support.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { held, kwokObject, unreadyLabel } from '../cluster/kwok.ts';
 import { nodeObject } from '../cluster/nodes.ts';
 import { usageAnnotations } from '../cluster/simulatedUsage.ts';
+import { untilPasses } from '../lib/waiting.ts';
 
 // A cluster with five incidents: a failed node, a bad image in a rollout, a crash loop, a missing storage class and a full volume. The
 // controllers are real. What a kubelet would report is faked: the status of containers, their logs and events, and the volume statistics.
@@ -146,7 +146,7 @@ async function breakImage(cluster: Cluster): Promise<void> {
     '-p',
     JSON.stringify({ spec: { template } }),
   ]);
-  await eventually(async () => {
+  await untilPasses(async () => {
     const { spec, status } = (await cluster.get<V1Pod>('pod', 'kafka-4', 'streaming')) ?? {};
     if (spec?.containers[0]?.image !== image || !status?.containerStatuses)
       throw new Error("kafka-4 isn't updated");

@@ -1,9 +1,9 @@
 import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { clustersInUse, type Cluster } from '../../dev/cluster/cluster.ts';
 import type { Listed } from '../../dev/cluster/objects.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 import type { Json } from '../../src/kube/api/types.ts';
 import type { Operation } from '../../src/operations/plan/protocol.ts';
-import { eventually } from '../support/worker.ts';
 
 // Waits for what the controllers report, never for a period of time.
 

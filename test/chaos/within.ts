@@ -1,3 +1,6 @@
+import { systemClock } from '../../src/base/timers.ts';
+import { poll } from '../../src/base/waiting.ts';
+
 /** The time limit in ms for recovering after the last fault, and for each request. */
 export const limit = 30_000;
 
@@ -6,10 +9,11 @@ type Check = () => Promise<string | undefined> | string | undefined;
 
 /** Repeats a check until it succeeds. Returns the remaining problem if the check still fails after `ms`. */
 export async function within(ms: number, check: Check): Promise<string | undefined> {
-  const end = performance.now() + ms;
-  for (;;) {
-    const wrong = await check();
-    if (wrong === undefined || performance.now() > end) return wrong;
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
+  let problem: string | undefined;
+  const hasRecovered = async (): Promise<boolean> => {
+    problem = await check();
+    return problem === undefined;
+  };
+  await poll(hasRecovered, { clock: systemClock, interval: 200, timeout: ms });
+  return problem;
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { systemClock } from '../../src/base/timers.ts';
-import { poll } from '../../src/base/waiting.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 import { whenIdleCommand } from '../../src/host/contributions.ts';
 
 // Helpers for tests that run in the extension host.
@@ -17,7 +16,7 @@ export async function idle(): Promise<void> {
 
 /** Waits for something that VS Code does in the background. For the work of Kube Sets, use {@link idle}. */
 export async function until(what: string, check: () => boolean | Promise<boolean>): Promise<void> {
-  assert.ok(await poll(check, { clock: systemClock, interval: 20, timeout: 20_000 }), `Timed out: ${what}`);
+  await eventually(what, check, 20_000, 20);
 }
 
 /** Closes all editors, and discards their changes. */

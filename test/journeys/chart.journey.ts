@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
 import { chartFiles, helm, inFolder } from '../support/helm.ts';
-import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 import type { JourneyWindow } from './window.ts';
 
@@ -39,7 +39,7 @@ async function change(window: JourneyWindow, from: string, to: string): Promise<
 
 /** Waits until the errors, each as `file: marked text: message`, match. */
 function errors(window: JourneyWindow, expected: RegExp): Promise<void> {
-  return eventually(async () => {
+  return untilPasses(async () => {
     const found = await window.bridge.run(async ({ languages, workspace }) => {
       const lines: string[] = [];
       for (const [uri, diagnostics] of languages.getDiagnostics()) {
@@ -62,7 +62,7 @@ journey(
   async ({ window, cluster, t }) => {
     const lens = (text: string) => window.page.locator('.codelens-decoration a', { hasText: text }).first();
     const output = (expected: RegExp): Promise<void> =>
-      eventually(async () => {
+      untilPasses(async () => {
         const text = await window.bridge.run(({ window: { visibleTextEditors } }) =>
           visibleTextEditors
             .find(({ document }) => document.uri.scheme === 'kubesets-rendered')
@@ -77,13 +77,13 @@ journey(
     await errors(window, /^db\/values\.yaml: 1GB: Invalid quantity "1GB"[^\n]*$/);
     await lens('Show Rendered Chart').click();
     await output(/storage: 1GB/);
-    await eventually(async () => assert.match((await window.problems()).join('\n'), /1GB/));
+    await untilPasses(async () => assert.match((await window.problems()).join('\n'), /1GB/));
     await window.milestone('finding');
     await window.hidePanel();
     await window.openFile('db/values.yaml');
     await window.cursorAt('1GB');
     await window.quickFix(/"1G"/);
-    await eventually(async () => assert.match(await window.editorText(), /size: 1G\n/));
+    await untilPasses(async () => assert.match(await window.editorText(), /size: 1G\n/));
     await change(window, '1G', '1Mi');
     await errors(window, /^$/);
     await output(/storage: 1Mi/);

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { distroless } from '../../dev/cluster/realNode/images/distroless/image.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { skip } from '../agreement/realNodeSupport.ts';
 import { distrolessSet } from '../support/distrolessSet.ts';
-import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 
 const title = 'offers a debug container for an image without a shell, and reads a file in it';
@@ -27,8 +27,8 @@ else
     await window.milestone('dialog');
     const { detail } = await window.dialog('Add');
     assert.match(detail, /can't be removed until the pod is re-created/);
-    await eventually(async () => assert.match(await window.terminalText(), /\$\s*$/m));
+    await untilPasses(async () => assert.match(await window.terminalText(), /\$\s*$/m));
     await window.terminal('cat /data/answer');
-    await eventually(async () => assert.match(await window.terminalText(), /^forty-two/m));
+    await untilPasses(async () => assert.match(await window.terminalText(), /^forty-two/m));
     await window.milestone('shell');
   });

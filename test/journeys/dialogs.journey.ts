@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { statefulSet } from '../agreement/operations/deleteSupport.ts';
-import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'dialogs';
@@ -48,7 +48,7 @@ journey(
     await page.locator('.dialog-message-detail', { hasText: /^Data loss: / }).waitFor();
     await window.milestone('lose-data');
     await page.keyboard.press('Enter');
-    await eventually(async () => assert.match(await window.editorText(), /data-db-0 \(loses data\)/));
+    await untilPasses(async () => assert.match(await window.editorText(), /data-db-0 \(loses data\)/));
     await window.milestone('plan');
 
     // Closing the plan returns to the dialog.
@@ -60,7 +60,7 @@ journey(
     assert.equal(await page.locator('.quick-input-message a').count(), 0, 'no link');
     assert.ok(!('deletionTimestamp' in ((await claim()) ?? assert.fail('The claim is gone.')).metadata));
     await window.type(link);
-    await eventually(async () => assert.equal(await claim(), undefined));
+    await untilPasses(async () => assert.equal(await claim(), undefined));
     await window.row(namespace).waitFor({ state: 'detached' });
   },
 );

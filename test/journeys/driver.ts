@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { FrameLocator, Locator, Page } from 'playwright-core';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { whenIdleCommand } from '../../src/host/contributions.ts';
 import type { Bridge } from './bridge.ts';
 
@@ -9,20 +9,6 @@ const whole = (text: string): RegExp => new RegExp(`^\\s*${escaped(text)}\\s*$`)
 
 /** The quick pick in which Kube Sets asks for a row that VS Code hasn't passed to a command. */
 const rowQuestion = ':has(input[placeholder="Select the row that you clicked"])';
-
-/** Repeats `look` until it no longer throws. Throws its last error after `timeout` ms. */
-export async function eventually<T>(look: () => Promise<T>, timeout = 60_000): Promise<T> {
-  const end = performance.now() + timeout;
-  // Pauses grow, because many checks start kubectl.
-  for (let pause = 50; ; pause = Math.min(pause * 1.5, 500)) {
-    try {
-      return await look();
-    } catch (error) {
-      if (performance.now() > end) throw error;
-      await delay(pause);
-    }
-  }
-}
 
 /**
  * Drives a VS Code window like a user. Each action waits for the elements it needs, up to the page's default timeout. Steps that only
@@ -220,7 +206,7 @@ export class Driver {
     return found;
   }
 
-  /** Expands a collapsed row. Its children may still be loading: use {@link eventually}. */
+  /** Expands a collapsed row. Its children may still be loading: use {@link untilPasses}. */
   expand(label: string, level?: number): Promise<void> {
     return this.#setExpanded(label, true, level);
   }
@@ -291,7 +277,7 @@ export class Driver {
       row.dispatchEvent(new MouseEvent('contextmenu', click));
       return true;
     })()`;
-    await eventually(async () => assert.ok(await this.page.evaluate(open), `No row "${label}" in ${view}`));
+    await untilPasses(async () => assert.ok(await this.page.evaluate(open), `No row "${label}" in ${view}`));
   }
 
   /** Follows a command for several rows that opens a dialog. Confirms the rows if a reload has made Kube Sets ask for them. */
@@ -340,7 +326,7 @@ export class Driver {
   /** Fails if there is a notification. Progress has a few seconds to disappear, which is less than VS Code shows a message. */
   async noToasts(): Promise<void> {
     const toasts = this.page.locator('.notification-toast:not(:has(.monaco-progress-container.active))');
-    await eventually(async () => assert.deepEqual(await toasts.allInnerTexts(), []), 5_000);
+    await untilPasses(async () => assert.deepEqual(await toasts.allInnerTexts(), []), 5_000);
   }
 
   /** Opens a file of the workspace folder by its relative path. */
@@ -401,7 +387,7 @@ export class Driver {
 
   /** Waits until the cursor has a code action with a matching title, and opens the lightbulb menu. Returns the titles in the menu. */
   async lightbulb(title: string | RegExp): Promise<string[]> {
-    await eventually(async () => {
+    await untilPasses(async () => {
       const titles = await this.bridge.run(async ({ commands, window }) => {
         const { document, selection } = window.activeTextEditor!;
         const provider = 'vscode.executeCodeActionProvider';
@@ -435,7 +421,7 @@ export class Driver {
     return [...active, ...others];
   }
 
-  /** Returns the entries of the Problems view, which stays open. They appear with a delay: use {@link eventually}. */
+  /** Returns the entries of the Problems view, which stays open. They appear with a delay: use {@link untilPasses}. */
   async problems(): Promise<string[]> {
     const panel = this.page.locator('.markers-panel');
     if (!(await panel.isVisible())) await this.command('workbench.panel.markers.view.focus');

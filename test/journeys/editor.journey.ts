@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { dump } from 'js-yaml';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 import { daemonSet } from './sets.ts';
 
@@ -37,7 +37,7 @@ journey(
   async ({ window }) => {
     const { page } = window;
     const listed = (problem: RegExp): Promise<void> =>
-      eventually(async () => assert.match((await window.problems()).join('\n'), problem));
+      untilPasses(async () => assert.match((await window.problems()).join('\n'), problem));
     const status = page.locator('[id="status.languageStatus"]');
 
     await window.openView('Kube Sets');
@@ -65,7 +65,7 @@ journey(
     assert.match((await window.lightbulb('replicas'))[0] ?? '', /replicas/);
     await window.milestone('fixes');
     await page.keyboard.press('Enter');
-    await eventually(async () => assert.match(await window.editorText(), /replicas: 3 # three members/));
+    await untilPasses(async () => assert.match(await window.editorText(), /replicas: 3 # three members/));
     await page.locator('.monaco-editor .squiggly-error').first().waitFor({ state: 'detached' });
 
     // The check of an incomplete line ends, too.

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { ask } from './ask.ts';
-import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 import { statefulSet } from './sets.ts';
 
@@ -26,12 +26,12 @@ journey(
     await cluster.create(namespace, service, statefulSet('web', 2, { ports: [port] }));
     /** Waits for a row, and returns its label, which starts with the local port. */
     const rowTo = (target: string): Promise<string> =>
-      eventually(async () => {
+      untilPasses(async () => {
         const labels = await window.labels(view);
         return labels.find((label) => label.endsWith(`→ ${target}`)) ?? assert.fail(labels.join(', '));
       });
     const answers = (label: string): Promise<void> =>
-      eventually(async () =>
+      untilPasses(async () =>
         assert.match((await ask(parseInt(label), 'GET / HTTP/1.0\r\n\r\n')) ?? '', /^HTTP\/1\.1 200/),
       );
     await window.openView('Kube Sets');
@@ -47,7 +47,7 @@ journey(
 
     // This is a remote window, so VS Code also forwards the local port. It uses the same number.
     await window.menu(one, 'Copy Address', view);
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match(
         await window.bridge.run(({ env }) => env.clipboard.readText()),
         new RegExp(`:${parseInt(one)}/?$`),
@@ -73,9 +73,9 @@ journey(
       `now work in programs that use the proxy on localhost:${parseInt(names)}`,
       'Open Terminal',
     );
-    await eventually(async () => assert.match(await window.terminalText(), /Services and pods in/));
+    await untilPasses(async () => assert.match(await window.terminalText(), /Services and pods in/));
     await window.terminal(`curl -s http://web-1.web:${port} http://example.com`);
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match(await window.terminalText(), /^web-1\.web:\d+ answers\s+Unknown name example\.com/m),
     );
     await window.until(names, /^Unknown name example\.com/, 60_000, view);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
 
@@ -40,13 +40,13 @@ journey(
     const text = async (): Promise<string> => (await shown.innerText()).replaceAll('\u00a0', ' ');
 
     await window.inline('web-0', 'Show Pod Logs');
-    await eventually(async () => assert.match(await text(), /line 1\n[^]*line 3/));
+    await untilPasses(async () => assert.match(await text(), /line 1\n[^]*line 3/));
     await window.page.locator('.tabs-container .tab.active', { hasText: 'web-0.log' }).waitFor();
     await window.milestone('log');
 
     const isFollowed = async (): Promise<void> => {
       await log(1);
-      await eventually(async () => assert.match(await text(), new RegExp(`^line ${lines}$`, 'm')));
+      await untilPasses(async () => assert.match(await text(), new RegExp(`^line ${lines}$`, 'm')));
     };
     // Writes more lines than fit on the screen. The last one stays visible.
     await log(80);
@@ -58,7 +58,7 @@ journey(
     await window.page.mouse.move(700, 400);
     const followed = await top();
     await window.page.mouse.wheel(0, -100);
-    const scrolled = await eventually(async () => {
+    const scrolled = await untilPasses(async () => {
       const line = await top();
       assert.ok(line < followed);
       return line;
@@ -66,13 +66,13 @@ journey(
     // The second update comes after any scrolling that the first one causes.
     for (const count of [4, 1]) {
       await log(count);
-      await eventually(async () =>
+      await untilPasses(async () =>
         assert.match(await window.editorText(), new RegExp(`^line ${lines}$`, 'm')),
       );
     }
     assert.equal(await top(), scrolled);
     for (let notch = 0; notch < 4; notch++) await window.page.mouse.wheel(0, 100);
-    await eventually(async () => assert.ok((await top()) >= scrolled + 10));
+    await untilPasses(async () => assert.ok((await top()) >= scrolled + 10));
     await log(40);
     await isFollowed();
     await window.command('workbench.action.togglePanel');
@@ -92,9 +92,11 @@ journey(
     // If the user scrolls up, the log doesn't scroll until they return to the end.
     await window.focusEditor();
     await window.page.keyboard.press('Control+Home');
-    await eventually(async () => assert.match(await text(), /^line 1$/m));
+    await untilPasses(async () => assert.match(await text(), /^line 1$/m));
     await log(10);
-    await eventually(async () => assert.match(await window.editorText(), new RegExp(`^line ${lines}$`, 'm')));
+    await untilPasses(async () =>
+      assert.match(await window.editorText(), new RegExp(`^line ${lines}$`, 'm')),
+    );
     assert.match(await text(), /^line 1$/m);
     await window.page.keyboard.press('Control+End');
     await isFollowed();
@@ -106,11 +108,11 @@ journey(
     };
     await add('first request', 'an error', '\u001b[32mgreen\u001b[0m', 'ready');
     for (const line of ['web-0 first request', 'web-1 an error', 'web-0 green', 'web-1 ready'])
-      await eventually(async () => assert.ok((await text()).split('\n').includes(line), line));
+      await untilPasses(async () => assert.ok((await text()).split('\n').includes(line), line));
     // VS Code uses one class for each color.
     const colorOf = (word: string | RegExp): Promise<string | null> =>
       shown.locator('[class^=mtk]', { hasText: word }).first().getAttribute('class');
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.equal(new Set(await Promise.all(['web-0', 'web-1', 'request'].map(colorOf))).size, 3),
     );
     await window.milestone('merged');
@@ -119,7 +121,7 @@ journey(
     await action('Filter Log');
     await window.type('!/line|ready/');
     await add('hidden line', 'another error');
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.deepEqual((await text()).trim().split('\n').sort(), [
         '[Filter: !/line|ready/]',
         'web-0 first request',
@@ -136,31 +138,31 @@ journey(
     await action('Resume Log');
     await window.focusEditor();
     await window.page.keyboard.press('Control+S');
-    await eventually(async () => assert.match(await window.input.inputValue(), /web\.pods\.log$/));
+    await untilPasses(async () => assert.match(await window.input.inputValue(), /web\.pods\.log$/));
     await window.accept();
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.equal(await readFile(join(window.folder, 'web.pods.log'), 'utf8'), filtered),
     );
 
     await add(
       '{"t":{"$date":"2026-05-01T10:00:00.123+00:00"},"s":"E","c":"NETWORK","id":23016,"msg":"Lost quorum"}',
     );
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match(await text(), /^web-0 \S+ ERROR Lost quorum {2}c=NETWORK id=23016$/m),
     );
-    await eventually(async () => assert.notEqual(await colorOf(/^ERROR$/), await colorOf('quorum')));
+    await untilPasses(async () => assert.notEqual(await colorOf(/^ERROR$/), await colorOf('quorum')));
     await window.milestone('json');
     await action('Toggle Raw JSON in Log');
-    await eventually(async () => assert.match(await window.editorText(), /^web-0 \{.*"Lost quorum"\}$/m));
+    await untilPasses(async () => assert.match(await window.editorText(), /^web-0 \{.*"Lost quorum"\}$/m));
 
     await window.menu('web-0', 'Open Shell');
     await window.page.locator('.terminal-wrapper.active').waitFor();
-    await eventually(async () => assert.notEqual((await window.terminalText()).trim(), ''));
+    await untilPasses(async () => assert.notEqual((await window.terminalText()).trim(), ''));
     await window.terminal('echo $((6 * 7)) is the answer');
-    await eventually(async () => assert.match(await window.terminalText(), /^42 is the answer/m));
+    await untilPasses(async () => assert.match(await window.terminalText(), /^42 is the answer/m));
     await window.milestone('shell');
     await window.terminal('exit');
-    await eventually(async () => assert.match(await window.terminalText(), /The shell ended\./));
+    await untilPasses(async () => assert.match(await window.terminalText(), /The shell ended\./));
     await window.milestone('shell-ended');
     await window.noToasts();
   },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { FrameLocator } from 'playwright-core';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { nodeObject } from '../../dev/cluster/nodes.ts';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { daemonSet, statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
 
@@ -60,7 +60,7 @@ journey(
     await window.milestoneInThemes('zone');
     await map.getByRole('button', { name: 'Show as Table' }).click();
     await map.getByRole('button', { name: 'Node not ready 4' }).click();
-    await eventually(async () => {
+    await untilPasses(async () => {
       const rows = await table(map);
       assert.equal(rows.length, 4);
       assert.match(

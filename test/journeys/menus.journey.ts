@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'menus';
@@ -63,7 +63,7 @@ journey(
     })) {
       await window.openMenu(label);
       const shown = page.locator('.monaco-menu [role=menuitem] .action-label');
-      await eventually(async () => assert.equal((await shown.allInnerTexts()).join(', '), entries));
+      await untilPasses(async () => assert.equal((await shown.allInnerTexts()).join(', '), entries));
       await window.milestone(label);
       await page.keyboard.press('Escape');
     }
@@ -84,7 +84,7 @@ journey(
     await page.keyboard.press('Home');
     await page.locator('.monaco-menu .action-item.focused', { hasText: 'Show YAML' }).waitFor();
     await page.keyboard.press('Enter');
-    await eventually(async () => assert.match(await window.editorText(), /^kind: PersistentVolumeClaim$/m));
+    await untilPasses(async () => assert.match(await window.editorText(), /^kind: PersistentVolumeClaim$/m));
 
     // A command applies to the selection only if its row is part of it.
     await select(window.row('db-0'), window.row('db-1'));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { copyFile } from 'node:fs/promises';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
 
@@ -21,14 +21,14 @@ journey(
       `--clusterrole=${namespace}`,
       '--user=lister',
     ]);
-    await eventually(() => cluster.must(['auth', 'can-i', 'list', 'pods', '--as=lister']));
+    await untilPasses(() => cluster.must(['auth', 'can-i', 'list', 'pods', '--as=lister']));
     await copyFile(await cluster.user('lister'), kubeconfig);
 
     await window.openView('Kube Sets');
     await window.command('kubesets.refresh');
     await window.until('Not live', /^No permission to watch /);
     await window.until('web', /2\/2 ready/);
-    await eventually(async () => assert.match(await window.headline(), / · not live$/));
+    await untilPasses(async () => assert.match(await window.headline(), / · not live$/));
     await window.expand('web');
     await cluster.patch('statefulset', 'web', namespace, { spec: { replicas: 3 } });
     await window.until('web', /3\/3 ready/);

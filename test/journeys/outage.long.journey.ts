@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { startCluster } from '../../dev/cluster/cluster.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { echoServer } from '../support/echo.ts';
 import { ask } from './ask.ts';
-import { eventually } from './driver.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
 
@@ -23,18 +23,18 @@ journey(
     await window.until('web', /2\/2 ready/);
     await window.expand('web');
     await window.menu('web-0', 'Port Forward');
-    const forward = await eventually(async () => {
+    const forward = await untilPasses(async () => {
       const label = (await window.labels('Port Forwards')).find((l) => l.endsWith('→ web-0:7007'));
       assert.ok(label);
       return label;
     });
     const port = parseInt(forward);
-    await eventually(async () => assert.equal(await ask(port, 'before'), 'before'));
+    await untilPasses(async () => assert.equal(await ask(port, 'before'), 'before'));
     const rows = await window.labels();
 
     await cluster.killApiServer();
     const down = performance.now();
-    await eventually(async () => {
+    await untilPasses(async () => {
       assert.match(await window.message(), /^Disconnected since .+(refused by|Lost connection).+Retrying/s);
       assert.match(await window.headline(), /^kube-sets · disconnected$/);
     });
@@ -42,7 +42,7 @@ journey(
     assert.deepEqual(await window.labels('Port Forwards'), [forward], 'the port forward remains');
     // The message counts down the seconds.
     const counts = new Set<string>();
-    await eventually(async () => {
+    await untilPasses(async () => {
       counts.add(/in (\d+) s/.exec(await window.message())?.[1] ?? '');
       assert.ok(counts.size >= 3, [...counts].join(' '));
     });
@@ -53,12 +53,12 @@ journey(
     await cluster.must(['-n', namespace, 'scale', 'statefulset/web', '--replicas=3']);
 
     await window.row('web-2').waitFor();
-    await eventually(async () => {
+    await untilPasses(async () => {
       assert.equal(await window.message(), '');
       assert.equal(await window.headline(), 'kube-sets');
     });
     // The controllers take time to recover, so compare the rows with the cluster's current state.
-    await eventually(async () => {
+    await untilPasses(async () => {
       const listed = await cluster.must(['-n', namespace, 'get', 'statefulset/web', '--no-headers']);
       const ready = listed.split(/\s+/)[1] ?? '';
       assert.equal((await window.description('web')).split(' ')[0], ready);
@@ -69,8 +69,8 @@ journey(
       );
       assert.equal(states.filter((state) => state.startsWith('Ready')).length, running.length);
     });
-    await eventually(async () => assert.equal(await ask(port, 'after'), 'after'), 45_000);
-    await eventually(async () => {
+    await untilPasses(async () => assert.equal(await ask(port, 'after'), 'after'), 45_000);
+    await untilPasses(async () => {
       assert.equal(await window.description(forward, 'Port Forwards'), 'Listening');
     });
     await window.milestone('live-again');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import axe from 'axe-core';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { kwokObject, unreadyLabel } from '../../dev/cluster/kwok.ts';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 import { daemonSet, statefulSet } from './sets.ts';
 import type { JourneyWindow } from './window.ts';
@@ -63,7 +63,7 @@ journey(
     await window.command('workbench.action.focusActiveEditorGroup');
     const { keyboard } = window.page;
     const stops: (string | undefined)[] = [];
-    await eventually(async () => assert.ok(await page.locator('body').evaluate('document.hasFocus()')));
+    await untilPasses(async () => assert.ok(await page.locator('body').evaluate('document.hasFocus()')));
     for (let i = 0; i < 11; i++) stops.push(await keyboard.press('Tab').then(focus));
     assert.deepEqual(
       stops.map((text) => text?.trim()),
@@ -86,7 +86,7 @@ journey(
     await page.getByRole('button', { name: 'db-1', expanded: true }).waitFor();
 
     await page.getByRole('button', { name: 'Copy as Markdown' }).press('Enter');
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match(
         await window.bridge.run(({ env }) => env.clipboard.readText()),
         /^\*\*StatefulSet\*\* `db`: `1\/2 ready`[^]*Cause:/,
@@ -95,7 +95,7 @@ journey(
 
     // A line opens a log. The page continues where it was.
     await page.getByRole('button', { name: 'Show Pod Logs: db-1' }).click();
-    await eventually(async () => assert.match(await window.editorText(), /FATAL/));
+    await untilPasses(async () => assert.match(await window.editorText(), /FATAL/));
     await window.command('workbench.action.closeActiveEditor');
     await page.getByRole('button', { name: 'db-1', expanded: true }).waitFor();
 

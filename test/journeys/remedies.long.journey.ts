@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kwokObject, unreadyLabel } from '../../dev/cluster/kwok.ts';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'remedies';
@@ -75,14 +75,14 @@ journey(
       statefulSet('queue', {}, { nodeSelector: { 'kubernetes.io/hostname': 'cordoned-1' } }),
     );
     await window.openView('Kube Sets');
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match(JSON.stringify(await cluster.get('pod', 'cart-0', namespace)), /"phase":"Running"/),
     );
     await cluster.patch('pod', 'cart-0/status', namespace, { status: crashing });
 
     await window.until('cart', /exit code 1/i);
     await window.inline('cart', 'Show Log of Previous Container');
-    await eventually(async () => assert.match(await window.editorText(), /FATAL: no such role/));
+    await untilPasses(async () => assert.match(await window.editorText(), /FATAL: no such role/));
     assert.deepEqual(await window.tabs(), ['cart-0.main.previous']);
     await window.milestone('previous-log');
 
@@ -99,7 +99,7 @@ journey(
     await window.expand('db-1');
     await window.row('data-db-1').waitFor();
     // The repaired set moves to the end.
-    await eventually(async () => assert.equal((await window.labels()).at(-1), 'queue-0'));
+    await untilPasses(async () => assert.equal((await window.labels()).at(-1), 'queue-0'));
     await window.menu('data-db-1', 'Replace Volume');
     const question = 'Replace volume data-db-1 of pod db-1?';
     assert.equal((await window.dialog('Cancel')).message, question);

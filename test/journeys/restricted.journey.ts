@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { chartFiles, inFolder } from '../support/helm.ts';
-import { eventually } from './driver.ts';
 import { finishScaffold } from './scaffold.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
@@ -36,7 +36,7 @@ journey(
   async ({ window, cluster }) => {
     await cluster.create(namespace, statefulSet('web', 1, { ports: [8080] }));
     await window.openView('Kube Sets');
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match(await window.welcome(), /Restricted Mode.*Manage Workspace Trust/s),
     );
     await window.milestone('no-cluster');
@@ -47,14 +47,14 @@ journey(
     assert.match(await finishScaffold(window), /kind: StatefulSet/);
 
     await window.openFile('web.yaml');
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.match((await window.problems()).join('\n'), /selector requires app=web/),
     );
     await window.hidePanel();
     await window.cursorAt('wbe');
     await window.milestone('finding');
     await window.quickFix(/Change the template's labels/);
-    await eventually(async () => assert.doesNotMatch(await window.editorText(), /wbe/));
+    await untilPasses(async () => assert.doesNotMatch(await window.editorText(), /wbe/));
 
     // A command that requires a cluster explains why it isn't available.
     await window.cursorAt('kind: StatefulSet');

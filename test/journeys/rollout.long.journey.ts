@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
-import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'rollout';
@@ -60,11 +60,11 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('continue');
     await window.dialog('Continue');
-    await eventually(async () => assert.equal(await images(), 'db:1 db:2'));
+    await untilPasses(async () => assert.equal(await images(), 'db:1 db:2'));
     await window.until('db-1', /^Ready(?!.*old revision)/);
     await window.menu('db', 'Continue Rollout');
     await window.dialog('Continue');
-    await eventually(async () => assert.equal(await images(), 'db:2 db:2'));
+    await untilPasses(async () => assert.equal(await images(), 'db:2 db:2'));
     await window.until('db', /2\/2 ready/);
 
     await cluster.apply(database(3, { broken: true }));
@@ -98,7 +98,7 @@ journey(
     };
     await setFinalizers('example.com/pause');
     assert.match((await window.dialog('Grow')).detail, /data-db-0, data-db-1/);
-    await eventually(async () => {
+    await untilPasses(async () => {
       const deletion = await get('statefulset/db', '{.metadata.deletionTimestamp} {.metadata.finalizers[*]}');
       assert.match(deletion, /Z example\.com\/pause$/);
     });
@@ -111,7 +111,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('resume-plan');
     await window.dialog('Resume');
-    await eventually(async () => {
+    await untilPasses(async () => {
       const size = '{.spec.volumeClaimTemplates[0].spec.resources.requests.storage}';
       assert.equal(await get('statefulset/db', size), '2Mi');
     });
@@ -141,7 +141,7 @@ journey(
     await window.milestone('delete');
     await window.dialog('Delete Without Pods…');
     await window.dialog('Delete, Keep Pods');
-    await eventually(async () => {
+    await untilPasses(async () => {
       assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');
       assert.equal(await get('pods', '{.items[*].metadata.name}'), 'db-0 db-1');
     });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import type { JourneyWindow } from './window.ts';
 
 /** Accepts the defaults from question `first` on. Returns the text of the scaffold's file when it is saved and its tab stops are closed. */
@@ -12,7 +12,7 @@ export async function finishScaffold(window: JourneyWindow, first = 2): Promise<
   const before = await window.tabs();
   const isOpen = async (): Promise<boolean> => (await window.tabs()).some((tab) => !before.includes(tab));
   for (let n = first; ; n++) {
-    const isAsked = await eventually(async () => {
+    const isAsked = await untilPasses(async () => {
       if (await window.question(n).isVisible()) return true;
       assert.ok((await isOpen()) && (await isSaved()), `question ${n}, or the saved file`);
       return false;

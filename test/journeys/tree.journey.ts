@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Worker } from 'node:worker_threads';
 import { dump } from 'js-yaml';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey, type Journey } from './journey.ts';
 import { statefulSet } from './sets.ts';
 import type { JourneyWindow } from './window.ts';
@@ -87,7 +87,7 @@ async function whileLoading(
     Reflect.set(globalThis, 'gate', { held, open });
   }, key);
   await cause();
-  await eventually(async () =>
+  await untilPasses(async () =>
     assert.ok(await window.bridge.run(() => (Reflect.get(globalThis, 'gate') as Gate).held.length)),
   );
   await act();
@@ -267,7 +267,7 @@ async function showProblems({ window, cluster }: Journey): Promise<void> {
     .getByRole('tab', { name: 'Kube Sets' })
     .locator('.badge-content');
   await cluster.create('default', broken('kafka'), broken('search'));
-  await eventually(async () =>
+  await untilPasses(async () =>
     assert.deepEqual((await window.labels()).slice(0, 3), [incident, 'kafka', 'search']),
   );
   await window.row('kafka').locator('.codicon-error').waitFor();
@@ -277,7 +277,7 @@ async function showProblems({ window, cluster }: Journey): Promise<void> {
   await window.palette('Show Only Problems');
   await window.row(namespace).waitFor({ state: 'detached' });
   await window.row(incident).waitFor();
-  await eventually(async () => assert.equal(await window.message(), 'Showing only problems.'));
+  await untilPasses(async () => assert.equal(await window.message(), 'Showing only problems.'));
   await badge.filter({ hasText: /^2$/ }).waitFor();
   await window.milestone('only-problems');
   await window.palette('Show All');

@@ -5,7 +5,7 @@ import { type Cluster, startCluster } from '../../dev/cluster/cluster.ts';
 import { findInstaller } from '../../dev/cluster/condaForge.ts';
 import { hasMongo } from '../../dev/cluster/mongo.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 import { finishScaffold } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
@@ -51,7 +51,7 @@ function refused(port: number): Promise<boolean> {
 }
 
 async function localPort(window: JourneyWindow, member: string): Promise<number> {
-  const label = await eventually(async () => {
+  const label = await untilPasses(async () => {
     const found = (await window.labels('Port Forwards')).find((l) => l.includes(`→ ${member}:`));
     assert.ok(found, `a port forward to ${member}`);
     return found;
@@ -129,7 +129,7 @@ journey(
     const row = (await window.labels(forwards)).find((label) => label.includes('→ mongodb-0:'));
     await window.menu(row ?? 'mongodb-0', 'Copy Connection String', forwards);
     const uri = `mongodb://root:${encodeURIComponent(password)}@localhost:${port}/?directConnection=true`;
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.equal(await window.page.evaluate<string>('navigator.clipboard.readText()'), uri),
     );
     const mongo = new MongoClient(uri, { serverSelectionTimeoutMS: 30_000 });
@@ -156,7 +156,7 @@ journey(
     const second = await identity(cluster, 'mongodb-0', 'mongodb');
     assert.notEqual(second.uid, first.uid, 'a new pod');
     assert.equal(second.claim, first.claim, 'the same claim');
-    assert.equal(await eventually(() => orders.countDocuments(), 30_000), 100, 'the data is still there');
+    assert.equal(await untilPasses(() => orders.countDocuments(), 30_000), 100, 'the data is still there');
 
     // Fluentd runs on all eligible nodes. Excluded nodes show their taint.
     await window.palette('Scaffold DaemonSet');
@@ -202,7 +202,7 @@ journey(
     await window.view('Port Forwards').getByText('No port forwards').waitFor();
     assert.ok(await refused(port), 'the port is closed');
     await cluster.removeNode('worker-9');
-    await eventually(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
+    await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
     await window.noToasts();
     await window.milestone('clean');
   },

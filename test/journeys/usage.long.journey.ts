@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { startMetricsServer } from '../../dev/cluster/metricsServer.ts';
 import { measuredSet } from '../../dev/cluster/simulatedUsage.ts';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 
 journey(
@@ -32,7 +32,7 @@ journey(
     await using _server = await startMetricsServer(cluster, (line) => t.diagnostic(line));
     await window.until('db-0', 'Ready · memory 98% of limit', 180_000);
     await window.until('worker-1', /DaemonSets \d+% CPU$/, 60_000, 'Nodes');
-    await eventually(async () => {
+    await untilPasses(async () => {
       assert.match(
         await window.hover('db'),
         /CPU \d+m \(request 200m, limit 1\)\s+Memory 500Mi \(request 256Mi, limit 512Mi\)/,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { eventually } from './driver.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { finishScaffold } from './scaffold.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
@@ -12,7 +12,7 @@ async function completes(window: JourneyWindow, ...wanted: readonly string[]): P
   await window.command('workbench.action.openWalkthrough', 'kube-sets.kube-sets#start');
   await window.page.locator('[data-step-id$="#write"]').waitFor();
   const steps = window.page.locator('[data-done-step-id*="#start#"].complete');
-  await eventually(async () => {
+  await untilPasses(async () => {
     const completed = await steps.evaluateAll((all) =>
       (all as unknown as { dataset: { doneStepId: string } }[]).map(
         ({ dataset }) => dataset.doneStepId.split('#').at(-1) ?? '',
@@ -59,7 +59,7 @@ journey(
     await window.cursorAt('replicas:');
     await page.keyboard.press('Delete');
     await window.quickFix(/replicas/);
-    await eventually(async () => assert.match(await window.editorText(), /^ {2}replicas:/m));
+    await untilPasses(async () => assert.match(await window.editorText(), /^ {2}replicas:/m));
     await completes(window, 'write', 'check');
 
     await window.openView('Kube Sets');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import type { MapChange, MapContent, Tile } from '../../src/features/details/map.ts';
 import { daemonSetPage, openPageBrowser } from '../support/pageBrowser.ts';
-import { eventually } from './driver.ts';
 import { noWindow } from './window.ts';
 
 // Tests the focus and layout of the webview. They need a browser, but neither VS Code nor a cluster.
@@ -27,7 +27,7 @@ test('the table of a map keeps the focus while nodes are added and removed', { s
   const change: MapChange = { tiles: [added], removed: ['node-4', 'node-0'] };
   await browser.send({ change });
   const names = page.locator('tbody tr td:first-child');
-  await eventually(async () => {
+  await untilPasses(async () => {
     assert.deepEqual((await names.allTextContents()).slice(0, 3), ['node-3', 'node-6', 'node-6b']);
   });
   assert.equal(await page.locator(':focus').textContent(), 'node-99');
@@ -50,7 +50,7 @@ test(
     await using browser = await openPageBrowser('map');
     const { page } = browser;
     const shows = (...names: readonly string[]): Promise<void> =>
-      eventually(async () => assert.deepEqual(await page.locator('tbody button').allTextContents(), names));
+      untilPasses(async () => assert.deepEqual(await page.locator('tbody button').allTextContents(), names));
     await browser.send({ content: { ...grouped, tiles: nodes(3) } });
     await browser.send({ change: changeOf('node-0', 'failing') });
     await page.getByRole('button', { name: 'Show as Table' }).click();
@@ -125,7 +125,7 @@ test(
     await page.getByRole('button', { name: 'c', exact: true }).focus();
     for (const order of ['cab', 'abc', 'cba', 'bac']) {
       await browser.send({ page: daemonSetPage([...order], 100) });
-      await eventually(async () =>
+      await untilPasses(async () =>
         assert.deepEqual(await page.locator('.expander').allTextContents(), [...order]),
       );
       assert.equal(await page.evaluate('document.activeElement.textContent'), 'c');
@@ -166,7 +166,7 @@ test(
     });
     for (const width of [925, 860, 780, 640, 560, 480, 400]) {
       await page.setViewportSize({ width, height: 300 });
-      await eventually(async () => {
+      await untilPasses(async () => {
         assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
         const tail = await page.locator('[data-text="1-12"]').boundingBox();
         const state = await page.getByRole('cell', { name: 'Ready' }).boundingBox();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { plugin } from '../unit/kube/auth/plugins.ts';
-import { eventually } from './driver.ts';
 import { journey } from './journey.ts';
 import { statefulSet } from './sets.ts';
 
@@ -28,9 +28,9 @@ journey(
       await sets.locator('.pane-header [aria-label^=Refresh]').click();
     };
     const welcomes = (text: RegExp): Promise<void> =>
-      eventually(async () => assert.match(await window.welcome(), text));
+      untilPasses(async () => assert.match(await window.welcome(), text));
     const says = (text: RegExp): Promise<void> =>
-      eventually(async () => assert.match(await window.message(), text));
+      untilPasses(async () => assert.match(await window.message(), text));
     await cluster.create(namespace, statefulSet('web', 1));
     await cluster.create('default', statefulSet('other', 0));
 
@@ -52,7 +52,7 @@ journey(
     const prompt = 'To sign in, open the page https://login.example/device and enter the code AB12CD34E.';
     await writePlugin(`echo '${prompt}' >&2; exec sleep 600`);
     await refresh();
-    await eventually(async () => assert.equal(await window.message(), `Signing in to kube-sets: ${prompt}`));
+    await untilPasses(async () => assert.equal(await window.message(), `Signing in to kube-sets: ${prompt}`));
     // Unlike a toast, an entry in this list doesn't disappear by itself.
     await window.command('notifications.showList');
     const notification = window.page.locator('.notifications-center .notification-list-item', {
@@ -61,7 +61,7 @@ journey(
     await notification.getByRole('button', { name: 'Copy Code and Open Page' }).waitFor();
     await window.milestone('device-code');
     await notification.getByRole('button', { name: 'Copy Message' }).click();
-    await eventually(async () =>
+    await untilPasses(async () =>
       assert.equal(await window.bridge.run(({ env }) => env.clipboard.readText()), prompt),
     );
     // On a busy machine, the failing plugin above can run long enough for a notification, too.

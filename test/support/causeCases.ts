@@ -8,9 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 import type { WorkloadStatus } from '../../src/views/status.worker.ts';
 import { builtFile } from './built.ts';
-import { eventually } from './worker.ts';
 
 const fixtures = fileURLToPath(new URL('../fixtures/causes', import.meta.url));
 

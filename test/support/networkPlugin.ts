@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { eventually } from '../../dev/lib/waiting.ts';
 import { present } from '../../src/views/text/present.ts';
-import { eventually, type TestWorker } from './worker.ts';
+import { type TestWorker } from './worker.ts';
 
 // networkPluginRealNode.long.test.ts compares these messages with those of a real kubelet and containerd.
 

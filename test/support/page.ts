@@ -1,6 +1,7 @@
+import { eventually } from '../../dev/lib/waiting.ts';
 import type { Choices, Page, Subject } from '../../src/features/details/page.ts';
 import { pageChanged, pagesShown } from '../../src/features/details/protocol.ts';
-import { eventually, type TestWorker } from './worker.ts';
+import { type TestWorker } from './worker.ts';
 import type { Tile } from '../../src/features/details/map.ts';
 
 let lastId = 0;

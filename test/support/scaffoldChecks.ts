@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { lint } from '../../src/manifests/lint/lint.ts';
 import { parse } from '../../src/manifests/yaml/parse.ts';
 import { scaffold } from '../../src/manifests/scaffold/scaffold.ts';
 import type { Answers, System } from '../../src/manifests/scaffold/system.ts';
 import { knownKind } from '../../src/manifests/schema/kinds.ts';
 import type { Api } from '../../dev/cluster/api.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 import { resourcePath } from './judge.ts';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 
@@ -13,6 +13,8 @@ const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Ar
 
 /** A generous time limit in ms. Operations that usually take seconds can take minutes during a whole test run. */
 const patience = 300_000;
+/** The pause between checks in ms. */
+const interval = 100;
 
 interface List<T> {
   readonly items: readonly T[];
@@ -118,14 +120,20 @@ export class ScaffoldChecks {
 
   /** Waits until all pods of the StatefulSets are ready and all claims are bound. */
   async #claimed(namespace: string): Promise<string> {
-    const sets = await this.#until(`the pods of ${namespace}`, async () => {
-      const { items } = await this.#list<SetObject>(`/apis/apps/v1/namespaces/${namespace}/statefulsets`);
-      const done = items.every(
-        ({ metadata, spec, status }) =>
-          status?.observedGeneration === metadata.generation && status.readyReplicas === (spec.replicas ?? 1),
-      );
-      return items.length > 0 && done ? items : undefined;
-    });
+    const sets = await eventually(
+      `the pods of ${namespace}`,
+      async () => {
+        const { items } = await this.#list<SetObject>(`/apis/apps/v1/namespaces/${namespace}/statefulsets`);
+        const done = items.every(
+          ({ metadata, spec, status }) =>
+            status?.observedGeneration === metadata.generation &&
+            status.readyReplicas === (spec.replicas ?? 1),
+        );
+        return items.length > 0 && done ? items : undefined;
+      },
+      patience,
+      interval,
+    );
     const count = (of: (set: SetObject) => number): number => sets.reduce((sum, set) => sum + of(set), 0);
     const pods = count(({ spec }) => spec.replicas ?? 1);
     const claims = count(({ spec }) => (spec.replicas ?? 1) * (spec.volumeClaimTemplates?.length ?? 0));
@@ -141,13 +149,19 @@ export class ScaffoldChecks {
 
   /** Waits until the DaemonSet's pods are ready on exactly the expected nodes. */
   async #placed(namespace: string, reach: string | undefined): Promise<string> {
-    await this.#until(`the pods of ${namespace}`, async () => {
-      const { items } = await this.#list<SetObject>(`/apis/apps/v1/namespaces/${namespace}/daemonsets`);
-      const { metadata, status } = items[0] ?? {};
-      const all = status?.desiredNumberScheduled;
-      const done = status?.observedGeneration === metadata?.generation && all && status?.numberReady === all;
-      return items.length === 1 && done ? items : undefined;
-    });
+    await eventually(
+      `the pods of ${namespace}`,
+      async () => {
+        const { items } = await this.#list<SetObject>(`/apis/apps/v1/namespaces/${namespace}/daemonsets`);
+        const { metadata, status } = items[0] ?? {};
+        const all = status?.desiredNumberScheduled;
+        const done =
+          status?.observedGeneration === metadata?.generation && all && status?.numberReady === all;
+        return items.length === 1 && done ? items : undefined;
+      },
+      patience,
+      interval,
+    );
     const pods = await this.#list<Pod>(`/api/v1/namespaces/${namespace}/pods`);
     const nodes = await this.#list<Node>('/api/v1/nodes');
     const running = new Set(pods.items.map((pod) => pod.spec.nodeName));
@@ -171,19 +185,14 @@ export class ScaffoldChecks {
     for (const path of paths.filter((each) => !each.includes('/namespaces/'))) await this.#api.delete(path);
     await this.#cluster.removeNamespace(namespace);
     await this.#api.delete(`/api/v1/namespaces/${namespace}/pods?gracePeriodSeconds=0`);
-    await this.#until(`the end of the pods of ${namespace}`, async () => {
-      const { items } = await this.#list<Pod>(`/api/v1/namespaces/${namespace}/pods`);
-      return items.length === 0 ? true : undefined;
-    });
-  }
-
-  async #until<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
-    const end = Date.now() + patience;
-    for (;;) {
-      const found = await look();
-      if (found !== undefined) return found;
-      if (Date.now() > end) throw new Error(`Timed out after ${patience / 1000} s waiting for ${what}`);
-      await sleep(100);
-    }
+    await eventually(
+      `the end of the pods of ${namespace}`,
+      async () => {
+        const { items } = await this.#list<Pod>(`/api/v1/namespaces/${namespace}/pods`);
+        return items.length === 0 ? true : undefined;
+      },
+      patience,
+      interval,
+    );
   }
 }

@@ -72,18 +72,3 @@ export class TestWorker {
     this.client.dispose();
   }
 }
-
-/** Calls `probe` every 50 ms until it returns a value. After `ms`, which must suffice on a busy machine, fails with a description. */
-export async function eventually<T>(
-  what: string,
-  probe: () => T | undefined | false | Promise<T | undefined | false>,
-  ms = 60_000,
-): Promise<T> {
-  const end = Date.now() + ms;
-  for (;;) {
-    const found = await probe();
-    if (found !== undefined && found !== false) return found;
-    if (Date.now() > end) throw new Error(`Timed out after ${ms} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}

@@ -32,7 +32,8 @@ test('rejects real time in unit tests', async () => {
     'await poll(check, { clock: systemClock, interval: 10 });',
     'systemClock.after(10, done);',
     "import { systemClock as clock } from './timers.ts';",
-    "import { eventually } from './worker.ts';",
+    "import { eventually } from './waiting.ts';",
+    "import { untilPasses } from './waiting.ts';",
     'setTimeout(done, 10); // eslint-disable-line no-restricted-syntax',
   ])
     assert.match(await messages(code), /No real time in unit tests/, code);

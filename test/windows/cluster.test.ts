@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { after, describe, test, type TestContext } from 'node:test';
 import { sharedCluster, testNamespace } from '../../dev/cluster/cluster.ts';
 import { pkiFolder } from '../../dev/cluster/components.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 import { viewRequests } from '../../src/views/protocol.ts';
 import { ask } from '../journeys/ask.ts';
 import { statefulSet } from '../journeys/sets.ts';
 import { echoServer } from '../support/echo.ts';
-import { eventually, TestWorker } from '../support/worker.ts';
+import { TestWorker } from '../support/worker.ts';
 import { folderWith, nodeExe, runCli, startWindowsThread, windowsPath, type Variables } from './wine.ts';
 
 const PORT = 8080;

@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { kubeconfigFile, pkiFolder } from '../components.ts';
 import { realNodeName } from '../nodes.ts';
-import { until } from '../processes.ts';
 import { readJson } from '../state.ts';
 import { bridge } from './bridge.ts';
 import {
@@ -20,6 +19,7 @@ import {
   networkConfiguration,
 } from './configuration.ts';
 import { kubeletPort, layout, nodeAddress, type NodeOptions } from './layout.ts';
+import { eventually } from '../../lib/waiting.ts';
 
 process.env['PATH'] += ':/usr/sbin:/sbin';
 const run = promisify(execFile);
@@ -121,14 +121,14 @@ async function containerd(images: readonly string[]): Promise<void> {
   await writeFile(file, containerdConfiguration(at.folder, version));
   start('containerd', ['--config', file], 'containerd');
   const ctr = (...args: string[]): Promise<unknown> => run('ctr', ['--address', containerdSocket, ...args]);
-  await until(
+  await eventually(
     'containerd to answer',
-    120_000,
     () =>
       ctr('version').then(
         () => true,
         () => false,
       ),
+    120_000,
     100,
   );
   for (const image of images)

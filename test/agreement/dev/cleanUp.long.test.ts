@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { cleanUp } from '../../../dev/cluster/cleanUp.ts';
 import { joinCluster } from '../../../dev/cluster/cluster.ts';
-import { commandLine, signal, until } from '../../../dev/cluster/processes.ts';
+import { commandLine, signal } from '../../../dev/cluster/processes.ts';
 import { pidsFile } from '../../../dev/cluster/state.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 /** Starts a cluster in a separate process. */
 async function ownerProcess(): Promise<{ pid: number; dir: string; pids: readonly number[] }> {
@@ -21,7 +22,7 @@ async function ownerProcess(): Promise<{ pid: number; dir: string; pids: readonl
   });
   let output = '';
   child.stdout.on('data', (data: Buffer) => (output += data.toString()));
-  await until("the owner's cluster", 120_000, () => output.includes('\n'));
+  await eventually("the owner's cluster", () => output.includes('\n'), 120_000);
   const dir = output.trim();
   const pids = JSON.parse(await readFile(pidsFile(dir), 'utf8')) as number[];
   return { pid: child.pid as number, dir, pids };
@@ -42,8 +43,8 @@ describe('cleaning up', { concurrency: false }, () => {
       );
       assert.equal((await alive(pids, dir)).length, pids.length);
       process.kill(pid, reason);
-      await until('all processes to end', 30_000, async () => (await alive(pids, dir)).length === 0);
-      await until('the folder to be removed', 30_000, () => !existsSync(dir));
+      await eventually('all processes to end', async () => (await alive(pids, dir)).length === 0, 30_000);
+      await eventually('the folder to be removed', () => !existsSync(dir), 30_000);
     });
   }
 
@@ -51,7 +52,11 @@ describe('cleaning up', { concurrency: false }, () => {
     const dead = await ownerProcess();
     process.kill(dead.pid, 'SIGKILL');
     signal(dead.pids[0] as number, 'SIGKILL');
-    await until('the supervisor to end', 30_000, async () => !(await commandLine(dead.pids[0] as number)));
+    await eventually(
+      'the supervisor to end',
+      async () => !(await commandLine(dead.pids[0] as number)),
+      30_000,
+    );
     const living = await ownerProcess();
     assert.deepEqual(await alive(dead.pids, dead.dir), []);
     assert.equal(existsSync(dead.dir), false);
@@ -61,7 +66,7 @@ describe('cleaning up', { concurrency: false }, () => {
     assert.ok(await joinCluster(join(living.dir, 'state.json')));
     process.kill(living.pid, 'SIGTERM');
     const { pids, dir } = living;
-    await until('all processes to end', 30_000, async () => (await alive(pids, dir)).length === 0);
-    await until('the folder to be removed', 30_000, () => !existsSync(dir));
+    await eventually('all processes to end', async () => (await alive(pids, dir)).length === 0, 30_000);
+    await eventually('the folder to be removed', () => !existsSync(dir), 30_000);
   });
 });

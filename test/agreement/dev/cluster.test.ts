@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { delays, held, released, unreadyLabel } from '../../../dev/cluster/kwok.ts';
-import { freePorts, until } from '../../../dev/cluster/processes.ts';
+import { freePorts } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 interface Pod {
   readonly metadata: { readonly uid: string; readonly deletionTimestamp?: string };
@@ -79,7 +80,7 @@ describe('the test cluster', { concurrency: false }, () => {
     let output = '';
     child.stdout.on('data', (data: Buffer) => (output += data.toString()));
     child.stderr.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
+    await eventually('port-forward to listen', () => output.includes('Forwarding'), 30_000);
     return {
       local,
       output: () => output,
@@ -94,7 +95,7 @@ describe('the test cluster', { concurrency: false }, () => {
     let answer = '';
     socket.on('data', (data: Buffer) => (answer += data.toString()));
     socket.on('error', () => undefined);
-    await Promise.race([once(socket, 'close'), until('an answer', 30_000, () => answer.includes('\n'))]);
+    await Promise.race([once(socket, 'close'), eventually('an answer', () => answer.includes('\n'), 30_000)]);
     socket.destroy();
     return answer;
   }
@@ -134,10 +135,16 @@ describe('the test cluster', { concurrency: false }, () => {
     await cluster.patch('pod', 'web-0', space.name, {
       metadata: { annotations: { [delays.terminate]: '0s' } },
     });
-    await until('web-0 to be re-created', 20_000, async () => {
-      const now = await cluster.get<Pod>('pod', 'web-0', space.name);
-      return now !== undefined && now.metadata.uid !== before?.metadata.uid && now.status.phase === 'Running';
-    });
+    await eventually(
+      'web-0 to be re-created',
+      async () => {
+        const now = await cluster.get<Pod>('pod', 'web-0', space.name);
+        return (
+          now !== undefined && now.metadata.uid !== before?.metadata.uid && now.status.phase === 'Running'
+        );
+      },
+      20_000,
+    );
   });
 
   test("doesn't change the permissions of a folder that a user's volume refers to", async (t) => {
@@ -194,7 +201,7 @@ describe('the test cluster', { concurrency: false }, () => {
 
     const nothing = await forward(space.name, 'pod/web-0', 9999);
     assert.equal(await ask(nothing.local, 'anybody?'), '');
-    await until('the error', 20_000, () => /forward.*port 9999/.test(nothing.output()));
+    await eventually('the error', () => /forward.*port 9999/.test(nothing.output()), 20_000);
     nothing.end();
     server.close();
   });
@@ -210,10 +217,10 @@ describe('the test cluster', { concurrency: false }, () => {
     const file = join(cluster.dir, 'own.log');
     await writeFile(file, `${new Date().toISOString()} stdout F one\n`);
     await cluster.mapLogs({ namespace: space.name, name: 'web-0', file });
-    await until(
+    await eventually(
       'the mapped log',
-      30_000,
       async () => (await cluster.must(['-n', space.name, 'logs', 'web-0'])) === 'one\n',
+      30_000,
     );
     const following = spawn(cluster.kubectlPath, [
       '--kubeconfig',
@@ -226,9 +233,9 @@ describe('the test cluster', { concurrency: false }, () => {
     ]);
     let output = '';
     following.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    await until('the first line', 30_000, () => output === 'one\n');
+    await eventually('the first line', () => output === 'one\n', 30_000);
     await appendFile(file, `${new Date().toISOString()} stdout F two\n`);
-    await until('the second line', 30_000, () => output === 'one\ntwo\n');
+    await eventually('the second line', () => output === 'one\ntwo\n', 30_000);
     following.kill();
     assert.equal(
       await cluster.must(['-n', space.name, 'exec', 'web-0', '--', '/bin/sh', '-c', 'echo in the pod']),
@@ -248,10 +255,10 @@ describe('the test cluster', { concurrency: false }, () => {
       '--clusterrole=view',
       '--group=readers',
     ]);
-    await until(
+    await eventually(
       'the permission',
-      30_000,
       async () => (await cluster.kubectl(['get', 'pods'], { kubeconfig })).code === 0,
+      30_000,
     );
     const other = await cluster.kubectl(['get', 'pods', '-n', 'default'], { kubeconfig });
     assert.notEqual(other.code, 0);

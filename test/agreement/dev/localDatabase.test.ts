@@ -4,7 +4,8 @@ import { after, before, describe, test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { hasMongo } from '../../../dev/cluster/mongo.ts';
-import { freePorts, until } from '../../../dev/cluster/processes.ts';
+import { freePorts } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 const labels = { app: 'mongodb' };
 const fromSecret = (key: string): object => ({ secretKeyRef: { name: 'mongodb-root', key } });
@@ -71,7 +72,7 @@ describe('a simulated MongoDB', { concurrency: false, skip }, () => {
     const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', pod, `${port}:27017`]);
     let output = '';
     forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
+    await eventually('port-forward to listen', () => output.includes('Forwarding'), 30_000);
     const client = new MongoClient(`mongodb://root:a%20p%40ss@127.0.0.1:${port}/?directConnection=true`, {
       serverSelectionTimeoutMS: 5000,
     });
@@ -111,10 +112,10 @@ describe('a simulated MongoDB', { concurrency: false, skip }, () => {
 
     const before = await uid(space.name, 'mongodb-0');
     await cluster.must(['-n', space.name, 'delete', 'pod', 'mongodb-0']);
-    await until(
+    await eventually(
       'mongodb-0 to be re-created',
-      20_000,
       async () => ![undefined, before].includes(await uid(space.name, 'mongodb-0')),
+      20_000,
     );
     await cluster.must(ready);
     assert.equal(await connected(space.name, 'mongodb-0', count), 3);

@@ -9,9 +9,10 @@ import type { StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
-import { freePorts, until } from '../../../dev/cluster/processes.ts';
+import { freePorts } from '../../../dev/cluster/processes.ts';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
@@ -50,7 +51,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
     const forward = spawn(cluster.kubectlPath, [...where, 'port-forward', `pod/${pod}`, `${port}:27017`]);
     let output = '';
     forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
-    await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
+    await eventually('port-forward to listen', () => output.includes('Forwarding'), 30_000);
     const secret = await inNamespace('get', 'secret', 'mongodb-root', '-o', 'jsonpath={.data.password}');
     const password = encodeURIComponent(Buffer.from(secret, 'base64').toString());
     const client = new MongoClient(`mongodb://root:${password}@127.0.0.1:${port}/?directConnection=true`);
@@ -176,9 +177,9 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
       let output = '';
       forward.stdout.on('data', (data: Buffer) => (output += data.toString()));
       forward.stderr.on('data', (data: Buffer) => (output += data.toString()));
-      await until('port-forward to listen', 30_000, () => output.includes('Forwarding'));
+      await eventually('port-forward to listen', () => output.includes('Forwarding'), 30_000);
       await fetch(`http://127.0.0.1:${port}`).catch(() => undefined);
-      await until('the error', 30_000, () => output.includes('refused'));
+      await eventually('the error', () => output.includes('refused'), 30_000);
       forward.kill();
     });
 
@@ -244,10 +245,14 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
     await cluster.must(['apply', '-f', '-'], { input });
     // The DaemonSet runs on the worker, the cordoned node and the real node. It doesn't tolerate the taints of the control plane and the
     // database node.
-    await until('three agents', 180_000, async () => {
-      const set = await cluster.get<{ status: Record<string, number> }>('ds', 'fluentd', 'logging');
-      return set?.status['desiredNumberScheduled'] === 3 && set.status['numberReady'] === 3;
-    });
+    await eventually(
+      'three agents',
+      async () => {
+        const set = await cluster.get<{ status: Record<string, number> }>('ds', 'fluentd', 'logging');
+        return set?.status['desiredNumberScheduled'] === 3 && set.status['numberReady'] === 3;
+      },
+      180_000,
+    );
     const pod = await cluster.must([
       '-n',
       'logging',
@@ -259,10 +264,10 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
     ]);
     const writer = ['run', 'writer', `--image=${busybox.name}`, '--restart=Never', '--command'];
     await cluster.must(['-n', 'logging', ...writer, '--', 'sh', '-c', 'echo $((6 * 7)) is the answer']);
-    await until(
+    await eventually(
       "a new container's log in the agent's",
-      120_000,
       async () => (await cluster.must(['-n', 'logging', 'logs', pod.trim()])).includes('42 is the answer'),
+      120_000,
       1_000,
     );
   });

@@ -9,9 +9,10 @@ import { connectionChanged, streamEnded } from '../../../src/state/protocol.ts';
 import type { OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { echoServer } from '../../support/echo.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { Caller } from './forwardSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 /** How long (ms) to wait for a condition. Some take several polls. */
 export const PATIENCE = 90_000;

@@ -8,8 +8,8 @@ import { followLog } from '../../../src/features/logs/followLog.worker.ts';
 import { openShell, type ShellListener } from '../../../src/features/shell/openShell.worker.ts';
 import { parseLine, type LogLine } from '../../../src/features/logs/logLines.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import type { RawObject } from '../../../src/kube/api/types.ts';
-import { eventually } from '../../support/worker.ts';
 import { clientOf, statefulSet, TestProxy } from '../support.ts';
 import type { PodRef } from '../../../src/state/objects/refs.ts';
 

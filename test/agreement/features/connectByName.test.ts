@@ -14,10 +14,11 @@ import {
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
 import { echoServer } from '../../support/echo.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { type WorkerSettings, stateRequests } from '../../../src/state/protocol.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 const service = (name: string, spec: object): object => ({
   apiVersion: 'v1',

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { statefulSet } from '../support.ts';
 import {
   type FollowedSet,

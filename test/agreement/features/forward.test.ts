@@ -16,7 +16,7 @@ import {
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
-import { until } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
 import { rounds } from '../../support/seed.ts';
@@ -131,19 +131,21 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       };
       // The first request allocates resources that the client keeps, so send one before taking the baseline.
       await client.json({ path: '/version' });
-      await until('idle connections to close', 20_000, () => client.counts().sockets === 0);
+      await eventually('idle connections to close', () => client.counts().sockets === 0, 20_000);
       const atStart = resources();
       const { forward, member } = forwardTo(0, 'mongo', connector);
       await forward.start();
       const port = forward.localPort;
       const times: number[] = [];
-      await until('mongodb-0 to be ready', 30_000, () => member.occupant.type === 'ready');
+      await eventually('mongodb-0 to be ready', () => member.occupant.type === 'ready', 30_000);
 
       for (let round = 0; round < count; round++) {
         const open = [1, 2, 3].map(() => new Caller(port));
         for (const one of open) one.socket.write(`round ${round}`);
-        await until('the open connections', 30_000, () =>
-          open.every((one) => one.text === `hello round ${round}`),
+        await eventually(
+          'the open connections',
+          () => open.every((one) => one.text === `hello round ${round}`),
+          30_000,
         );
         assert.ok(member.occupant.type === 'ready');
         const old = member.occupant;
@@ -151,21 +153,21 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         // End one connection. The others must continue.
         open[0]?.socket.resetAndDestroy();
         open[1]?.socket.write('!');
-        await until('the others to answer', 30_000, () => open[1]?.text.endsWith('!') === true);
+        await eventually('the others to answer', () => open[1]?.text.endsWith('!') === true, 30_000);
 
         await deletePod(client, { object: { namespace: space.name, name: old.name, uid: old.uid } });
-        await until(
+        await eventually(
           'the old pod to end',
-          30_000,
           () => member.occupant.type !== 'ready' || member.occupant.uid !== old.uid,
+          30_000,
         );
         const caller = new Caller(port); // the new pod doesn't exist yet
         caller.socket.write('again');
-        await until('an answer', 30_000, () => caller.text === 'hello again' || caller.over);
+        await eventually('an answer', () => caller.text === 'hello again' || caller.over, 30_000);
         assert.equal(caller.text, 'hello again', forward.lastError);
         assert.ok(member.occupant.type === 'ready' && member.occupant.uid !== old.uid);
         times.push(caller.receivedAt - (member.readyAt.get(member.occupant.uid) as number));
-        await until('the old connections to end', 30_000, () => open.every((one) => one.over));
+        await eventually('the old connections to end', () => open.every((one) => one.over), 30_000);
         caller.socket.destroy();
         assert.equal(forward.localPort, port);
         assert.equal(forward.lastError, undefined);
@@ -190,7 +192,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         client: { sockets: 0, streams: 0, webSockets: 0 },
       });
       for (const socket of served) socket.destroy();
-      await until('everything to be closed', 20_000, () => open() === nothing).catch(() => undefined);
+      await eventually('everything to be closed', () => open() === nothing, 20_000).catch(() => undefined);
       assert.equal(open(), nothing);
       const extra = Object.entries(resources()).filter(([kind, count]) => count > (atStart[kind] ?? 0));
       assert.deepEqual(extra, [], `at the start: ${JSON.stringify(atStart)}`);
@@ -209,12 +211,12 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       openChannel: () => assert.fail('opened a channel'),
     });
     try {
-      await until('mongodb-1 to be ready', 30_000, () => member.occupant.type === 'ready');
+      await eventually('mongodb-1 to be ready', () => member.occupant.type === 'ready', 30_000);
       await forward.start();
       for (let round = 0; round < 50; round++) {
         const caller = new Caller(forward.localPort);
         caller.socket.write(`${round}`);
-        await until('the answer', 30_000, () => caller.text === `hello ${round}`);
+        await eventually('the answer', () => caller.text === `hello ${round}`, 30_000);
         caller.socket.resetAndDestroy(); // the simulated kubelet ignores a FIN, but containerd doesn't
       }
       assert.equal(accepted, 50);
@@ -230,9 +232,9 @@ describe('port forwards through a real API server', { concurrency: false }, () =
     const { forward, member } = forwardTo(1, 9);
     await forward.start();
     try {
-      await until('mongodb-1 to be ready', 30_000, () => member.occupant.type === 'ready');
+      await eventually('mongodb-1 to be ready', () => member.occupant.type === 'ready', 30_000);
       const caller = new Caller(forward.localPort);
-      await until('the connection to end', 30_000, () => caller.over);
+      await eventually('the connection to end', () => caller.over, 30_000);
       assert.match(forward.lastError ?? '', /mongodb-1.*port.*9|port 9.*mongodb-1/);
       assert.deepEqual(forward.state, { type: 'listening' });
     } finally {
@@ -252,9 +254,9 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       localPort: 0,
     });
     const caller = new Caller(localPort);
-    await until('the greeting', 30_000, () => caller.text !== '');
+    await eventually('the greeting', () => caller.text !== '', 30_000);
     worker.dispose();
-    await until('the end', 30_000, () => caller.over);
+    await eventually('the end', () => caller.over, 30_000);
     assert.equal(caller.error, 'ECONNRESET');
   });
 

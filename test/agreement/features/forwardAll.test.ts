@@ -11,11 +11,12 @@ import {
   type Cluster,
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { ask } from '../../journeys/ask.ts';
 import { daemonSet, statefulSet } from '../../journeys/sets.ts';
 import { echoServer } from '../../support/echo.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { untilObserved, untilReady } from '../controllers.ts';

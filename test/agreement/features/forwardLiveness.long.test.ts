@@ -17,7 +17,7 @@ import {
   type Cluster,
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
-import { until } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
 
 const PORT = 27017;
@@ -85,7 +85,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     const proxied = { ...target.cluster, server: `https://127.0.0.1:${network.port}` };
     const client = new Client({ ...target, cluster: proxied }, { env: {}, log: () => undefined });
     const member = new WatchedPod(client, space.name, 'db-0');
-    await until('db-0 to be ready', 60_000, () => member.occupant.type === 'ready');
+    await eventually('db-0 to be ready', () => member.occupant.type === 'ready');
     const forward = new Forward({
       identity: {
         context: 'test',
@@ -100,7 +100,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     });
     await forward.start();
     const caller = new Caller(forward.localPort);
-    await until('the greeting', 30_000, () => caller.text === 'hello');
+    await eventually('the greeting', () => caller.text === 'hello', 30_000);
     return {
       caller,
       network,
@@ -122,7 +122,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
       caller.socket.write('question');
       network.lose('existing'); // the server still accepts new connections
       const asked = performance.now();
-      await until('the end', 30_000, () => caller.over);
+      await eventually('the end', () => caller.over, 30_000);
       assert.equal(caller.error, 'ECONNRESET');
       assert.ok(performance.now() - asked < 20_000, `${performance.now() - asked} ms`);
     });
@@ -134,7 +134,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
       await sleep(30_000);
       assert.equal(caller.over, false);
       for (const socket of served) socket.resume();
-      await until('the upload', 60_000, () => received.get(way[0]) === SIZE);
+      await eventually('the upload', () => received.get(way[0]) === SIZE);
       assert.equal(caller.over, false);
     });
   }

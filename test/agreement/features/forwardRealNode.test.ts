@@ -9,8 +9,8 @@ import { Forward } from '../../../src/features/forward/forward.worker.ts';
 import { openShell } from '../../../src/features/shell/openShell.worker.ts';
 import type { PodConnector } from '../../../src/features/forward/types.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
-import { until } from '../../../dev/cluster/processes.ts';
 import { fakeFluentd } from '../../../dev/cluster/realNode/images/fluentd/image.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { Caller, channelsThrough, Download, kubectlForward, WatchedPod } from './forwardSupport.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { clientOf } from '../support.ts';
@@ -103,14 +103,16 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       remotePort,
     } as const;
     const forward = new Forward({ identity, localPort: 0, member, connector, clock: systemClock });
-    await until('peer-0 to be ready', 30_000, () => member.occupant.type === 'ready');
+    await eventually('peer-0 to be ready', () => member.occupant.type === 'ready', 30_000);
     await forward.start();
     return {
       forward,
       async [Symbol.asyncDispose]() {
         forward.dispose();
-        await until('everything to be closed', 30_000, () =>
-          Object.values(forward.counts()).every((count) => count === 0),
+        await eventually(
+          'everything to be closed',
+          () => Object.values(forward.counts()).every((count) => count === 0),
+          30_000,
         );
       },
     };
@@ -138,14 +140,16 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
         for (let round = 0; round < 10; round++) {
           const caller = new Caller(localPort);
           caller.socket.write(`round ${round}`);
-          await until('the echo', 30_000, () => caller.text === `round ${round}`);
+          await eventually('the echo', () => caller.text === `round ${round}`, 30_000);
           caller.socket.resetAndDestroy();
         }
         const text = Array.from({ length: 200_000 }, (_, i) => i.toString(36)).join(' ');
         const callers = [1, 2, 3].map(() => new Caller(localPort));
         for (const caller of callers) caller.socket.write(text);
-        await until('the echoes', 30_000, () =>
-          callers.every((caller) => caller.text.length === text.length),
+        await eventually(
+          'the echoes',
+          () => callers.every((caller) => caller.text.length === text.length),
+          30_000,
         );
         for (const caller of callers) {
           assert.ok(caller.text === text);
@@ -158,7 +162,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
         await using made = await forwardTo(HASTY, through(client));
         for (let round = 0; round < 5; round++) {
           const caller = new Caller(made.forward.localPort);
-          await until('the end', 30_000, () => caller.over);
+          await eventually('the end', () => caller.over, 30_000);
           assert.equal(caller.text, 'hello\n');
           assert.equal(caller.error, undefined);
         }
@@ -169,7 +173,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
         await using made = await forwardTo(SLOW, through(client));
         const caller = new Caller(made.forward.localPort);
         caller.socket.end('question\n');
-        await until('the end', 20_000, () => caller.over);
+        await eventually('the end', () => caller.over, 20_000);
         assert.equal(caller.text, 'late\n');
         assert.equal(caller.error, undefined);
       });
@@ -177,7 +181,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       test(`with ${way}: reports that nothing listens on the port`, async () => {
         await using made = await forwardTo(DEAD, through(client));
         const caller = new Caller(made.forward.localPort);
-        await until('the end', 30_000, () => caller.over);
+        await eventually('the end', () => caller.over, 30_000);
         assert.equal(caller.error, 'ECONNRESET');
         assert.match(made.forward.lastError ?? '', /^Nothing is listening on port 9004 in peer-0/);
       });
@@ -187,13 +191,13 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       await using made = await forwardTo(ECHO, podConnector(client));
       const caller = new Caller(made.forward.localPort);
       caller.socket.write('last words');
-      await until('the echo', 30_000, () => caller.text === 'last words');
+      await eventually('the echo', () => caller.text === 'last words', 30_000);
 
       caller.socket.end();
       // Without the FIN, the connection would only end after 30 s of silence.
-      await until('the end', 20_000, () => caller.over);
+      await eventually('the end', () => caller.over, 20_000);
 
-      await until('the connection to be closed', 30_000, () => made.forward.counts().connections === 0);
+      await eventually('the connection to be closed', () => made.forward.counts().connections === 0, 30_000);
       assert.equal(caller.error, undefined);
     });
   });
@@ -207,9 +211,9 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
     const downloads = [...forwards.map(({ localPort }) => localPort), kubectl.port].map(
       (port) => new Download(port),
     );
-    await until('the downloads to begin', 30_000, () => downloads.every(({ bytes }) => bytes > 0));
+    await eventually('the downloads to begin', () => downloads.every(({ bytes }) => bytes > 0), 30_000);
     await cluster.delete('pod', 'peer-0');
-    await until('the downloads to end', 60_000, () => downloads.every(({ over }) => over));
+    await eventually('the downloads to end', () => downloads.every(({ over }) => over));
     assert.deepEqual(
       downloads.map(({ bytes, error }) => [bytes, error]),
       downloads.map(() => [SIZE, undefined]),
@@ -217,6 +221,6 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
 
     // The server ignores SIGTERM, so don't wait for the rest of its grace period.
     await cluster.api.delete('/api/v1/namespaces/default/pods/peer-0', { gracePeriodSeconds: 1 });
-    await until('the successor', 60_000, () => forwards.every(({ state }) => state.type === 'listening'));
+    await eventually('the successor', () => forwards.every(({ state }) => state.type === 'listening'));
   });
 });

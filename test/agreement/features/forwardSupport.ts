@@ -10,7 +10,7 @@ import type { Pod } from '../../../src/state/objects/objects.ts';
 import { isTrue } from '../../../src/state/objects/podStatus.ts';
 import { trimPod } from '../../../src/state/objects/trim.ts';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
-import { until } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { seeded } from '../../support/random.ts';
 import { seed } from '../../support/seed.ts';
 import type { Watched } from '../../../src/kube/api/types.ts';
@@ -124,8 +124,10 @@ export async function kubectlForward(
   ]);
   let output = '';
   child.stdout.on('data', (data: Buffer) => (output += data.toString()));
-  const port = await until('kubectl to listen', 30_000, () =>
-    child.exitCode === null ? /127\.0\.0\.1:(\d+)/.exec(output)?.[1] : 'none',
+  const port = await eventually(
+    'kubectl to listen',
+    () => (child.exitCode === null ? /127\.0\.0\.1:(\d+)/.exec(output)?.[1] : 'none'),
+    30_000,
   );
   if (port === 'none') throw new Error(`kubectl port-forward exited with ${child.exitCode}`);
   return { port: Number(port), stop: () => void child.kill() };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { startNginx } from '../../support/nginx.ts';
-import { eventually } from '../../support/worker.ts';
 import { DEVELOPER, echoes, PATIENCE, posix, Window, workspace } from './accessSupport.ts';
 
 const cluster = await sharedCluster();

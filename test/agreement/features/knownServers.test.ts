@@ -3,11 +3,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import type { Answers } from '../../../src/manifests/scaffold/system.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { planOf } from '../operations/commandSupport.ts';
 import { Deployment } from '../systems/deployment.ts';
 

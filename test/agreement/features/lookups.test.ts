@@ -4,7 +4,8 @@ import { systemClock } from '../../../src/base/timers.ts';
 import { LiveCluster } from '../../../src/host/liveCluster.ts';
 import { lookups } from '../../../src/state/protocol.ts';
 import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { proxied } from '../../support/proxiedCluster.ts';
 

@@ -4,12 +4,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { pageMarkdown } from '../../../src/features/details/markdown.ts';
 import { toolRequests } from '../../../src/features/tools/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
 import { builtFile } from '../../support/built.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { noClaims, onDelete, Scenario } from '../operations/scenarioSupport.ts';
 
 // Every credential here contains "hunter". The status, events and logs of the kubelet are fakes.

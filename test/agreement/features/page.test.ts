@@ -3,13 +3,14 @@ import { after, test, type TestContext } from 'node:test';
 import { startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { isSettled, nodeObject, type LiveNode } from '../../../dev/cluster/nodes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { pageMarkdown } from '../../../src/features/details/markdown.ts';
 import type { Page } from '../../../src/features/details/page.ts';
 import { clusterRef, type SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { daemonSet, statefulSet } from '../../journeys/sets.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { isReady, type Pod } from '../controllers.ts';
 
 // No view is visible in these tests, so the page must ask for everything that it needs.

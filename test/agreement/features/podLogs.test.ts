@@ -6,8 +6,9 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SleepyWorker } from '../../chaos/sleepyWorker.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
 import { rounds } from '../../support/seed.ts';
 

@@ -7,7 +7,8 @@ import { nameRequests } from '../../../src/features/forward/byName/protocol.ts';
 import { mongodb } from '../../../src/manifests/scaffold/mongodb.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { present } from '../../../src/views/text/present.ts';
-import { eventually } from '../../support/worker.ts';
 import { DEVELOPER, echoes, PATIENCE, posix, READ, Window, workspace } from './accessSupport.ts';
 import { kubectlForward } from './forwardSupport.ts';
 

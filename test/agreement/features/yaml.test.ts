@@ -4,7 +4,8 @@ import { viewRequests } from '../../../src/views/protocol.ts';
 import { isSetRow } from '../../../src/views/rows/rows.ts';
 import { clusterRef } from '../../../src/state/objects/refs.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { definition, gadget, statefulSet } from '../operations/deleteSupport.ts';
 import { yamlRequests } from '../../../src/features/details/protocol.ts';
 

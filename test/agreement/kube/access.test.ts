@@ -15,7 +15,7 @@ import type { ExecEntry } from '../../../src/kube/auth/types.ts';
 import { accessReview } from '../../../src/kube/api/typedClients.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { clientOf, targetOf, TestProxy } from '../support.ts';
 import { seeded } from '../../support/random.ts';
 import { seed } from '../../support/seed.ts';

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedCluster, startCluster } from '../../../dev/cluster/cluster.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { proxied } from '../../support/proxiedCluster.ts';
 import { connectionChanged } from '../../../src/state/protocol.ts';
 

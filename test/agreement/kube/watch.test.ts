@@ -4,12 +4,13 @@ import { systemClock } from '../../../src/base/timers.ts';
 import { listAll } from '../../../src/kube/api/list.ts';
 import { watchResource } from '../../../src/kube/api/watch.ts';
 import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { clientOf, statefulSet } from '../support.ts';
 import type { Watched, RawObject } from '../../../src/kube/api/types.ts';
 import { seeded } from '../../support/random.ts';
 import { rounds, seed } from '../../support/seed.ts';
 import { simple } from '../operations/deleteSupport.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { deletePod } from '../../../src/operations/pods/deletePod.worker.ts';
 
 const cluster = await exclusiveCluster();

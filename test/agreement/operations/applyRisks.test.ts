@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import type { RawObject } from '../../../src/kube/api/types.ts';
 import { diffAll, diffText } from '../../../src/operations/apply/diff.worker.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import type { SavedSet } from '../../../src/operations/volumes/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
-import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { applying, performWith, planWith, verdicts } from './clientSupport.ts';
 import { effectsOn } from './commandSupport.ts';

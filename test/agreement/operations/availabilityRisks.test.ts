@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { lint } from '../../../src/manifests/lint/lint.ts';
 import type { ManifestFile } from '../../../src/manifests/workspace/file.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
 import { simple } from './deleteSupport.ts';
 import {

@@ -5,7 +5,7 @@ import { permissionsOf } from '../../../src/host/command.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { deleting, RecordedWorker, simple, statefulSet, written } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { planRequests, type Operation } from '../../../src/operations/plan/protocol.ts';
@@ -14,6 +14,7 @@ import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { perform, planOf, riskCodes } from './commandSupport.ts';
 import { untilReady } from '../controllers.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());

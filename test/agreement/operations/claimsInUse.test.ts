@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, deleting, statefulSet, type Manifest } from './deleteSupport.ts';
 import { refusalOf } from '../../../src/operations/plan/planText.ts';
@@ -10,6 +9,7 @@ import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import { performWith, planWith } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());

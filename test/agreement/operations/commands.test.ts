@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { commandDeps } from './commandSupport.ts';
 import { claim, service } from './deleteSupport.ts';
 import { answering, assertWarnsOfLoss, file, noClaims, Scenario, setRow } from './scenarioSupport.ts';

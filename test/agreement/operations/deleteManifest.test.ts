@@ -3,7 +3,7 @@ import { after, describe, test } from 'node:test';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import {
   claim,
   definition,

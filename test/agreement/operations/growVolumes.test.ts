@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';

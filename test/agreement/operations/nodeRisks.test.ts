@@ -5,9 +5,10 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
 import { answering, claimSpec, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
 

@@ -3,7 +3,7 @@ import { after, describe, test } from 'node:test';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
 import { getObject } from '../../../src/kube/api/typedClients.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { claimTemplate, clientOf, statefulSet } from '../support.ts';
 import type { ApplyOutcome } from '../../../src/operations/apply/protocol.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';

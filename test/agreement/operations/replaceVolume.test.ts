@@ -7,6 +7,7 @@ import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/cl
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import type { Json } from '../../../src/kube/api/types.ts';
 import { losesData, refusalOf, summaryOf } from '../../../src/operations/plan/planText.ts';
@@ -14,7 +15,7 @@ import type { OperationOf, Plan } from '../../../src/operations/plan/protocol.ts
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, effectsOn, lostNames, perform, planOf, stepLabels } from './commandSupport.ts';
 import * as support from './scenarioSupport.ts';
 import {

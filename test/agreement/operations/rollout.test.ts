@@ -4,8 +4,9 @@ import { viewRequests } from '../../../src/views/protocol.ts';
 import type { StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import {
   changedPlan,
   commandDeps,

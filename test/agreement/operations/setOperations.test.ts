@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { changeText } from '../../../src/operations/model/changeText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
-import { eventually } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { clientOf } from '../support.ts';
 import { statefulSet } from './deleteSupport.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';

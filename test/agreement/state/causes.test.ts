@@ -3,8 +3,9 @@ import { after, before, describe, test } from 'node:test';
 import type { NodeMemberRow, Row, OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { brokenSets, claimTemplate, type Broken } from '../../support/brokenSets.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 
 // Tests what the tree shows for broken sets, with the real controllers, scheduler and admission plugins.
 

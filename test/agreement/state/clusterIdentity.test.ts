@@ -13,9 +13,10 @@ import {
   type Cluster,
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { echoServer } from '../../support/echo.ts';
 import { openLog } from '../../support/logs.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { logRequests } from '../../../src/features/logs/protocol.ts';

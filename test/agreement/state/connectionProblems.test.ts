@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { certificateFiles, createAuthority } from '../../../dev/cluster/pki.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { actionsFor } from '../../../src/features/tree/actions.ts';
 import { connectionText } from '../../../src/features/tree/connectionText.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { folder, plugin } from '../../unit/kube/auth/plugins.ts';
 
 const { selectContext } = await import('../../../src/features/contexts/selectContext.ui.ts');

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { present } from '../../../src/views/text/present.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { statuses } from '../../support/causeCases.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { commandDeps } from '../operations/commandSupport.ts';
 import { answering, claimSpec, noClaims, Scenario } from '../operations/scenarioSupport.ts';
 

@@ -1,8 +1,9 @@
 import { test } from 'node:test';
 import { exclusiveCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { held } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { NO_NETWORK, pluginSpec, rowsMatch, setWith } from '../../support/networkPlugin.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 
 const NODE = 'no-network-1';
 

@@ -6,8 +6,9 @@ import type { V1Node, V1Pod } from '@kubernetes/client-node';
 import { startCluster } from '../../../dev/cluster/cluster.ts';
 import { pause } from '../../../dev/cluster/realNode/images/pause/image.ts';
 import { layout } from '../../../dev/cluster/realNode/layout.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { NO_NETWORK, NO_SANDBOX, pluginSpec, rowsMatch, setWith } from '../../support/networkPlugin.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { skip } from '../realNodeSupport.ts';
 
 const image = pause.name;

@@ -8,9 +8,9 @@ import { trimDaemonSet, trimNode, trimPod } from '../../../src/state/objects/tri
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { notReadyLabel } from '../../../dev/cluster/kwok.ts';
 import { nodeObject, type Taint } from '../../../dev/cluster/nodes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { fc } from '../../support/fastCheck.ts';
 import { rounds, seed } from '../../support/seed.ts';
-import { eventually } from '../../support/worker.ts';
 
 // Tests whether the predicted placement agrees with the real DaemonSet controller, for random nodes and DaemonSets. Then changes the nodes
 // while pods are running. This shows which nodes get a new pod, and which only keep an existing one.

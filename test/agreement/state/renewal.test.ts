@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { startNginx } from '../../support/nginx.ts';
-import { eventually } from '../../support/worker.ts';
 import { DEVELOPER, echoes, PATIENCE, posix, Window, workspace } from '../features/accessSupport.ts';
 import { targetOf } from '../support.ts';
 

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { startCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { rowCause } from '../../../src/views/rows/rowCause.ts';
 import { cliStatus, statuses, testCauses } from '../../support/causeCases.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 
 // Runs `cli status` as a process. The cases add nodes, so they have their own cluster.
 

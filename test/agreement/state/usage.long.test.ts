@@ -6,7 +6,8 @@ import { present } from '../../../src/views/text/present.ts';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { startMetricsServer } from '../../../dev/cluster/metricsServer.ts';
 import { measuredSet } from '../../../dev/cluster/simulatedUsage.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 
 // Tests the resource usage that a real metrics-server reports for pods on simulated nodes. Uses a separate cluster, because

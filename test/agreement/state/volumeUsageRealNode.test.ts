@@ -8,6 +8,7 @@ import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { pause } from '../../../dev/cluster/realNode/images/pause/image.ts';
 import { postgres } from '../../../dev/cluster/realNode/images/postgres/image.ts';
 import { layout } from '../../../dev/cluster/realNode/layout.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { commands } from '../../../src/commands.ts';
 import { builtFile } from '../../support/built.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
@@ -19,7 +20,7 @@ import { rowCause } from '../../../src/views/rows/rowCause.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import type { WorkloadStatus } from '../../../src/views/status.worker.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
 const { measureVolumes } = await import('../../../src/features/shell/measureVolumes.ui.ts');

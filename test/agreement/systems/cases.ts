@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { until } from '../../../dev/cluster/processes.ts';
 import type { Image } from '../../../dev/cluster/realNode/images/build.ts';
 import { cassandra } from '../../../dev/cluster/realNode/images/cassandra/image.ts';
 import { kafka } from '../../../dev/cluster/realNode/images/kafka/image.ts';
@@ -9,6 +8,7 @@ import { nodeExporter } from '../../../dev/cluster/realNode/images/nodeExporter/
 import { postgres } from '../../../dev/cluster/realNode/images/postgres/image.ts';
 import { redis } from '../../../dev/cluster/realNode/images/redis/image.ts';
 import { zookeeper } from '../../../dev/cluster/realNode/images/zookeeper/image.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Answers } from '../../../src/manifests/scaffold/system.ts';
 import * as clients from './clients.ts';
 import { isReady, restartsOf, type Deployment } from './deployment.ts';
@@ -43,10 +43,10 @@ const cannotJoin =
     await deployment.kubectl('scale', `statefulset/${set}`, `--replicas=${replicas}`);
     await deployment.pod(pod, 'to fail', (one) => restartsOf(one) > 0);
     // The log is that of the running container, which may not have failed yet.
-    await until(
+    await eventually(
       `${pod} to log ${log.source}`,
-      120_000,
       async () => log.test(await deployment.kubectl('logs', pod)),
+      120_000,
       2_000,
     );
   };
@@ -93,7 +93,7 @@ const printsLogs =
   (name: string): Check =>
   async (deployment) => {
     const log = () => deployment.kubectl('logs', `daemonset/${name}`, '--tail=2000');
-    await until('lines of other pods', 180_000, async () => fromKubeSystem.test(await log()), 5_000);
+    await eventually('lines of other pods', async () => fromKubeSystem.test(await log()), 180_000, 5_000);
     assert.doesNotMatch(await log(), /"(?:container_)?name"(?::|=>) ?"node-log-agent"/);
   };
 
@@ -106,10 +106,10 @@ const storesLogs =
     const search = () =>
       clients.elasticsearchRequest(connection, `/logstash*,filebeat*/_search?size=500&q=_exists_:${field}`);
     // A search fails while a new index starts.
-    await until(
+    await eventually(
       `logs from ${id}`,
-      180_000,
       async () => fromKubeSystem.test(await search().catch(String)),
+      180_000,
       5_000,
     );
   };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { V1Pod } from '@kubernetes/client-node';
-import { until } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { nameOf, scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
@@ -10,7 +10,7 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { output } from './clients.ts';
 
 const { portForwardAll } = await import('../../../src/features/forward/portForward.ui.ts');
@@ -98,7 +98,7 @@ export class Deployment implements AsyncDisposable {
   /** Waits until a pod exists and fulfills a condition. */
   pod(name: string, what: string, condition: (pod: V1Pod) => boolean): Promise<V1Pod> {
     const find = async () => (await this.pods()).find((pod) => pod.metadata?.name === name && condition(pod));
-    return until(`${name} ${what}`, START_TIMEOUT_MS, find, 2_000);
+    return eventually(`${name} ${what}`, find, START_TIMEOUT_MS, 2_000);
   }
 
   /** Deletes a pod, and waits until its successor is ready. */

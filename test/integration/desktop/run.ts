@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
-import { until } from '../../../dev/cluster/processes.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Counts } from '../../../scripts/lib/outcome.ts';
 import { statefulSet } from '../../journeys/sets.ts';
 import { echoServer } from '../../support/echo.ts';
@@ -21,7 +21,7 @@ export async function runDesktop(options: RunOptions & { readonly cluster: Clust
     await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
     await cluster.mapPort({ namespace, port, targetPort: echo.port });
     await cluster.create(namespace, statefulSet(name, 1, { ports: [port] }));
-    await until(`the pod of ${name}`, 60_000, async () => {
+    await eventually(`the pod of ${name}`, async () => {
       const set = await cluster.get<{ status: { readyReplicas?: number } }>('sts', name, namespace);
       return set?.status.readyReplicas === 1;
     });

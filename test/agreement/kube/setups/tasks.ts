@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import type { V1UserInfo } from '@kubernetes/client-node';
+import { eventually } from '../../../../dev/lib/waiting.ts';
 import { UserError } from '../../../../src/base/errors.ts';
 import type { Client } from '../../../../src/kube/client.ts';
 import { viewRequests } from '../../../../src/views/protocol.ts';
 import { ask } from '../../../journeys/ask.ts';
 import { statefulSet } from '../../../journeys/sets.ts';
 import { builtFile, builtWorkerParts } from '../../../support/built.ts';
-import { eventually, TestWorker } from '../../../support/worker.ts';
+import { TestWorker } from '../../../support/worker.ts';
 import { cluster, namespace, PORT } from './world.ts';
 
 /** The result of a task as lines of text, or the error that the user sees. */

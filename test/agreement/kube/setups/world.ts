@@ -8,13 +8,13 @@ import { dump } from 'js-yaml';
 import { sharedCluster, testNamespace } from '../../../../dev/cluster/cluster.ts';
 import { pkiFolder } from '../../../../dev/cluster/components.ts';
 import { createAuthority, issueCertificate, type Subject } from '../../../../dev/cluster/pki.ts';
+import { eventually } from '../../../../dev/lib/waiting.ts';
 import { accessReview } from '../../../../src/kube/api/typedClients.ts';
 import { statefulSet } from '../../../journeys/sets.ts';
 import { echoServer } from '../../../support/echo.ts';
 import { fakeIssuer, jwtUntil, type FakeIssuerOptions } from '../../../support/fakeIssuer.ts';
 import { fakeSocksProxy } from '../../../support/fakeSocksProxy.ts';
 import { startNginx, type NginxOptions } from '../../../support/nginx.ts';
-import { eventually } from '../../../support/worker.ts';
 import { clientOf, TestProxy } from '../../support.ts';
 
 // What the cases share: a namespace with the StatefulSet `web`, and the service account `robot`, which administers it.

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../../dev/lib/waiting.ts';
 import {
   planProgress,
   planRequests,
@@ -14,7 +15,7 @@ import { stateRequests } from '../../../../src/state/protocol.ts';
 import { expandableClass } from '../../../support/fakeResizer.ts';
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds, seed } from '../../../support/seed.ts';
-import { eventually, TestWorker } from '../../../support/worker.ts';
+import { TestWorker } from '../../../support/worker.ts';
 import { Comparison } from './comparison.ts';
 import { isReady, Observer, type Live } from './observer.ts';
 import { scenarioArbitrary, type Scenario } from './scenarios.ts';

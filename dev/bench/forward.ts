@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { startCluster, testNamespace, type Cluster } from '../cluster/cluster.ts';
 import { readJson } from '../cluster/state.ts';
 import type { BenchResult } from './types.ts';
+import { workload } from '../cluster/workload.ts';
 
 const MiB = 1 << 20;
 const PORT = 27017;
@@ -169,20 +170,11 @@ async function measure(ours: number, peer: number): Promise<BenchResult[]> {
 export const round = (value: number): number => Number(value.toPrecision(3));
 
 export function statefulSet(namespace: string, name: string, image: string, port: number): object {
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, namespace },
-    spec: {
-      serviceName: name,
-      replicas: 1,
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: { containers: [{ name: 'db', image, ports: [{ containerPort: port }] }] },
-      },
-    },
-  };
+  return workload('StatefulSet', name, {
+    namespace,
+    spec: { serviceName: name, replicas: 1 },
+    podSpec: { containers: [{ name: 'db', image, ports: [{ containerPort: port }] }] },
+  });
 }
 
 if (import.meta.main) {

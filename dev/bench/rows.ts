@@ -11,6 +11,7 @@ import { startCluster } from '../cluster/cluster.ts';
 import { TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { workload } from '../cluster/workload.ts';
 import { eventually } from '../lib/waiting.ts';
 
 const SETS = 20;
@@ -130,18 +131,9 @@ async function watchWithKubectl(kubectl: string, kubeconfig: string, seen: Seen)
 }
 
 function statefulSet(name: string): object {
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, namespace: 'bench' },
-    spec: {
-      serviceName: name,
-      replicas: 1,
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: { containers: [{ name: 'main', image: 'web:1' }] },
-      },
-    },
-  };
+  return workload('StatefulSet', name, {
+    namespace: 'bench',
+    spec: { serviceName: name, replicas: 1 },
+    podSpec: { containers: [{ name: 'main', image: 'web:1' }] },
+  });
 }

@@ -1,4 +1,5 @@
 import { kwokObject } from './kwok.ts';
+import { workload } from './workload.ts';
 
 /** Pod annotations that set the resource usage reported for each container. The defaults are 1m and 1Mi. */
 export const usageAnnotations = { cpu: 'kubesets.test/cpu', memory: 'kubesets.test/memory' } as const;
@@ -68,17 +69,10 @@ export function measuredSet(
     requests: { cpu: '100m', memory: '128Mi' },
     limits: { cpu: '500m', memory: '256Mi' },
   };
-  return {
-    apiVersion: 'apps/v1',
-    kind,
-    metadata: { name, namespace: 'default' },
-    spec: {
-      ...(kind === 'StatefulSet' ? { replicas: 2, serviceName: name } : {}),
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name }, annotations },
-        spec: { containers: [{ name: 'main', image: name, resources }] },
-      },
-    },
-  };
+  return workload(kind, name, {
+    namespace: 'default',
+    spec: kind === 'StatefulSet' ? { replicas: 2, serviceName: name } : {},
+    podAnnotations: annotations,
+    podSpec: { containers: [{ name: 'main', image: name, resources }] },
+  });
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
+import { workload } from '../../dev/cluster/workload.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 
@@ -8,20 +9,12 @@ const namespace = 'menus';
 
 function statefulSet(name: string, labels: object, more: object = {}): object {
   const containers = ['main', 'agent'].map((container) => ({ name: container, image: `${container}:1` }));
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, namespace },
-    spec: {
-      serviceName: name,
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name, ...labels } },
-        spec: { terminationGracePeriodSeconds: 0, containers },
-      },
-      ...more,
-    },
-  };
+  return workload('StatefulSet', name, {
+    namespace,
+    spec: { serviceName: name, ...more },
+    podLabels: labels,
+    podSpec: { terminationGracePeriodSeconds: 0, containers },
+  });
 }
 
 async function select(...rows: readonly Locator[]): Promise<void> {

@@ -3,22 +3,15 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kwokObject, unreadyLabel } from '../../dev/cluster/kwok.ts';
+import { workload } from '../../dev/cluster/workload.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'remedies';
 
 function statefulSet(name: string, spec: object, pod: object = {}, labels: object = {}): object {
-  const template = {
-    metadata: { labels: { app: name, ...labels } },
-    spec: { containers: ['proxy', 'main'].map((container) => ({ name: container, image: 'app:1' })), ...pod },
-  };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name },
-    spec: { selector: { matchLabels: { app: name } }, template, ...spec },
-  };
+  const containers = ['proxy', 'main'].map((container) => ({ name: container, image: 'app:1' }));
+  return workload('StatefulSet', name, { spec, podLabels: labels, podSpec: { containers, ...pod } });
 }
 
 const storage = { accessModes: ['ReadWriteOnce'], storageClassName: 'standard' };

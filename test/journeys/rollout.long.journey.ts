@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
+import { workload } from '../../dev/cluster/workload.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
 import { journey } from './journey.ts';
@@ -8,24 +9,19 @@ const namespace = 'rollout';
 
 function database(version: number, { broken = false, partition = 0 } = {}): object {
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'db', namespace },
+  return workload('StatefulSet', 'db', {
+    namespace,
     spec: {
       replicas: 2,
       serviceName: 'db',
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
-      selector: { matchLabels: { app: 'db' } },
-      template: {
-        metadata: { labels: { app: 'db', ...(broken ? { [unreadyLabel]: 'true' } : {}) } },
-        spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: `db:${version}` }] },
-      },
       volumeClaimTemplates: [
         { metadata: { name: 'data' }, spec: { ...claim, storageClassName: 'expandable' } },
       ],
     },
-  };
+    podLabels: broken ? { [unreadyLabel]: 'true' } : {},
+    podSpec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: `db:${version}` }] },
+  });
 }
 
 journey(

@@ -1,5 +1,6 @@
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { distroless } from '../../dev/cluster/realNode/images/distroless/image.ts';
+import { workload } from '../../dev/cluster/workload.ts';
 
 /**
  * Returns a StatefulSet for the real node whose container `main` has no shell. It meets the Pod Security level `restricted`. Only its user
@@ -28,15 +29,8 @@ export function distrolessSet(name: string, container: object = {}): object {
     containers: [{ name: 'main', image: distroless.name, volumeMounts, securityContext, ...container }],
   };
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name },
-    spec: {
-      serviceName: name,
-      selector: { matchLabels: { app: name } },
-      template: { metadata: { labels: { app: name } }, spec },
-      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
-    },
-  };
+  return workload('StatefulSet', name, {
+    spec: { serviceName: name, volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] },
+    podSpec: spec,
+  });
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { OpenLog } from '../../src/features/logs/logs.ts';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { kwokObject } from '../../dev/cluster/kwok.ts';
+import { workload } from '../../dev/cluster/workload.ts';
 import type { PodRef } from '../../src/state/objects/refs.ts';
 
 /** Returns the request that *Show Pod Logs* sends. `of` can be a single pod. */
@@ -32,21 +33,11 @@ export async function loggingPods(
   const logs = ordinals.map((i) =>
     kwokObject('Logs', { name: `web-${i}`, namespace }, { logs: [{ logsFile: fileOf(i), follow: true }] }),
   );
-  const set = {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'web', namespace },
-    spec: {
-      serviceName: 'web',
-      replicas,
-      podManagementPolicy: 'Parallel',
-      selector: { matchLabels: { app: 'web' } },
-      template: {
-        metadata: { labels: { app: 'web' } },
-        spec: { containers: [{ name: 'main', image: 'web:1' }] },
-      },
-    },
-  };
+  const set = workload('StatefulSet', 'web', {
+    namespace,
+    spec: { serviceName: 'web', replicas, podManagementPolicy: 'Parallel' },
+    podSpec: { containers: [{ name: 'main', image: 'web:1' }] },
+  });
   await cluster.apply(...logs, set);
   return {
     write(ordinal, ...texts) {

@@ -29,18 +29,6 @@ export function pluginSpec(container: object = {}, path = '/etc/cni/net.d'): obj
   };
 }
 
-/** Returns the manifest of a set with this pod spec. */
-export function setWith(kind: string, name: string, spec: object, metadata: object = {}): object {
-  const labels = { app: name };
-  const template = { metadata: { labels, ...metadata }, spec };
-  return {
-    apiVersion: 'apps/v1',
-    kind,
-    metadata: { name },
-    spec: { selector: { matchLabels: labels }, template },
-  };
-}
-
 /** Waits until the descriptions of rows match, after the count that precedes a cause. The key of `wanted` is a row's kind and label, such as `node worker-1`. */
 export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<string, RegExp>>): Promise<void> {
   await worker.client.show('sets', true);

@@ -9,6 +9,7 @@ import { after, before, describe, test } from 'node:test';
 import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { delays, held, released, unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { freePorts } from '../../../dev/cluster/processes.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 
 interface Pod {
@@ -21,27 +22,18 @@ function statefulSet(
   namespace: string,
   options: { annotations?: object; labels?: object; replicas?: number } = {},
 ): object {
-  const labels = { app: 'web', ...options.labels };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'web', namespace },
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  return workload('StatefulSet', 'web', {
+    namespace,
     spec: {
       serviceName: 'web',
       replicas: options.replicas ?? 2,
-      selector: { matchLabels: { app: 'web' } },
-      template: {
-        metadata: { labels, annotations: options.annotations ?? {} },
-        spec: { containers: [{ name: 'web', image: 'web:1', ports: [{ containerPort: 8080 }] }] },
-      },
-      volumeClaimTemplates: [
-        {
-          metadata: { name: 'data' },
-          spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
-        },
-      ],
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
     },
-  };
+    podLabels: options.labels,
+    podAnnotations: options.annotations ?? {},
+    podSpec: { containers: [{ name: 'web', image: 'web:1', ports: [{ containerPort: 8080 }] }] },
+  });
 }
 
 describe('the test cluster', { concurrency: false }, () => {
@@ -267,16 +259,12 @@ describe('the test cluster', { concurrency: false }, () => {
 
   test('adds and removes nodes, and changes whether they are ready', async () => {
     await using space = await testNamespace(cluster, 'ds');
-    const labels = { app: 'agent' };
-    await cluster.apply({
-      apiVersion: 'apps/v1',
-      kind: 'DaemonSet',
-      metadata: { name: 'agent', namespace: space.name },
-      spec: {
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: { containers: [{ name: 'agent', image: 'agent:1' }] } },
-      },
-    });
+    await cluster.apply(
+      workload('DaemonSet', 'agent', {
+        namespace: space.name,
+        podSpec: { containers: [{ name: 'agent', image: 'agent:1' }] },
+      }),
+    );
     const desired = (count: number): Promise<string> =>
       cluster.must([
         '-n',

@@ -5,9 +5,9 @@ import { MongoClient } from 'mongodb';
 import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { hasMongo } from '../../../dev/cluster/mongo.ts';
 import { freePorts } from '../../../dev/cluster/processes.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 
-const labels = { app: 'mongodb' };
 const fromSecret = (key: string): object => ({ secretKeyRef: { name: 'mongodb-root', key } });
 
 const database = (namespace: string): readonly object[] => [
@@ -17,31 +17,11 @@ const database = (namespace: string): readonly object[] => [
     metadata: { name: 'mongodb-root', namespace },
     stringData: { username: 'root', password: 'a p@ss' },
   },
-  {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'mongodb', namespace },
+  workload('StatefulSet', 'mongodb', {
+    namespace,
     spec: {
       serviceName: 'mongodb',
       replicas: 2,
-      selector: { matchLabels: labels },
-      template: {
-        metadata: { labels },
-        spec: {
-          containers: [
-            {
-              name: 'mongodb',
-              image: 'mongo:8.0.29',
-              ports: [{ containerPort: 27017 }],
-              env: [
-                { name: 'MONGO_INITDB_ROOT_USERNAME', valueFrom: fromSecret('username') },
-                { name: 'MONGO_INITDB_ROOT_PASSWORD', valueFrom: fromSecret('password') },
-              ],
-              volumeMounts: [{ name: 'data', mountPath: '/data/db' }],
-            },
-          ],
-        },
-      },
       volumeClaimTemplates: [
         {
           metadata: { name: 'data' },
@@ -49,7 +29,21 @@ const database = (namespace: string): readonly object[] => [
         },
       ],
     },
-  },
+    podSpec: {
+      containers: [
+        {
+          name: 'mongodb',
+          image: 'mongo:8.0.29',
+          ports: [{ containerPort: 27017 }],
+          env: [
+            { name: 'MONGO_INITDB_ROOT_USERNAME', valueFrom: fromSecret('username') },
+            { name: 'MONGO_INITDB_ROOT_PASSWORD', valueFrom: fromSecret('password') },
+          ],
+          volumeMounts: [{ name: 'data', mountPath: '/data/db' }],
+        },
+      ],
+    },
+  }),
 ];
 
 const skip = !(await hasMongo(console.error)) && 'MongoDB is required';

@@ -16,6 +16,7 @@ import {
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
@@ -26,23 +27,15 @@ const RECREATIONS = rounds(5, 100);
 const PORT = 27017;
 
 function statefulSet(namespace: string): object {
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'mongodb', namespace },
-    spec: {
-      serviceName: 'mongodb',
-      replicas: 2,
-      selector: { matchLabels: { app: 'mongodb' } },
-      template: {
-        metadata: { labels: { app: 'mongodb' }, annotations: { [delays.terminate]: '50ms' } },
-        spec: {
-          // Don't use the image `mongo`, because the shared cluster runs real servers for it.
-          containers: [{ name: 'db', image: 'echo:1', ports: [{ name: 'mongo', containerPort: PORT }] }],
-        },
-      },
+  return workload('StatefulSet', 'mongodb', {
+    namespace,
+    spec: { serviceName: 'mongodb', replicas: 2 },
+    podAnnotations: { [delays.terminate]: '50ms' },
+    podSpec: {
+      // Don't use the image `mongo`, because the shared cluster runs real servers for it.
+      containers: [{ name: 'db', image: 'echo:1', ports: [{ name: 'mongo', containerPort: PORT }] }],
     },
-  };
+  });
 }
 
 /** Counts the process's open sockets and timers. */

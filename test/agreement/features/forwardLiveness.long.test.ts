@@ -17,25 +17,17 @@ import {
   type Cluster,
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
 
 const PORT = 27017;
 const SIZE = 32 << 20;
 
-const set = {
-  apiVersion: 'apps/v1',
-  kind: 'StatefulSet',
-  metadata: { name: 'db' },
-  spec: {
-    serviceName: 'db',
-    selector: { matchLabels: { app: 'db' } },
-    template: {
-      metadata: { labels: { app: 'db' } },
-      spec: { containers: [{ name: 'db', image: 'slow:1', ports: [{ containerPort: PORT }] }] },
-    },
-  },
-};
+const set = workload('StatefulSet', 'db', {
+  spec: { serviceName: 'db' },
+  podSpec: { containers: [{ name: 'db', image: 'slow:1', ports: [{ containerPort: PORT }] }] },
+});
 
 // The tests mostly wait, so they run concurrently.
 describe('port forwards over a failing network', { concurrency: true }, () => {

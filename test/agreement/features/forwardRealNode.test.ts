@@ -10,6 +10,7 @@ import { openShell } from '../../../src/features/shell/openShell.worker.ts';
 import type { PodConnector } from '../../../src/features/forward/types.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { fakeFluentd } from '../../../dev/cluster/realNode/images/fluentd/image.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { Caller, channelsThrough, Download, kubectlForward, WatchedPod } from './forwardSupport.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
@@ -35,34 +36,26 @@ const script = [
   `exec nc -ll -p ${ECHO} -e /bin/cat`,
 ].join('\n');
 
-const set = {
-  apiVersion: 'apps/v1',
-  kind: 'StatefulSet',
-  metadata: { name: 'peer', namespace: 'default' },
-  spec: {
-    serviceName: 'peer',
-    selector: { matchLabels: { app: 'peer' } },
-    template: {
-      metadata: { labels: { app: 'peer' } },
-      spec: {
-        nodeSelector: { 'kubernetes.io/hostname': 'real-1' },
-        tolerations: [{ operator: 'Exists' }],
-        terminationGracePeriodSeconds: 15,
-        containers: [
-          {
-            name: 'peer',
-            image: fakeFluentd.name,
-            imagePullPolicy: 'Never',
-            // Without a request, the databases of other tests could starve this pod.
-            resources: { requests: { cpu: '200m' } },
-            command: ['/bin/sh', '-c', script],
-            readinessProbe: { tcpSocket: { port: ECHO }, periodSeconds: 1 },
-          },
-        ],
+const set = workload('StatefulSet', 'peer', {
+  namespace: 'default',
+  spec: { serviceName: 'peer' },
+  podSpec: {
+    nodeSelector: { 'kubernetes.io/hostname': 'real-1' },
+    tolerations: [{ operator: 'Exists' }],
+    terminationGracePeriodSeconds: 15,
+    containers: [
+      {
+        name: 'peer',
+        image: fakeFluentd.name,
+        imagePullPolicy: 'Never',
+        // Without a request, the databases of other tests could starve this pod.
+        resources: { requests: { cpu: '200m' } },
+        command: ['/bin/sh', '-c', script],
+        readinessProbe: { tcpSocket: { port: ECHO }, periodSeconds: 1 },
       },
-    },
+    ],
   },
-};
+});
 
 describe('port forwards through a real kubelet and containerd', { skip, concurrency: false }, () => {
   let cluster: Cluster;

@@ -8,6 +8,7 @@ import type { LogRange } from '../../../src/features/logs/logs.ts';
 import { logRequests, logData } from '../../../src/features/logs/protocol.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { held, released } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { openLog } from '../../support/logs.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -29,19 +30,11 @@ async function openPod(annotations: Record<string, string> = {}) {
   const file = join(folder, `${namespace.name}.log`);
   await writeFile(file, '');
   await cluster.mapLogs({ namespace: namespace.name, name: 'web-0', file });
-  const set = {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'web' },
-    spec: {
-      serviceName: 'web',
-      selector: { matchLabels: { app: 'web' } },
-      template: {
-        metadata: { labels: { app: 'web' }, annotations },
-        spec: { containers: [{ name: 'main', image: 'web:1' }] },
-      },
-    },
-  };
+  const set = workload('StatefulSet', 'web', {
+    spec: { serviceName: 'web' },
+    podAnnotations: annotations,
+    podSpec: { containers: [{ name: 'main', image: 'web:1' }] },
+  });
   await cluster.create(namespace.name, set);
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
   const received = { text: '', characters: 0, messages: 0, ends: 0 };

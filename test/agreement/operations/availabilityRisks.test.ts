@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { lint } from '../../../src/manifests/lint/lint.ts';
 import type { ManifestFile } from '../../../src/manifests/workspace/file.ts';
@@ -302,17 +303,8 @@ for (const type of ['restart', 'drill'] as const) {
 
 /** Creates a DaemonSet, and waits until its pods are ready. */
 async function createAgent(name: string, spec: object, container: object = {}) {
-  const labels = { app: name };
-  const template = {
-    metadata: { labels },
-    spec: { containers: [{ name: 'main', image: 'agent:1', ...container }] },
-  };
-  await cluster.create(
-    namespace,
-    here.object('apps/v1', 'DaemonSet', name, {
-      spec: { selector: { matchLabels: labels }, template, ...spec },
-    }),
-  );
+  const podSpec = { containers: [{ name: 'main', image: 'agent:1', ...container }] };
+  await cluster.create(namespace, workload('DaemonSet', name, { namespace, spec, podSpec }));
   const pods = await eventually(`the pods of ${name} are ready`, async () => {
     const live = await here.get<{ status: { desiredNumberScheduled: number } }>('ds', name);
     const all = await here.pods(name);

@@ -9,6 +9,7 @@ import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import { performWith, planWith } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 
 const cluster = await sharedCluster();
@@ -32,10 +33,7 @@ function pod(name: string, namespace: string, volume: object, more: object = {})
 }
 
 function deployment(name: string, namespace: string, claimName: string, replicas = 1): Manifest {
-  const labels = { app: name };
-  const template = { metadata: { labels }, spec: podSpec(mount(claimName)) };
-  const spec = { replicas, selector: { matchLabels: labels }, template };
-  return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, namespace }, spec };
+  return workload('Deployment', name, { namespace, spec: { replicas }, podSpec: podSpec(mount(claimName)) });
 }
 
 const exists = (namespace: string, kind: string, count: number): Promise<unknown> =>

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
@@ -101,34 +102,24 @@ export function statefulSet(name: string, options: SetOptions = {}): Manifest {
     mounts,
     ephemeral,
   } = options;
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
+  return workload('StatefulSet', name, {
+    namespace,
     spec: {
       replicas,
       serviceName: name,
       podManagementPolicy: 'Parallel',
       persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: 'Retain' },
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: {
-          terminationGracePeriodSeconds: 0,
-          containers: [{ name: 'main', image: 'main' }],
-          volumes: [
-            ...(mounts === undefined
-              ? []
-              : [{ name: 'extra', persistentVolumeClaim: { claimName: mounts } }]),
-            ...(ephemeral
-              ? [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }]
-              : []),
-          ],
-        },
-      },
       volumeClaimTemplates: templates.map((template) => ({ metadata: { name: template }, spec: claimSpec })),
     },
-  };
+    podSpec: {
+      terminationGracePeriodSeconds: 0,
+      containers: [{ name: 'main', image: 'main' }],
+      volumes: [
+        ...(mounts === undefined ? [] : [{ name: 'extra', persistentVolumeClaim: { claimName: mounts } }]),
+        ...(ephemeral ? [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }] : []),
+      ],
+    },
+  });
 }
 
 export function claim(name: string, namespace?: string, more: object = {}): Manifest {

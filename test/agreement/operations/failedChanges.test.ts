@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
@@ -113,19 +114,12 @@ function known(label: string): { readonly namespace: string; readonly name: stri
 
 function manifest(name: string, { version = 1, partition = 0, replicas = 1, broken = false } = {}): object {
   const resources = { requests: { storage: '1Mi' } };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, namespace: namespace.name },
+  return workload('StatefulSet', name, {
+    namespace: namespace.name,
     spec: {
       replicas,
       serviceName: name,
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name, ...(broken ? { [unreadyLabel]: 'true' } : {}) } },
-        spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: `db:${version}` }] },
-      },
       volumeClaimTemplates: [
         {
           metadata: { name: 'data' },
@@ -133,7 +127,9 @@ function manifest(name: string, { version = 1, partition = 0, replicas = 1, brok
         },
       ],
     },
-  };
+    podLabels: broken ? { [unreadyLabel]: 'true' } : {},
+    podSpec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: `db:${version}` }] },
+  });
 }
 
 interface LivePod {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
@@ -39,31 +40,28 @@ class World implements AsyncDisposable {
     const { whenDeleted = 'Retain', expandable = true } = options;
     const namespace = await testNamespace(cluster, 'grow');
     await cluster.apply(expandableClass);
-    await cluster.apply({
-      apiVersion: 'apps/v1',
-      kind: 'StatefulSet',
-      metadata: { name: 'db', namespace: namespace.name, labels: { team: 'data' } },
-      spec: {
-        replicas: 2,
-        serviceName: 'db',
-        persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: 'Retain' },
-        selector: { matchLabels: { app: 'db' } },
-        template: {
-          metadata: { labels: { app: 'db' } },
-          spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: 'db' }] },
-        },
-        volumeClaimTemplates: [
-          {
-            metadata: { name: 'data' },
-            spec: {
-              accessModes: ['ReadWriteOnce'],
-              storageClassName: expandable ? 'expandable' : 'standard',
-              resources: { requests: { storage: '1Mi' } },
+    await cluster.apply(
+      workload('StatefulSet', 'db', {
+        namespace: namespace.name,
+        metadata: { labels: { team: 'data' } },
+        spec: {
+          replicas: 2,
+          serviceName: 'db',
+          persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: 'Retain' },
+          volumeClaimTemplates: [
+            {
+              metadata: { name: 'data' },
+              spec: {
+                accessModes: ['ReadWriteOnce'],
+                storageClassName: expandable ? 'expandable' : 'standard',
+                resources: { requests: { storage: '1Mi' } },
+              },
             },
-          },
-        ],
-      },
-    });
+          ],
+        },
+        podSpec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: 'db' }] },
+      }),
+    );
     const world = new World(namespace.name, () => namespace[Symbol.asyncDispose]());
     await untilReady(cluster, namespace.name, 'db');
     return world;

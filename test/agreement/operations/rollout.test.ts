@@ -4,6 +4,7 @@ import { viewRequests } from '../../../src/views/protocol.ts';
 import type { StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -43,10 +44,8 @@ interface Options {
 function manifest(namespace: string, options: Options = {}): object {
   const { replicas = 3, version = '1', broken = false, partition = 0, start = 0 } = options;
   const { readinessProbe, onDelete } = options;
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name: 'db', namespace },
+  return workload('StatefulSet', 'db', {
+    namespace,
     spec: {
       replicas,
       serviceName: 'db',
@@ -55,18 +54,13 @@ function manifest(namespace: string, options: Options = {}): object {
       updateStrategy: onDelete
         ? { type: 'OnDelete' }
         : { type: 'RollingUpdate', rollingUpdate: { partition } },
-      selector: { matchLabels: { app: 'db' } },
-      template: {
-        metadata: { labels: { app: 'db', ...(broken ? { [unreadyLabel]: 'true' } : {}) } },
-        spec: {
-          terminationGracePeriodSeconds: 0,
-          containers: [
-            { name: 'main', image: `db:${version}`, ...(readinessProbe ? { readinessProbe } : {}) },
-          ],
-        },
-      },
     },
-  };
+    podLabels: broken ? { [unreadyLabel]: 'true' } : {},
+    podSpec: {
+      terminationGracePeriodSeconds: 0,
+      containers: [{ name: 'main', image: `db:${version}`, ...(readinessProbe ? { readinessProbe } : {}) }],
+    },
+  });
 }
 
 interface World extends AsyncDisposable {

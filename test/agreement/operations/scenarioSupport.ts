@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { hasCode } from '../../../src/base/errors.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
@@ -67,15 +68,11 @@ export class Scenario implements AsyncDisposable {
       serviceName: name,
       podManagementPolicy: 'Parallel',
       persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted },
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: { containers: [{ name: 'main', image, ...options.container }], ...options.pod },
-      },
       volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec }],
       ...options.spec,
     };
-    return this.object('apps/v1', 'StatefulSet', name, { spec });
+    const podSpec = { containers: [{ name: 'main', image, ...options.container }], ...options.pod };
+    return workload('StatefulSet', name, { namespace: this.namespace, spec, podSpec });
   }
 
   /** Creates a StatefulSet, and waits until its pods are ready. */

@@ -3,6 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import type { NodeMemberRow, Row, OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { brokenSets, claimTemplate, type Broken } from '../../support/brokenSets.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -18,20 +19,13 @@ const namespaceOf = (index: number): string => `causes-${run}-${index}`;
 function objects(index: number, broken: Broken): readonly object[] {
   const { kind = 'StatefulSet', spec, labels, annotations, pod, container, others = [] } = broken;
   const name = namespaceOf(index);
-  const metadata = { name: 'web', namespace: name };
-  const set = {
-    apiVersion: 'apps/v1',
-    kind,
-    metadata,
-    spec: {
-      selector: { matchLabels: { app: 'web' } },
-      template: {
-        metadata: { labels: { app: 'web', ...labels }, ...(annotations ? { annotations } : {}) },
-        spec: { containers: [{ name: 'main', image: 'web:1', ...container }], ...pod },
-      },
-      ...spec,
-    },
-  };
+  const set = workload(kind, 'web', {
+    namespace: name,
+    spec,
+    podLabels: labels,
+    podAnnotations: annotations,
+    podSpec: { containers: [{ name: 'main', image: 'web:1', ...container }], ...pod },
+  });
   return [
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels: broken.namespaceLabels ?? {} } },
     ...others.map((object) => {

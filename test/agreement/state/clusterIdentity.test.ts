@@ -13,6 +13,7 @@ import {
   type Cluster,
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { echoServer } from '../../support/echo.ts';
 import { openLog } from '../../support/logs.ts';
@@ -23,19 +24,10 @@ import { logRequests } from '../../../src/features/logs/protocol.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import { planRequests } from '../../../src/operations/plan/protocol.ts';
 
-const set = {
-  apiVersion: 'apps/v1',
-  kind: 'StatefulSet',
-  metadata: { name: 'db' },
-  spec: {
-    serviceName: 'db',
-    selector: { matchLabels: { app: 'db' } },
-    template: {
-      metadata: { labels: { app: 'db' } },
-      spec: { containers: [{ name: 'db', image: 'echo:1', ports: [{ containerPort: 8080 }] }] },
-    },
-  },
-};
+const set = workload('StatefulSet', 'db', {
+  spec: { serviceName: 'db' },
+  podSpec: { containers: [{ name: 'db', image: 'echo:1', ports: [{ containerPort: 8080 }] }] },
+});
 
 /** Makes the API server available at another address, which Kube Sets treats as a different server. */
 async function relay(to: string): Promise<{ readonly url: string; readonly server: Server }> {

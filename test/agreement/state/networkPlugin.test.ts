@@ -1,8 +1,9 @@
 import { test } from 'node:test';
 import { exclusiveCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { held } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
-import { NO_NETWORK, pluginSpec, rowsMatch, setWith } from '../../support/networkPlugin.ts';
+import { NO_NETWORK, pluginSpec, rowsMatch } from '../../support/networkPlugin.ts';
 import { TestWorker } from '../../support/worker.ts';
 
 const NODE = 'no-network-1';
@@ -17,12 +18,12 @@ test("names the network plugin's failing pod, if the user watches its namespace"
   const app = { nodeSelector, containers: [{ name: 'main', image: 'web:1' }] };
   await cluster.create(
     system.name,
-    setWith('DaemonSet', 'net', { ...pluginSpec(), nodeSelector }, { annotations: held }),
+    workload('DaemonSet', 'net', { podAnnotations: held, podSpec: { ...pluginSpec(), nodeSelector } }),
   );
   await cluster.create(
     shop.name,
-    setWith('StatefulSet', 'db', app),
-    setWith('DaemonSet', 'metrics', { ...app, hostNetwork: true }),
+    workload('StatefulSet', 'db', { podSpec: app }),
+    workload('DaemonSet', 'metrics', { podSpec: { ...app, hostNetwork: true } }),
   );
   const watching = (...namespaces: string[]): TestWorker => {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces });

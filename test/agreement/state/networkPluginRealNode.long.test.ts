@@ -6,8 +6,9 @@ import type { V1Node, V1Pod } from '@kubernetes/client-node';
 import { startCluster } from '../../../dev/cluster/cluster.ts';
 import { pause } from '../../../dev/cluster/realNode/images/pause/image.ts';
 import { layout } from '../../../dev/cluster/realNode/layout.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
-import { NO_NETWORK, NO_SANDBOX, pluginSpec, rowsMatch, setWith } from '../../support/networkPlugin.ts';
+import { NO_NETWORK, NO_SANDBOX, pluginSpec, rowsMatch } from '../../support/networkPlugin.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { skip } from '../realNodeSupport.ts';
 
@@ -22,13 +23,17 @@ test('names the failing network plugin on a real node', { skip }, async (t) => {
   const working = await readFile(file, 'utf8');
   const plugin = pluginSpec({ image, command: ['/agent'] }, join(cluster.dir, 'cni/net.d'));
   const app = { containers: [{ name: 'main', image }] };
-  await cluster.create('default', setWith('DaemonSet', 'net', plugin), setWith('StatefulSet', 'old', app));
+  await cluster.create(
+    'default',
+    workload('DaemonSet', 'net', { podSpec: plugin }),
+    workload('StatefulSet', 'old', { podSpec: app }),
+  );
   await rowsMatch(worker, { 'daemonset net': /^Command not found/, 'statefulset old': /^1\/1 ready/ });
   const blamed = /^CNI pod net-\w+: Command not found: \/agent/;
 
   await t.test('if the node is ready, but new pods get no sandbox', async () => {
     await writeFile(file, working.replace('"bridge"', '"missing"'));
-    await cluster.create('default', setWith('StatefulSet', 'new', app));
+    await cluster.create('default', workload('StatefulSet', 'new', { podSpec: app }));
     await rowsMatch(worker, {
       'ordinal new-0': blamed,
       'statefulset new': blamed,

@@ -8,6 +8,7 @@ import { trimDaemonSet, trimNode, trimPod } from '../../../src/state/objects/tri
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { notReadyLabel } from '../../../dev/cluster/kwok.ts';
 import { nodeObject, type Taint } from '../../../dev/cluster/nodes.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { fc } from '../../support/fastCheck.ts';
 import { rounds, seed } from '../../support/seed.ts';
@@ -140,32 +141,23 @@ function nodeManifest(facts: NodeFacts, i: number): object {
 
 function setManifest(template: Template, i: number): object {
   const { terms, ...rest } = template;
-  const labels = { app: `d${i}` };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'DaemonSet',
-    metadata: { name: `d${i}`, namespace: NAMESPACE },
-    spec: {
-      selector: { matchLabels: labels },
-      template: {
-        metadata: { labels },
-        spec: {
-          ...rest,
-          ...(terms
-            ? {
-                affinity: {
-                  nodeAffinity: {
-                    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms },
-                  },
-                },
-              }
-            : {}),
-          terminationGracePeriodSeconds: 0,
-          containers: [{ name: 'main', image: 'agent:1' }],
-        },
-      },
+  return workload('DaemonSet', `d${i}`, {
+    namespace: NAMESPACE,
+    podSpec: {
+      ...rest,
+      ...(terms
+        ? {
+            affinity: {
+              nodeAffinity: {
+                requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms },
+              },
+            },
+          }
+        : {}),
+      terminationGracePeriodSeconds: 0,
+      containers: [{ name: 'main', image: 'agent:1' }],
     },
-  };
+  });
 }
 
 interface World {

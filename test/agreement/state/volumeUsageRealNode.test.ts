@@ -8,6 +8,7 @@ import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { pause } from '../../../dev/cluster/realNode/images/pause/image.ts';
 import { postgres } from '../../../dev/cluster/realNode/images/postgres/image.ts';
 import { layout } from '../../../dev/cluster/realNode/layout.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { commands } from '../../../src/commands.ts';
 import { builtFile } from '../../support/built.ts';
@@ -42,21 +43,9 @@ const busyBox = { name: 'main', image: postgres.name, command: ['sleep', '3600']
 const gnu = { ...busyBox, volumeMounts: [mount, { name: 'df', mountPath: '/usr/local/bin/df' }] };
 
 function statefulSet(name: string, storageClassName: string, ...containers: readonly object[]): object {
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, namespace },
+  return workload('StatefulSet', name, {
+    namespace,
     spec: {
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: {
-          nodeSelector: { 'kubernetes.io/hostname': 'real-1' },
-          terminationGracePeriodSeconds: 0,
-          containers,
-          volumes: [{ name: 'df', hostPath: { path: '/usr/bin/df' } }],
-        },
-      },
       volumeClaimTemplates: [
         {
           metadata: { name: 'data' },
@@ -68,7 +57,13 @@ function statefulSet(name: string, storageClassName: string, ...containers: read
         },
       ],
     },
-  };
+    podSpec: {
+      nodeSelector: { 'kubernetes.io/hostname': 'real-1' },
+      terminationGracePeriodSeconds: 0,
+      containers,
+      volumes: [{ name: 'df', hostPath: { path: '/usr/bin/df' } }],
+    },
+  });
 }
 
 function localVolume(set: string, path: string, storage: string): object {

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import type { Row, OrdinalRow, StatefulSetRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { echoServer } from '../../support/echo.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -14,39 +15,25 @@ import { perform } from '../operations/commandSupport.ts';
 
 // Tests the real worker thread.
 
-const statefulSet = (name: string, replicas: number): object => ({
-  apiVersion: 'apps/v1',
-  kind: 'StatefulSet',
-  metadata: { name },
-  spec: {
-    replicas,
-    serviceName: name,
-    selector: { matchLabels: { app: name } },
-    template: {
-      metadata: { labels: { app: name } },
-      spec: { containers: [{ name: 'main', image: 'web:1', ports: [{ containerPort: 8080 }] }] },
+const statefulSet = (name: string, replicas: number): object =>
+  workload('StatefulSet', name, {
+    spec: {
+      replicas,
+      serviceName: name,
+      volumeClaimTemplates: [
+        {
+          metadata: { name: 'data' },
+          spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+        },
+      ],
     },
-    volumeClaimTemplates: [
-      {
-        metadata: { name: 'data' },
-        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
-      },
-    ],
-  },
-});
+    podSpec: { containers: [{ name: 'main', image: 'web:1', ports: [{ containerPort: 8080 }] }] },
+  });
 
-const daemonSet = (name: string): object => ({
-  apiVersion: 'apps/v1',
-  kind: 'DaemonSet',
-  metadata: { name },
-  spec: {
-    selector: { matchLabels: { app: name } },
-    template: {
-      metadata: { labels: { app: name } },
-      spec: { containers: [{ name: 'main', image: 'agent:1' }] },
-    },
-  },
-});
+const daemonSet = (name: string): object =>
+  workload('DaemonSet', name, {
+    podSpec: { containers: [{ name: 'main', image: 'agent:1' }] },
+  });
 
 interface Listed {
   readonly metadata: { readonly name: string; readonly namespace?: string; readonly uid: string };

@@ -8,9 +8,11 @@ import { readFile } from 'node:fs/promises';
 import { rowsChanged } from '../../src/views/protocol.ts';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster } from '../cluster/cluster.ts';
-import { eventually, TestWorker } from '../../test/support/worker.ts';
+import { TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { workload } from '../cluster/workload.ts';
+import { eventually } from '../lib/waiting.ts';
 
 const SETS = 20;
 const CHANGES = 400;
@@ -129,18 +131,9 @@ async function watchWithKubectl(kubectl: string, kubeconfig: string, seen: Seen)
 }
 
 function statefulSet(name: string): object {
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
-    metadata: { name, namespace: 'bench' },
-    spec: {
-      serviceName: name,
-      replicas: 1,
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: { containers: [{ name: 'main', image: 'web:1' }] },
-      },
-    },
-  };
+  return workload('StatefulSet', name, {
+    namespace: 'bench',
+    spec: { serviceName: name, replicas: 1 },
+    podSpec: { containers: [{ name: 'main', image: 'web:1' }] },
+  });
 }

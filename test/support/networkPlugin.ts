@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { eventually } from '../../dev/lib/waiting.ts';
 import { present } from '../../src/views/text/present.ts';
-import { eventually, type TestWorker } from './worker.ts';
+import { type TestWorker } from './worker.ts';
 
 // networkPluginRealNode.long.test.ts compares these messages with those of a real kubelet and containerd.
 
@@ -25,18 +26,6 @@ export function pluginSpec(container: object = {}, path = '/etc/cni/net.d'): obj
     containers: [
       { name: 'main', image: 'cni:1', volumeMounts: [{ name: 'cni', mountPath: '/cni' }], ...container },
     ],
-  };
-}
-
-/** Returns the manifest of a set with this pod spec. */
-export function setWith(kind: string, name: string, spec: object, metadata: object = {}): object {
-  const labels = { app: name };
-  const template = { metadata: { labels, ...metadata }, spec };
-  return {
-    apiVersion: 'apps/v1',
-    kind,
-    metadata: { name },
-    spec: { selector: { matchLabels: labels }, template },
   };
 }
 

@@ -1,6 +1,7 @@
+import { eventually } from '../../dev/lib/waiting.ts';
 import type { PageChoices, Page, Subject } from '../../src/features/page/page.ts';
 import { pageChanged, pagesShown } from '../../src/features/page/protocol.ts';
-import { eventually, type TestWorker } from './worker.ts';
+import type { TestWorker } from './worker.ts';
 import type { Tile } from '../../src/features/map/map.ts';
 
 let lastId = 0;

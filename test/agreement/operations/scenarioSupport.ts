@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { hasCode } from '../../../src/base/errors.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { fake, Uri, window } from '../../support/fakeVscode.ts';
-import { eventually } from '../../support/worker.ts';
 import { isReady, untilReady, type LiveSet, type Pod } from '../controllers.ts';
 import { targetOf } from '../support.ts';
 import type { Manifest } from './deleteSupport.ts';
@@ -67,15 +68,11 @@ export class Scenario implements AsyncDisposable {
       serviceName: name,
       podManagementPolicy: 'Parallel',
       persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted },
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: { containers: [{ name: 'main', image, ...options.container }], ...options.pod },
-      },
       volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec }],
       ...options.spec,
     };
-    return this.object('apps/v1', 'StatefulSet', name, { spec });
+    const podSpec = { containers: [{ name: 'main', image, ...options.container }], ...options.pod };
+    return workload('StatefulSet', name, { namespace: this.namespace, spec, podSpec });
   }
 
   /** Creates a StatefulSet, and waits until its pods are ready. */

@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { kwokObject } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { noClaims, Scenario } from '../operations/scenarioSupport.ts';
 
 // The statuses and logs of the kubelet are fakes.

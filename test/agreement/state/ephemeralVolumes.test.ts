@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, test, type TestContext } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import { rowCause } from '../../../src/views/rows/rowCause.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
-import { eventually, TestWorker } from '../../support/worker.ts';
+import { TestWorker } from '../../support/worker.ts';
 import { claimSpec, noClaims, Scenario, type SetOptions } from '../operations/scenarioSupport.ts';
 
 // The real controllers create and bind the claims of generic ephemeral volumes.

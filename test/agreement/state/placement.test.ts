@@ -8,9 +8,10 @@ import { trimDaemonSet, trimNode, trimPod } from '../../../src/state/objects/tri
 import { exclusiveCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { notReadyLabel } from '../../../dev/cluster/kwok.ts';
 import { nodeObject, type Taint } from '../../../dev/cluster/nodes.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { fc } from '../../support/fastCheck.ts';
 import { rounds, seed } from '../../support/seed.ts';
-import { eventually } from '../../support/worker.ts';
 
 // Tests whether the predicted placement agrees with the real DaemonSet controller, for random nodes and DaemonSets. Then changes the nodes
 // while pods are running. This shows which nodes get a new pod, and which only keep an existing one.
@@ -140,32 +141,23 @@ function nodeManifest(facts: NodeFacts, i: number): object {
 
 function setManifest(template: Template, i: number): object {
   const { terms, ...rest } = template;
-  const labels = { app: `d${i}` };
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'DaemonSet',
-    metadata: { name: `d${i}`, namespace: NAMESPACE },
-    spec: {
-      selector: { matchLabels: labels },
-      template: {
-        metadata: { labels },
-        spec: {
-          ...rest,
-          ...(terms
-            ? {
-                affinity: {
-                  nodeAffinity: {
-                    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms },
-                  },
-                },
-              }
-            : {}),
-          terminationGracePeriodSeconds: 0,
-          containers: [{ name: 'main', image: 'agent:1' }],
-        },
-      },
+  return workload('DaemonSet', `d${i}`, {
+    namespace: NAMESPACE,
+    podSpec: {
+      ...rest,
+      ...(terms
+        ? {
+            affinity: {
+              nodeAffinity: {
+                requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms },
+              },
+            },
+          }
+        : {}),
+      terminationGracePeriodSeconds: 0,
+      containers: [{ name: 'main', image: 'agent:1' }],
     },
-  };
+  });
 }
 
 interface World {

@@ -26,7 +26,7 @@ subscribe('http2.client.stream.created', (message) => {
 
 function held(): Held {
   globalThis.gc?.();
-  const resources: Record<string, number> = { connections: allConnections(), http2Streams };
+  const resources: Record<string, number> = { ...allConnections(), http2Streams };
   for (const name of process.getActiveResourcesInfo()) resources[name] = (resources[name] ?? 0) + 1;
   return { heap: process.memoryUsage().heapUsed, resources };
 }

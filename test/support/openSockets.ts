@@ -47,9 +47,9 @@ export function connectionsTo(url: string): number {
   return toServer.filter(([socket]) => !belongsToHttpAgent(socket)).length;
 }
 
-/** Returns the number of all open connections, including those that are being opened. */
-export function allConnections(): number {
-  return accepted.size + connections.size;
+/** Returns the numbers of all open connections, including those that are being opened. */
+export function allConnections(): { readonly incoming: number; readonly outgoing: number } {
+  return { incoming: accepted.size, outgoing: connections.size };
 }
 
 /** An `http.Agent` waits for this event to reuse a socket. The extension uses no such agent. */

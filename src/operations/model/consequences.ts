@@ -9,7 +9,7 @@ export interface Effect extends ObjectRef {
   /** True if the effect waits for something that isn't ready. A risk says for what. */
   readonly isDelayed?: true;
   /** Why an object is deleted although no step names it. */
-  readonly cause?: Cause;
+  readonly cause?: DeletionCause;
   /** For a new pod, the name of its ControllerRevision, or `new` if that doesn't exist yet. */
   readonly revision?: string;
   /** The node of a DaemonSet's pod. */
@@ -18,7 +18,7 @@ export interface Effect extends ObjectRef {
   readonly changes?: readonly FieldChange[];
 }
 
-export type Cause =
+export type DeletionCause =
   | 'controller' // its StatefulSet or DaemonSet no longer needs it
   | 'owner' // garbage collection
   | 'namespace'

@@ -3,10 +3,10 @@ import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
-import { canReach, volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.ts';
+import { canReach, volumeTermsOf, type VolumeTerms, guessLocation } from '../../state/needs/volumeNodes.ts';
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
-import type { Cause } from './consequences.ts';
+import type { DeletionCause } from './consequences.ts';
 import type { FieldChange } from './explainChange.ts';
 import { controllerOf, groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
@@ -45,7 +45,7 @@ export interface Fate {
   isGone?: true;
   /** True if something of this happened only after `recover`. */
   isDelayed?: true;
-  cause?: Cause | undefined;
+  cause?: DeletionCause | undefined;
   changes?: readonly FieldChange[];
   /** For a new pod: identifies its ordinal or node, and its revision. */
   member?: string;
@@ -204,7 +204,7 @@ export class Model {
   }
 
   /** Marks an object for deletion, with everything that depends on it. The objects disappear in {@link finishDeletions}. */
-  delete(item: Item, cause?: Cause): void {
+  delete(item: Item, cause?: DeletionCause): void {
     if (this.fates.get(item)?.isDeleted) return;
     this.note(item, { isDeleted: true, cause: item.isTerminating ? 'terminating' : cause });
     item.isTerminating = true;
@@ -304,11 +304,12 @@ export class Model {
     }
   }
 
-  /** Returns whether no other node can reach a claim's volume. Only a list of all nodes can prove that. */
+  /** Returns whether no other node can reach a claim's volume. Without a list of all nodes, this is a guess. */
   #isReachableOnlyFrom(nodeName: string | undefined, claim: Item): boolean {
     const { nodes, hasAllNodes } = this.state;
     const terms = this.volumeTermsOf(claim);
-    if (!terms || !hasAllNodes) return false;
+    if (!terms) return false;
+    if (!hasAllNodes) return guessLocation(terms).type === 'node';
     return ![...nodes].some(([name, node]) => node && name !== nodeName && canReach(node, terms));
   }
 
@@ -324,7 +325,7 @@ export class Model {
 
   /** Deletes what goes with an object although it isn't its dependent. Returns these objects. */
   #deleteContents(item: Item): readonly Item[] {
-    let [cause, contents]: [Cause, readonly Item[]] = ['owner', []];
+    let [cause, contents]: [DeletionCause, readonly Item[]] = ['owner', []];
     if (hasType(item, types.Namespace)) {
       const all = [...this.items.values()].filter(({ namespace }) => namespace === item.name);
       // The namespace controller deletes the other objects only when all pods are gone.
@@ -385,7 +386,7 @@ export class Model {
     this.#reclaim(volume, 'reclaim');
   }
 
-  #reclaim(volume: Item, cause: Cause | undefined): void {
+  #reclaim(volume: Item, cause: DeletionCause | undefined): void {
     if (reclaimPolicyOf(volume) === 'Delete') this.delete(volume, cause);
   }
 }

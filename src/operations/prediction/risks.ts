@@ -427,7 +427,7 @@ function* localVolumes({ model }: Prediction): Iterable<Risk> {
   );
   for (const [node, all] of Map.groupBy(new Set(pods), (pod) => pod.node ?? '')) {
     const message = l10n.t(
-      "{0} can't start again while node {1} is cordoned or not ready, because a volume is local to that node.",
+      "{0} can't start again while node {1} is cordoned or not ready, because no other node can reach a volume.",
       objectsText(all),
       node,
     );

@@ -136,15 +136,18 @@ test('a volume is local if no other node can reach it, whatever its label is cal
     ['n1', { ...node('n1', { labels: labelsOf('one') }), unschedulable: true }],
     ['n2', node('n2', { labels: labelsOf('two') })],
   ]);
-  const warnsWith = (key: string, value: string): boolean => {
+  const warnsWith = (key: string, value: string, hasAllNodes = true): boolean => {
     const matchExpressions = [{ key, operator: 'In', values: [value] }];
     const spec = { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } };
     const volume = item('Volume', 'pv-db-0', {}, { spec });
-    const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes: true });
+    const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes });
     return codesOf(plan).includes('local-volume');
   };
   assert.equal(warnsWith('example.com/disk', 'one'), true);
   assert.equal(warnsWith('example.com/rackname', 'a'), false);
+  // If nodes can't be listed, the label's name is the only clue.
+  assert.equal(warnsWith('kubernetes.io/hostname', 'n1', false), true);
+  assert.equal(warnsWith('topology.kubernetes.io/zone', 'a', false), false);
 });
 
 test('warns about emptyDir volumes only if a StatefulSet has no other storage', () => {

@@ -10,7 +10,7 @@ import { connectTo } from '../../src/rpc/connection.ts';
 import { request, type Request } from '../../src/rpc/messages.ts';
 import { RequestRouter } from '../../src/rpc/requestRouter.ts';
 import { serve } from '../../src/serve.ts';
-import { FakeClock } from './features/forward/fakeClock.ts';
+import { FakeClock } from './fakeClock.ts';
 
 type Exported = Request<never, unknown> | Record<string, Request<never, unknown>>;
 

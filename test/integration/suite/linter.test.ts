@@ -12,7 +12,7 @@ import {
 } from '../../../src/features/editor/diagnostics/diagnostics.ui.ts';
 import { largestManifest } from '../../../src/features/editor/documents.ui.ts';
 import { openText } from '../../support/openText.ts';
-import { FakeClock } from '../../unit/features/forward/fakeClock.ts';
+import { FakeClock } from '../../unit/fakeClock.ts';
 import { closeEditors, extension, idle, until } from '../extension.ts';
 
 const good = `apiVersion: apps/v1

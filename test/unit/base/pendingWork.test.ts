@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { PendingWork } from '../../../src/base/pendingWork.ts';
-import { FakeClock } from '../features/forward/fakeClock.ts';
+import { FakeClock } from '../fakeClock.ts';
 
 /** Returns whether the work is idle after all callbacks that need no timer. */
 async function isIdle(idle: Promise<void>): Promise<boolean> {

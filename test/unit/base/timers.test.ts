@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Coalescer, systemClock } from '../../../src/base/timers.ts';
-import { FakeClock } from '../features/forward/fakeClock.ts';
+import { FakeClock } from '../fakeClock.ts';
 
 test('keeps sending updates when the date is set back', (t) => {
   const clock = new FakeClock();

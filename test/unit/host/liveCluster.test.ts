@@ -4,7 +4,7 @@ import { Emitter } from '../../../src/base/emitter.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import { LiveCluster } from '../../../src/host/liveCluster.ts';
 import type { WorkerClient } from '../../../src/host/workerClient.ts';
-import { FakeClock } from '../features/forward/fakeClock.ts';
+import { FakeClock } from '../fakeClock.ts';
 import type { ConnectionState } from '../../../src/state/protocol.ts';
 
 const state = (some: Partial<ConnectionState> = {}): ConnectionState => ({

@@ -13,7 +13,7 @@ import { resourceNames, type ResourceName } from '../../../src/state/store/resou
 import { Store } from '../../../src/state/store/store.ts';
 import { fc } from '../../support/fastCheck.ts';
 import { rounds } from '../../support/seed.ts';
-import { FakeClock } from '../features/forward/fakeClock.ts';
+import { FakeClock } from '../fakeClock.ts';
 import { NOW } from '../state/support.ts';
 import { clusters, SETS, type ClusterObjects } from './randomCluster.ts';
 

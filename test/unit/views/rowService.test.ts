@@ -10,7 +10,7 @@ import type { ResourceName, WatchedObject } from '../../../src/state/store/resou
 import { RowService } from '../../../src/views/rowService.worker.ts';
 import type { Session } from '../../../src/state/session/session.ts';
 import { Store } from '../../../src/state/store/store.ts';
-import { FakeClock } from '../features/forward/fakeClock.ts';
+import { FakeClock } from '../fakeClock.ts';
 import { NOW, claim, daemonSet, node, pod, statefulSet, warning } from '../state/support.ts';
 
 /** A store that records which pods are read. Computing the rows of a set reads its pods once. */

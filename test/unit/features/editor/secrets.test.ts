@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 import { LiveFacts } from '../../../../src/features/editor/diagnostics/liveFacts.ui.ts';
 import { LiveCluster } from '../../../../src/host/liveCluster.ts';
 import { TestWorker } from '../../../support/worker.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { FakeApiServer } from '../../kube/support.ts';
 import { type CopiedString, forwardRequests } from '../../../../src/features/forward/protocol.ts';
 import { until } from '../../waiting.ts';

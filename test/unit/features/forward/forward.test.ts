@@ -6,7 +6,7 @@ import { UserError } from '../../../../src/base/errors.ts';
 import type { ForwardLimits } from '../../../../src/features/forward/connections.worker.ts';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
-import { FakeClock } from './fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready } from './support.ts';
 import { chanceToTransfer, until } from '../../waiting.ts';

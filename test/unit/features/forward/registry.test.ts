@@ -7,7 +7,7 @@ import type { ForwardIdentity } from '../../../../src/features/forward/types.ts'
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch } from './support.ts';
 import { until } from '../../waiting.ts';
-import { FakeClock } from './fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSockets.ts';
 
 function forwardTo(ordinal: number): ForwardIdentity {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
-import { FakeClock } from './fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, leaving, pod, ready } from './support.ts';
 import { type Arbitrary, fc } from '../../../support/fastCheck.ts';

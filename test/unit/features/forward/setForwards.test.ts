@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SetForwards } from '../../../../src/features/forward/setForwards.worker.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { daemonSet, node } from '../../state/support.ts';
 
 /** Forwards ports to a set without pods, with fake forwards. */

@@ -5,7 +5,7 @@ import { Emitter } from '../../../../src/base/emitter.ts';
 import type { UserError } from '../../../../src/base/errors.ts';
 import { followLog, type LogOptions } from '../../../../src/features/logs/followLog.worker.ts';
 import { parseLine, type LogLine } from '../../../../src/features/logs/logLines.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { FakeLog } from './fakeLog.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { fc } from '../../../support/fastCheck.ts';

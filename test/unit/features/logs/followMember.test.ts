@@ -8,7 +8,7 @@ import { Store } from '../../../../src/state/store/store.ts';
 import { FakeLog } from './fakeLog.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { daemonSet, orphaned, pod, statefulSet } from '../../state/support.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 /** Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node. Both belong to `owner`. */
 async function follow(owner: StatefulSet | DaemonSet, old: string, name: string) {

@@ -3,7 +3,7 @@ import { beforeEach, test, type TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { Range, TextEditor } from 'vscode';
 import { commands, workspace } from '../../../support/fakeVscode.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 const { LogDocument } = await import('../../../../src/features/logs/logDocument.ui.ts');
 

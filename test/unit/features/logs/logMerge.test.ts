@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LogLine } from '../../../../src/features/logs/logLines.ts';
 import { LogMerge, type MergeSource } from '../../../../src/features/logs/logMerge.worker.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
 

@@ -7,7 +7,7 @@ import { Store } from '../../../../src/state/store/store.ts';
 import { openLog } from '../../../support/logs.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { daemonSet, node, pod } from '../../state/support.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 /** Opens the merged log of a DaemonSet in a fake cluster. Pods with `denied` in their names have no readable log. */
 async function openSet(range: LogRange = {}) {

@@ -5,7 +5,7 @@ import { noticeLine } from '../../../../src/features/logs/followLog.worker.ts';
 import type { LogPart, LogView } from '../../../../src/features/logs/logs.ts';
 import { LogFile } from '../../../../src/features/logs/logFile.worker.ts';
 import { LogViewer } from '../../../../src/features/logs/logViewer.worker.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { until } from '../../waiting.ts';
 
 const view: LogView = { filter: '', timestamps: false, paused: false };

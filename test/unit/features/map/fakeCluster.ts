@@ -1,6 +1,6 @@
 import type { ResourceName, WatchedObject } from '../../../../src/state/store/resources.ts';
 import { Store } from '../../../../src/state/store/store.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { NOW } from '../../state/support.ts';
 
 /** A store and a clock that a test changes by hand. */

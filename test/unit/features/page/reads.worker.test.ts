@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
 import { Reads } from '../../../../src/features/page/reads.worker.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 /** `answer` gets the number of the request. `after` asks for the value after some time, and returns it once a new request has ended. */
 function reading(answer: (count: number) => number) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { TextSender } from '../../../../src/features/shell/serve.worker.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 /** A sender whose messages are processed when the test calls `process`. */
 function fakeReader() {

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { toolRequests } from '../../../../src/features/tools/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { localWorker } from '../../localWorker.ts';
 
 test('tools run no credential plugin, neither for the first time nor after a failure', posix, async (t) => {

@@ -7,7 +7,7 @@ import { commands } from '../../../../src/commands.ts';
 import type { RowChange, ViewName } from '../../../../src/views/protocol.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { window } from '../../../support/fakeVscode.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 const { RowTree } = await import('../../../../src/features/tree/rowTree.ui.ts');
 

@@ -12,7 +12,7 @@ import { RowService } from '../../../../src/views/rowService.worker.ts';
 import { Sessions } from '../../../../src/state/session/sessions.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { managedBy } from '../../state/support.ts';
-import { FakeClock } from '../forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 const NODE = { key: formatKey({ kind: 'node', context: 'c', name: 'n1' }) };
 const POD = { key: formatKey({ kind: 'ordinal', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };

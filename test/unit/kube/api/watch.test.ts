@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { UserError } from '../../../../src/base/errors.ts';
 import type { Client } from '../../../../src/kube/client.ts';
 import { watchResource } from '../../../../src/kube/api/watch.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../support.ts';
 import type { Delta, Watched, WatchState } from '../../../../src/kube/api/types.ts';
 import { until } from '../../waiting.ts';

@@ -8,7 +8,7 @@ import { UserError } from '../../../../src/base/errors.ts';
 import { Credentials } from '../../../../src/kube/auth/credentials.ts';
 import { findCommand, runExecPlugin } from '../../../../src/kube/auth/execPlugin.ts';
 import type { ExecEntry, UserEntry } from '../../../../src/kube/auth/types.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { folder, plugin, posix, prints } from './plugins.ts';
 import { answerStatus, clientFor, FakeApiServer, targetFor, testCertificate } from '../support.ts';
 import { until } from '../../waiting.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { oidcToken } from '../../../../src/kube/auth/oidc.ts';
 import { dexRefreshToken, fakeIssuer, jwtUntil } from '../../../support/fakeIssuer.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { FakeApiServer, testCertificate } from '../support.ts';
 
 const { ca, ...tls } = await testCertificate();

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
 import { PluginCredential } from '../../../../src/kube/auth/pluginCredential.ts';
 import type { ExecEntry } from '../../../../src/kube/auth/types.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { folder, plugin, posix, prints } from './plugins.ts';
 import { targetFor } from '../support.ts';
 import { until } from '../../waiting.ts';

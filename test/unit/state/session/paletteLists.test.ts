@@ -9,7 +9,7 @@ import type { TestWorker } from '../../../support/worker.ts';
 import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { until } from '../../waiting.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { localWorker } from '../../localWorker.ts';
 
 const setIn = (namespace: string): object => ({

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { timelines } from '../../../../src/features/page/timelines.ts';
 import { PodRecorder } from '../../../../src/state/session/podRecorder.ts';
 import { Store } from '../../../../src/state/store/store.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { ago, node, NOW, pod, statefulSet } from '../support.ts';
 
 const db = statefulSet({ name: 'db', spec: { replicas: 1 } });

@@ -6,7 +6,7 @@ import type { Row } from '../../../../src/views/rows/rows.ts';
 import { RowService } from '../../../../src/views/rowService.worker.ts';
 import { Session } from '../../../../src/state/session/session.ts';
 import { answerStatus, clientFor, FakeApiServer, targetFor } from '../../kube/support.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { until } from '../../waiting.ts';
 
 const set = {

@@ -11,7 +11,7 @@ import { afterEach, beforeEach, test, type TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Sessions } from '../../../../src/state/session/sessions.ts';
 import type { WorkerSettings } from '../../../../src/state/protocol.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import type { Check } from '../../waiting.ts';
 
 // No server listens here. The tests only check which address would be used.

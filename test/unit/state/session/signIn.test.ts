@@ -8,7 +8,7 @@ import { builtFile } from '../../../support/built.ts';
 import { folder, plugin, posix } from '../../kube/auth/plugins.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { until } from '../../waiting.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { localWorker } from '../../localWorker.ts';
 
 /** Returns a kubeconfig whose plugin prints a device code, and then waits until `finish` is called. */

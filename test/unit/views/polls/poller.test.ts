@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { UserError } from '../../../../src/base/errors.ts';
 import { pendingWork } from '../../../../src/base/pendingWork.ts';
 import { Poller, type PollerOptions, type Target } from '../../../../src/views/polls/poller.worker.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 const [a, b, c] = [{ id: 'a' }, { id: 'b' }, { id: 'c' }];
 

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { UnusedClaims } from '../../../../src/views/polls/unusedClaims.worker.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { claim } from '../../state/support.ts';
 import type { Claim } from '../../../../src/state/objects/objects.ts';
 import type { Screen } from '../../../../src/views/polls/rowPoll.worker.ts';

@@ -9,7 +9,7 @@ import type { Row } from '../../../../src/views/rows/rows.ts';
 import { RowService } from '../../../../src/views/rowService.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 import { claim, pod, statefulSet } from '../../state/support.ts';
 
 const MI = 2 ** 20;

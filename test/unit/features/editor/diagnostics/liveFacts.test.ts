@@ -4,7 +4,7 @@ import { Emitter } from '../../../../../src/base/emitter.ts';
 import { LiveFacts } from '../../../../../src/features/editor/diagnostics/liveFacts.ui.ts';
 import type { LiveContext } from '../../../../../src/host/liveCluster.ts';
 import type { KindRef, ObjectKeys, Listing } from '../../../../../src/state/objects/lookups.ts';
-import { FakeClock } from '../../forward/fakeClock.ts';
+import { FakeClock } from '../../../fakeClock.ts';
 
 const live: LiveContext = { context: 'c', server: 's', namespace: 'data' };
 

@@ -17,7 +17,7 @@ import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.
 import { FakeKubelet } from '../fakeKubelet.ts';
 import { Client, FakeMemberWatch, ready } from '../support.ts';
 import { until } from '../../../waiting.ts';
-import { FakeClock } from '../fakeClock.ts';
+import { FakeClock } from '../../../fakeClock.ts';
 import { acceptedOn } from '../../../../support/openSockets.ts';
 
 let clock: FakeClock;

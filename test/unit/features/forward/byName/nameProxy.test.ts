@@ -9,7 +9,7 @@ import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.
 import { FakeKubelet } from '../fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, otherAddresses, ready } from '../support.ts';
 import { until } from '../../../waiting.ts';
-import { FakeClock } from '../fakeClock.ts';
+import { FakeClock } from '../../../fakeClock.ts';
 import { acceptedOn, connectionsTo, listenersOn } from '../../../../support/openSockets.ts';
 
 let clock: FakeClock;

@@ -7,7 +7,7 @@ import { Client } from '../../../../../src/kube/client.ts';
 import type { ClusterIdentity } from '../../../../../src/kube/auth/types.ts';
 import { Carriers } from '../../../../../src/features/forward/tunnel/carriers.worker.ts';
 import { podConnector } from '../../../../../src/features/forward/tunnel/podConnector.worker.ts';
-import { FakeClock } from '../fakeClock.ts';
+import { FakeClock } from '../../../fakeClock.ts';
 import { FakeKubelet, PairStream } from '../fakeKubelet.ts';
 import type { FakeSpdySession } from '../fakeSpdy.ts';
 import { pod } from '../support.ts';

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import type { Carrier } from '../../../../../src/features/forward/tunnel/carrier.worker.ts';
 import { Carriers, ChannelCarrier } from '../../../../../src/features/forward/tunnel/carriers.worker.ts';
 import { Pump, type PumpOptions } from '../../../../../src/features/forward/tunnel/pump.worker.ts';
-import { FakeClock } from '../fakeClock.ts';
+import { FakeClock } from '../../../fakeClock.ts';
 import { FakeKubelet, type FakeStream, type Protocol } from '../fakeKubelet.ts';
 import { pod, socketPair, type Client } from '../support.ts';
 import { chanceToTransfer, until } from '../../../waiting.ts';

@@ -18,11 +18,7 @@ export class WindowRows implements Disposable {
     this.#router = router;
     this.#sessions = sessions;
     this.#subscription = sessions.onDidReplace(() => {
-      for (const [session, service] of this.#services) {
-        if (sessions.all.includes(session)) continue;
-        service.dispose();
-        this.#services.delete(session);
-      }
+      this.#disposeClosed();
       for (const view of ['sets', 'nodes'] as const) this.send(view, [{ key: '', children: true }]);
     });
   }
@@ -34,6 +30,7 @@ export class WindowRows implements Disposable {
   of(session: Session): RowService {
     const known = this.#services.get(session);
     if (known) return known;
+    this.#disposeClosed();
     const service = new RowService(session, session.client.clock, this.#router.log);
     service.onDidChange(({ view, changes }) => {
       if (session === this.#sessions.current) this.send(view, changes);
@@ -41,6 +38,14 @@ export class WindowRows implements Disposable {
     for (const view of this.#hidden) service.show(view, false);
     this.#services.set(session, service);
     return service;
+  }
+
+  #disposeClosed(): void {
+    for (const [session, service] of this.#services) {
+      if (this.#sessions.all.includes(session)) continue;
+      service.dispose();
+      this.#services.delete(session);
+    }
   }
 
   show(view: TreeName, visible: boolean): void {

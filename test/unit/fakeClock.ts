@@ -1,6 +1,6 @@
-import { toDisposable, type Disposable } from '../../../../src/base/disposable.ts';
-import type { Clock } from '../../../../src/base/timers.ts';
-import { until, type Check } from '../../waiting.ts';
+import { toDisposable, type Disposable } from '../../src/base/disposable.ts';
+import type { Clock } from '../../src/base/timers.ts';
+import { until, type Check } from './waiting.ts';
 
 export class FakeClock implements Clock {
   #now = 0;

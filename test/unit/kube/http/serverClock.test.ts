@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ServerClock } from '../../../../src/kube/http/serverClock.ts';
-import { FakeClock } from '../../features/forward/fakeClock.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 const noon = Date.UTC(2026, 0, 1, 12);
 const header = (ms: number): string => new Date(ms).toUTCString();

@@ -40,10 +40,15 @@ export function acceptedOn(port: number): number {
   return [...accepted.values()].filter((localPort) => localPort === port).length;
 }
 
-/** Returns the number of open connections from this thread to a server. Ignores the pool of `cluster.api`, which stays open. */
+/**
+ * Returns the number of open connections from this thread to a server. Includes all that are still being opened, because their port is
+ * unknown. Ignores the pool of `cluster.api`, which stays open.
+ */
 export function connectionsTo(url: string): number {
   const port = Number(new URL(url).port);
-  const toServer = [...connections].filter(([, remotePort]) => remotePort === port);
+  const toServer = [...connections].filter(
+    ([, remotePort]) => remotePort === port || remotePort === undefined,
+  );
   return toServer.filter(([socket]) => !belongsToHttpAgent(socket)).length;
 }
 

@@ -39,14 +39,18 @@ afterEach(async () => {
   forward = undefined;
   const { server } = kubelet;
   stopped?.dispose();
-  await kubelet.stop();
-  if (!stopped) return;
-  await until(
-    'nothing is left open',
-    () => acceptedOn(stopped.localPort) === 0 && connectionsTo(server) === 0,
-  );
-  assert.equal(listenersOn(stopped.localPort), 0);
-  assert.equal(clock.pending, 0, 'no timer is left');
+  // Stopping the kubelet closes its connections, so check them first.
+  try {
+    if (!stopped) return;
+    await until(
+      'nothing is left open',
+      () => acceptedOn(stopped.localPort) === 0 && connectionsTo(server) === 0,
+    );
+    assert.equal(listenersOn(stopped.localPort), 0);
+    assert.equal(clock.pending, 0, 'no timer is left');
+  } finally {
+    await kubelet.stop();
+  }
 });
 
 async function start(

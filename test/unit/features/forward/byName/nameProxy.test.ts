@@ -34,11 +34,15 @@ afterEach(async () => {
   proxy = undefined;
   const { server } = kubelet;
   stopped?.dispose();
-  await kubelet.stop();
-  if (!stopped) return;
-  await until('nothing is left open', () => acceptedOn(stopped.localPort) === 0 && clock.pending === 0);
-  await until('no WebSocket is left open', () => connectionsTo(server) === 0);
-  assert.equal(listenersOn(stopped.localPort), 0);
+  // Stopping the kubelet closes its connections, so check them first.
+  try {
+    if (!stopped) return;
+    await until('nothing is left open', () => acceptedOn(stopped.localPort) === 0 && clock.pending === 0);
+    await until('no WebSocket is left open', () => connectionsTo(server) === 0);
+    assert.equal(listenersOn(stopped.localPort), 0);
+  } finally {
+    await kubelet.stop();
+  }
 });
 
 /** Starts a proxy that only resolves `mongodb-0.mongodb`. */

@@ -8,7 +8,7 @@ import { everyMemberRow } from '../../views/rows/memberRows.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { present } from '../../views/text/present.ts';
 import { findSet, type Session } from '../../state/session/session.ts';
-import { replacePod, type Forwards } from '../steps/replacePod.worker.ts';
+import { replacePod, type ForwardList } from '../steps/replacePod.worker.ts';
 import { isClaim } from '../model/item.ts';
 import { savedSetChanged } from '../volumes/protocol.ts';
 import { isConfirmed, makePlan } from './plan.worker.ts';
@@ -18,7 +18,7 @@ import { readSet } from '../steps/helpers/requests.worker.ts';
 import { runPlan, tryPlan, type Runner } from './run.worker.ts';
 
 /** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
-export function servePlans(services: ViewServices, forwards: Forwards): void {
+export function servePlans(services: ViewServices, forwards: ForwardList): void {
   const { router, sessions } = services;
   const open = async ({ target, operation }: PlanRequest): Promise<Session> => {
     const session = await sessions.openForCluster(target);
@@ -55,7 +55,7 @@ export function servePlans(services: ViewServices, forwards: Forwards): void {
 
 async function run(
   { router, sessions, rows, clock }: ViewServices,
-  forwards: Forwards,
+  forwards: ForwardList,
   session: Session,
   { operation, confirmed, id, dryRun }: RunRequest,
   signal: AbortSignal,

@@ -5,7 +5,7 @@ import type { OrdinalRow } from '../../views/rows/rows.ts';
 import type { FieldChange } from '../model/explainChange.ts';
 
 /** A stored version of a set's pod template. */
-export interface Revision {
+export interface RevisionSummary {
   readonly name: string;
   readonly number: number;
   /** The creation time, in ms since 1970. */
@@ -26,7 +26,7 @@ export interface Blocked {
 }
 
 export const rolloutRequests = {
-  revisions: request<{ set: SetRef }, readonly Revision[]>('set/revisions'),
+  revisions: request<{ set: SetRef }, readonly RevisionSummary[]>('set/revisions'),
   /** Returns why a rolling update can't continue, or null if it can. */
   blockedRollout: request<{ set: SetRef }, Blocked | null>('set/blockedRollout'),
 };

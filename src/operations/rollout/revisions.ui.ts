@@ -9,7 +9,7 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
 import { changeText } from '../model/changeText.ts';
 import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { type Revision, rolloutRequests } from './protocol.ts';
+import { type RevisionSummary, rolloutRequests } from './protocol.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
 export async function showRevisions(
@@ -49,7 +49,7 @@ async function read(
   { worker }: { worker: WorkerClient },
   arg: unknown,
   title: string,
-): Promise<{ readonly set: SetRef; readonly revisions: readonly [Revision, ...Revision[]] }> {
+): Promise<{ readonly set: SetRef; readonly revisions: readonly [RevisionSummary, ...RevisionSummary[]] }> {
   const set = await selectedSet(worker, arg, title);
   const [current, ...earlier] = await worker.request(rolloutRequests.revisions, { set });
   if (current) return { set, revisions: [current, ...earlier] };
@@ -65,10 +65,10 @@ function noRevisions(set: SetRef): UserError {
 }
 
 async function pickRevision(
-  revisions: readonly Revision[],
+  revisions: readonly RevisionSummary[],
   title: string,
   placeHolder: string,
-): Promise<Revision> {
+): Promise<RevisionSummary> {
   const choices = revisions.map((revision) => ({
     label: vscode.l10n.t('Revision {0}', revision.number),
     description: [formatDuration(Date.now() - revision.created), shortListText(revision.pods)]
@@ -83,8 +83,8 @@ async function pickRevision(
 async function compare(
   { differences }: Pick<ConfirmDeps, 'differences'>,
   { kind, namespace, name }: SetRef,
-  before: Revision,
-  after: Revision,
+  before: RevisionSummary,
+  after: RevisionSummary,
 ): Promise<void> {
   const object = { apiVersion: 'apps/v1', kind, namespace, name, text: '' };
   const comparison = { live: before.template, after: after.template };

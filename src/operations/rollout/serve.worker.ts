@@ -12,14 +12,14 @@ import { isUnchecked } from '../model/model.ts';
 import { revisionsOf, templateChanges } from '../prediction/revisions.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
 import { unlistedRevisions } from './planRollout.worker.ts';
-import { rolloutRequests, type Revision } from './protocol.ts';
+import { rolloutRequests, type RevisionSummary } from './protocol.ts';
 
 /** Lists a set's revisions, newest first. The newest revision is the current one. @throws UserError if they can't be listed */
 export async function listRevisions(
   client: Client,
   ref: SetRef,
   signal?: AbortSignal,
-): Promise<readonly Revision[]> {
+): Promise<readonly RevisionSummary[]> {
   const snapshot = new Snapshot(client, signal);
   const set = await snapshot.set(ref);
   if (isUnchecked(snapshot, types.Revision, ref.namespace))

@@ -20,7 +20,7 @@ import { permissionOn } from './helpers/permissions.ts';
 import { FIELD_MANAGER, patchSame, pathOf, readSame, untilObserved } from './helpers/requests.worker.ts';
 import { isOwnPatch, releaseFields } from './releaseFields.worker.ts';
 import { RETAIN, retainClaims, simulateRetention } from './retainClaims.worker.ts';
-import type { BaseStep, SavedSets, Simulation, StepHandler } from './stepHandler.ts';
+import type { BaseStep, SavedSetStore, Simulation, StepHandler } from './stepHandler.ts';
 
 /** Deletes a StatefulSet without its pods, and creates it again. */
 export interface RecreateSetStep extends BaseStep {
@@ -65,7 +65,7 @@ export function retainsAll({ spec }: AnySet): boolean {
 export async function recreateSet(
   client: Client,
   step: RecreateSetStep,
-  { signal, savedSets }: { readonly signal?: AbortSignal; readonly savedSets: SavedSets },
+  { signal, savedSets }: { readonly signal?: AbortSignal; readonly savedSets: SavedSetStore },
 ): Promise<void> {
   const { object } = step;
   let { saved } = step;
@@ -120,7 +120,7 @@ async function deleteOld(
   client: Client,
   object: StepObject,
   saved: SavedSet,
-  { signal, savedSets }: { readonly signal?: AbortSignal | undefined; readonly savedSets: SavedSets },
+  { signal, savedSets }: { readonly signal?: AbortSignal | undefined; readonly savedSets: SavedSetStore },
 ): Promise<void> {
   let mayBeDeleted = false;
   let { generation } = object;

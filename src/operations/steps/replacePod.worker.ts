@@ -68,7 +68,7 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
 
 type Slice = Json<V1EndpointSlice>;
 
-export interface Forwards {
+export interface ForwardList {
   list(): readonly ForwardRow[];
   readonly onDidChange: Event<unknown>;
 }
@@ -76,7 +76,7 @@ export interface Forwards {
 /** Deletes a pod, waits until its successor is ready, and reports how clients were affected. */
 export async function replacePod(
   session: Session,
-  forwards: Forwards,
+  forwards: ForwardList,
   ref: PodRef,
   signal: AbortSignal,
 ): Promise<Recovery> {
@@ -239,7 +239,7 @@ class Waits {
   readonly #rows: () => readonly ForwardRow[];
   readonly #connections: number | undefined;
 
-  constructor(forwards: Forwards, { client }: Session, pod: Pod) {
+  constructor(forwards: ForwardList, { client }: Session, pod: Pod) {
     const { namespace } = pod.meta;
     const member = memberLabel(memberOf(pod));
     this.#rows = () =>

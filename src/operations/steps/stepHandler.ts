@@ -56,7 +56,7 @@ export interface Simulation {
 export interface StepRunner {
   readonly client: Client;
   readonly signal: AbortSignal;
-  readonly savedSets: SavedSets;
+  readonly savedSets: SavedSetStore;
   /** Waits until all pods of the set are ready. */
   untilReady(set: StepObject, report: (message: string) => void): Promise<void>;
   /** Deletes a pod, and waits until its successor is ready. */
@@ -76,7 +76,7 @@ export interface Recovery {
 }
 
 /** Stores a set outside the worker. Both functions resolve when that is done. */
-export interface SavedSets {
+export interface SavedSetStore {
   save(saved: SavedSet): Promise<void>;
   forget(saved: SavedSet): Promise<void>;
 }

@@ -183,6 +183,9 @@ function isOfficial({ image }: Server): boolean {
   return imageFacts(image) !== undefined || /\/(?:pgvector|postgis)(?:[:@]|$)/.test(image);
 }
 
+/** The sources of volumes that hold data, rather than scripts or configuration. */
+const DATA_VOLUMES = ['emptyDir', 'persistentVolumeClaim', 'ephemeral'];
+
 /** Returns whether a script, a file or another container could connect the members. */
 function mayBeConfigured(server: Server, container: Fields, pod: Fields, claims: unknown): boolean {
   const { command, lifecycle, envFrom, volumeMounts } = container;
@@ -197,9 +200,7 @@ function mayBeConfigured(server: Server, container: Fields, pod: Fields, claims:
   if (hasSidecar(pod) || itemsOf(pod['initContainers']).length > 0) return true;
   const data = [
     ...itemsOf(claims).map((claim) => fieldsOf(claim)['metadata']),
-    ...itemsOf(pod['volumes']).filter(
-      (one) => fieldsOf(one)['emptyDir'] ?? fieldsOf(one)['persistentVolumeClaim'],
-    ),
+    ...itemsOf(pod['volumes']).filter((volume) => DATA_VOLUMES.some((source) => fieldsOf(volume)[source])),
   ].map((one) => fieldsOf(one)['name']);
   return itemsOf(volumeMounts).some((mount) => !data.includes(fieldsOf(mount)['name']));
 }

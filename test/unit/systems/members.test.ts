@@ -62,6 +62,15 @@ test('recognizes separate servers, even beside an exporter', () => {
   assert.equal(membership(container('elasticsearch', { 'discovery.type': 'single-node' })), 'separate');
 });
 
+test('is certain if the only mounted volume holds the data', () => {
+  const containers = [container('postgres', {}, { volumeMounts: [{ name: 'data' }] })];
+  for (const source of ['emptyDir', 'persistentVolumeClaim', 'ephemeral']) {
+    const spec = { containers, volumes: [{ name: 'data', [source]: {} }] };
+    const found = membershipOf({ metadata: { name: 'db' }, spec: { template: { spec } } });
+    assert.equal(found?.type === 'separate' && found.isCertain, true, source);
+  }
+});
+
 test("isn't certain if a script, a file or a sidecar could set up replication", () => {
   for (const more of [{ command: ['/start.sh'] }, { volumeMounts: [{ name: 'scripts' }] }])
     assert.equal(membership(container('postgres', {}, more)), 'probably separate', JSON.stringify(more));

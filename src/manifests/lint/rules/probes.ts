@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../../../base/json.ts';
 import type { TextEdit } from '../../../base/text.ts';
 import { insertItem, insertKey, putIn, setScalar } from '../../yaml/edits.ts';
 import {
@@ -34,7 +35,7 @@ export const livenessLikeReadiness: Rule = {
       const liveness = mapAt(node, 'livenessProbe');
       const readiness = mapAt(node, 'readinessProbe');
       if (!liveness || !readiness || mapAt(node, 'startupProbe')) continue;
-      if (JSON.stringify(toJs(liveness)) !== JSON.stringify(toJs(readiness))) continue;
+      if (!isSameJson(toJs(liveness), toJs(readiness))) continue;
       yield problemAt(
         liveness,
         l10n.t("Same as the readiness probe: {0} is restarted whenever it isn't ready.", facts.title),

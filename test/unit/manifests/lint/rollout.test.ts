@@ -172,6 +172,9 @@ test('liveness-like-readiness: reports identical probes of databases', () => {
     [],
   );
   assert.deepEqual(marks(agent(probes())), []);
+  const reordered =
+    'readinessProbe: {periodSeconds: 5, tcpSocket: {port: 27017}}\nlivenessProbe: {tcpSocket: {port: 27017}, periodSeconds: 5}';
+  assert.deepEqual(marks(database({ container: reordered })), ['liveness-like-readiness@livenessProbe']);
 });
 
 test('grace-zero and grace-short: depend on the kind and on explicit values', () => {

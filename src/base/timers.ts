@@ -26,6 +26,7 @@ export class Coalescer implements Disposable {
   readonly #run: () => void;
   #last = -Infinity;
   #pending: Disposable | undefined;
+  #isDisposed = false;
 
   constructor(clock: Clock, interval: number, run: () => void) {
     this.#clock = clock;
@@ -34,7 +35,7 @@ export class Coalescer implements Disposable {
   }
 
   request(): void {
-    if (this.#pending) return;
+    if (this.#pending || this.#isDisposed) return;
     const wait = Math.max(0, this.#last + this.#interval - this.#clock.now());
     this.#pending = this.#clock.after(wait, () => {
       this.#pending = undefined;
@@ -44,8 +45,8 @@ export class Coalescer implements Disposable {
   }
 
   dispose(): void {
+    this.#isDisposed = true;
     this.#pending?.dispose();
-    this.#pending = undefined;
   }
 }
 

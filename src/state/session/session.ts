@@ -335,6 +335,8 @@ export class Session implements Disposable {
       log('error', `Permissions: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
       return;
     }
+    // The answer can arrive at the moment at which the session stops.
+    if (signal.aborted) return;
     this.#resetDefaultScope();
     this.#updateWatches();
   }

@@ -16,6 +16,14 @@ test('keeps sending updates when the date is set back', (t) => {
   assert.equal(runs, 2);
 });
 
+test('ignores a request that arrives after it was disposed', () => {
+  const clock = new FakeClock();
+  const coalescer = new Coalescer(clock, 10, () => assert.fail('ran'));
+  coalescer.dispose();
+  coalescer.request();
+  assert.equal(clock.pending, 0);
+});
+
 test('uses the date of the system only for dates', (t) => {
   const before = systemClock.now();
   t.mock.method(Date, 'now', () => 5);

@@ -1,6 +1,5 @@
 import { fork, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { startCluster, testNamespace, type Cluster } from '../cluster/cluster.ts';
@@ -175,20 +174,4 @@ export function statefulSet(namespace: string, name: string, image: string, port
     spec: { serviceName: name, replicas: 1 },
     podSpec: { containers: [{ name: 'db', image, ports: [{ containerPort: port }] }] },
   });
-}
-
-if (import.meta.main) {
-  const results = await run();
-  const artifacts = join(here, '..', 'artifacts');
-  await mkdir(artifacts, { recursive: true });
-  await writeFile(join(artifacts, 'bench-forward.json'), `${JSON.stringify(results, null, 2)}\n`);
-  console.table(
-    results.map(({ name, unit, ours, peer, ratio }) => ({
-      name,
-      unit,
-      ours,
-      'kubectl port-forward': peer,
-      ratio,
-    })),
-  );
 }

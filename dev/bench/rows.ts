@@ -67,7 +67,7 @@ export async function run(): Promise<BenchResult[]> {
         peer: round(b),
         peerName: 'kubectl get --watch',
         ratio: round(a / b),
-        note: `${mine.length} of ${written.size} changes in ${SETS} sets, at about 100 per second; rows are sent at most ten times per second`,
+        note: `${mine.length} of ${written.size} changes in ${SETS} sets, at about 100 per second; rows are sent at most 20 times per second`,
       };
     });
   } finally {

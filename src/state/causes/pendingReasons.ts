@@ -4,11 +4,14 @@ import type { Findings } from '../objects/findings.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
 import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
+import { innermost } from './messages.ts';
 import type { Reason } from './reason.ts';
-import { latestReason, sinceText, type PodSources } from './sources.ts';
+import { latestReason, newestWarnings, sinceText, type PodSources } from './sources.ts';
 import { schedulingReason } from './scheduling.ts';
+import { matchMessage } from './table.ts';
 
-const WAITS_FOR_CLAIM = /unbound immediate|binding volumes|waiting for ephemeral volume controller/;
+const WAITS_FOR_CLAIM =
+  /unbound immediate|binding volumes|waiting for ephemeral volume controller|was not created for pod/;
 
 /** Returns why a pod isn't scheduled. Problems with claims come first, because the scheduler reports only that a claim isn't bound. */
 export function pendingReasons(pod: Pod, sources: PodSources, now: number): readonly Reason[] {
@@ -19,12 +22,13 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   const message = condition?.message;
   // Without a message, the scheduler has selected a node, and waits for the volumes (WaitForFirstConsumer).
   const waitsForClaim = message === undefined || WAITS_FOR_CLAIM.test(message);
-  const claims = pod.claims
-    .flatMap((name) => sources.claim(pod.meta.namespace, name) ?? [])
-    .filter((claim) => !isOfPredecessor(claim, pod))
-    .flatMap((claim) =>
-      claimReason(claim, { pod, findings, waitsForClaim, isImmediate: message !== undefined }, sources, now),
-    );
+  const waiting = { pod, findings, waitsForClaim, isImmediate: message !== undefined };
+  const claims = pod.claims.flatMap((name) => {
+    const claim = sources.claim(pod.meta.namespace, name);
+    if (!claim) return waitsForClaim ? rejectedClaimReason(name, pod, sources) : [];
+    if (isForeign(claim, pod)) return foreignClaimReason(claim, pod, now);
+    return claimReason(claim, waiting, sources, now);
+  });
   if (message === undefined) return claims.length > 0 ? claims : silentScheduler(pod, findings, now);
   const scheduler: Reason = { code: 'unschedulable', message };
   if (claims.length > 0) return [...claims, scheduler];
@@ -35,10 +39,33 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   return [explained ?? scheduler];
 }
 
-/** A re-created pod has the name of its predecessor, whose ephemeral claims take a moment to go. */
-function isOfPredecessor({ meta }: Claim, pod: Pod): boolean {
+/** Returns why the controller for ephemeral volumes couldn't create a claim. It reports this on the pod (pkg/controller/volume/ephemeral). */
+function rejectedClaimReason(name: string, pod: Pod, sources: PodSources): readonly Reason[] {
+  const failures = sources
+    .warningsOf(pod.meta.uid)
+    .filter(({ reason, message }) => reason === 'FailedBinding' && message.includes(`create PVC ${name}:`));
+  const [failure] = newestWarnings(failures, 1);
+  if (!failure) return [];
+  const { message } = failure;
+  const match = matchMessage('admission', message);
+  if (match) return [found(match.cause, match.values, message)];
+  return [found('provisioning-failed', [innermost(message)], message)];
+}
+
+/** A pod uses an ephemeral claim only if it owns it (`VolumeIsForPod` in k8s.io/component-helpers/storage/ephemeral). */
+function isForeign({ meta }: Claim, pod: Pod): boolean {
   const isEphemeral = pod.ephemeralClaims?.includes(meta.name) ?? false;
   return isEphemeral && meta.owner?.uid !== pod.meta.uid;
+}
+
+function foreignClaimReason(claim: Claim, pod: Pod, now: number): readonly Reason[] {
+  const { name, owner, deleting } = claim.meta;
+  // A re-created pod has the name of its predecessor, whose ephemeral claims take a moment to go.
+  const isOfPredecessor = owner?.kind === 'Pod' && owner.name === pod.meta.name;
+  if (isOfPredecessor && now < pod.meta.created + LIMITS.scheduler) return [];
+  if (deleting !== undefined) return [{ code: 'claim', name, phase: claim.phase, deleting: true }];
+  const evidence = l10n.t("Claim {0} exists, but doesn't belong to pod {1}.", name, pod.meta.name);
+  return [found('claim-name-taken', [name], evidence, { kind: 'PersistentVolumeClaim', name })];
 }
 
 function silentScheduler({ meta }: Pod, findings: Findings | undefined, now: number): readonly Reason[] {

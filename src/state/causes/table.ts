@@ -229,6 +229,13 @@ const claims = {
     summary: (name = '') => l10n.t('Claim "{0}" not found', name),
     remedy: () => l10n.t('Create the claim. If it comes from a claim template, delete the pod.'),
   },
+  'claim-name-taken': {
+    summary: (name = '') => l10n.t('Claim name is taken: {0}', name),
+    remedy: () =>
+      l10n.t(
+        'Rename the ephemeral volume. If the other claim and its data are no longer needed, delete it instead.',
+      ),
+  },
   'claim-terminating': {
     messages: from('scheduler', /persistentvolumeclaim "([^"]+)" is being deleted/),
     summary: (name = '') => l10n.t('Claim is being deleted: {0}', name),

@@ -87,3 +87,30 @@ test('the claim has a row, is on the page, can be measured, and goes with its po
     return claims.every(({ name }) => name !== row.name) && !(await here.get('pvc', row.name));
   });
 });
+
+test("a claim that has the name of the pod's ephemeral claim is the cause", async (t) => {
+  const metadata = { name: 'taken-0-scratch' };
+  await cluster.create(namespace, {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata,
+    spec: claimSpec,
+  });
+  await cluster.create(namespace, here.manifest('taken', withEphemeralVolume(claimSpec)));
+  const cause = rowCause(await untilRow(await openView(t), 'taken-0', /is taken/));
+  assert.deepEqual([cause?.code, cause?.object?.name], ['claim-name-taken', 'taken-0-scratch']);
+});
+
+test('a quota that rejects the ephemeral claim is the cause', async (t) => {
+  const hard = { 'scarce.storageclass.storage.k8s.io/requests.storage': '0' };
+  const metadata = { name: 'scarce' };
+  await cluster.create(namespace, { apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard } });
+  await eventually('the usage of the quota', async () => {
+    const quota = await here.get<{ status?: { used?: object } }>('quota', 'scarce');
+    return quota?.status?.used;
+  });
+  const volume = withEphemeralVolume({ ...claimSpec, storageClassName: 'scarce' });
+  await cluster.create(namespace, here.manifest('limited', volume));
+  const cause = rowCause(await untilRow(await openView(t), 'limited-0', /Quota exceeded: requests.storage/));
+  assert.equal(cause?.code, 'quota-exceeded');
+});

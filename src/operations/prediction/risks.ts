@@ -426,11 +426,17 @@ function* localVolumes({ model }: Prediction): Iterable<Risk> {
     !claim.isTerminating && model.named(types.Pod, pod.namespace, pod.name) ? pod : [],
   );
   for (const [node, all] of Map.groupBy(new Set(pods), (pod) => pod.node ?? '')) {
-    const message = l10n.t(
-      "{0} can't start again while node {1} is cordoned or not ready, because no other node can reach a volume.",
-      objectsText(all),
-      node,
-    );
+    const message = model.state.hasAllNodes
+      ? l10n.t(
+          "{0} can't start again while node {1} is cordoned or not ready, because no other node can reach a volume.",
+          objectsText(all),
+          node,
+        )
+      : l10n.t(
+          "{0} may not start again while node {1} is cordoned or not ready. Couldn't check whether another node can reach its volumes.",
+          objectsText(all),
+          node,
+        );
     yield risk('availability', 'local-volume', message);
   }
 }

@@ -141,7 +141,9 @@ test('a volume is local if no other node can reach it, whatever its label is cal
     const spec = { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } };
     const volume = item('Volume', 'pv-db-0', {}, { spec });
     const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes });
-    return codesOf(plan).includes('local-volume');
+    const warning = plan.risks.find(({ code }) => code === 'local-volume');
+    if (warning) assert.match(warning.message, hasAllNodes ? /can't start again/ : /may not start again/);
+    return warning !== undefined;
   };
   assert.equal(warnsWith('example.com/disk', 'one'), true);
   assert.equal(warnsWith('example.com/rackname', 'a'), false);

@@ -176,13 +176,9 @@ export class World implements AsyncDisposable {
   /** The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it (see docs/plans.md). */
   #wakeController(): void {
     const { set, history } = this.scenario;
-    if (
-      !this.#isStateful ||
-      set.whenScaled !== 'Delete' ||
-      !history.wasScaledDown ||
-      history.finalizer === undefined
-    )
-      return;
+    // A claim becomes stale if its ordinal returns while the removed pod is still terminating.
+    const isPodHeld = history.finalizer !== undefined || history.failedNode !== undefined;
+    if (!this.#isStateful || set.whenScaled !== 'Delete' || !history.wasScaledDown || !isPodHeld) return;
     const metadata = { annotations: { 'kubesets.test/woken': String(Date.now()) } };
     void this.#cluster.patch('statefulset', 'db', this.namespace, { metadata }).catch(ignoreReplaced);
   }

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Commands, ManifestSet } from './host/command.ts';
 import { isMember, isSetRow, type Row } from './views/rows/rows.ts';
 
-const isStatefulSet = (row?: Row) => row?.kind === 'statefulset';
+const isStatefulSet = (row?: Row) => row?.type === 'statefulset';
 const hasPod = (row: Row) => isMember(row) && row.pod !== undefined;
 const wantsPods = (row: Row) =>
   isSetRow(row) && (isStatefulSet(row) ? row.replicas : (row.eligible ?? row.desired)) > 0;
@@ -15,13 +15,13 @@ const hasOperator = (row?: Row) => isSetRow(row) && row.manager?.type === 'opera
 const hasClaims = (row: Row) => isStatefulSet(row) && row.hasClaims === true;
 /** The row of a pod doesn't say whether its StatefulSet has claim templates. */
 const mayHaveClaims = (row: Row) => hasClaims(row) || (isMember(row) && row.set?.kind === 'StatefulSet');
-const isExistingClaim = (row: Row) => row.kind === 'claim' && !['Missing', 'Loading'].includes(row.phase);
-const isClaimOfTemplate = (row: Row) => row.kind === 'claim' && row.member !== undefined;
-const isForward = ({ kind }: Row) => kind === 'forward' || kind === 'forwardSet' || kind === 'names';
+const isExistingClaim = (row: Row) => row.type === 'claim' && !['Missing', 'Loading'].includes(row.phase);
+const isClaimOfTemplate = (row: Row) => row.type === 'claim' && row.member !== undefined;
+const isForward = ({ type }: Row) => type === 'forward' || type === 'forwardSet' || type === 'names';
 /** The forwards of a set stop only together. */
-const isStoppable = (row: Row) => (row.kind === 'forward' ? row.memberOf === undefined : isForward(row));
+const isStoppable = (row: Row) => (row.type === 'forward' ? row.memberOf === undefined : isForward(row));
 const isMongoDB = (row: Row) =>
-  row.kind === 'forward' && row.system === 'mongodb' && row.state.type !== 'closed';
+  row.type === 'forward' && row.system === 'mongodb' && row.state.type !== 'closed';
 
 const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch daemonsets.apps'] } as const;
 
@@ -93,12 +93,12 @@ export const commands = {
   showLog: { load: async () => (await import('./host/showOutput.ts')).showOutput },
   showDetails: {
     load: async () => (await import('./features/page/showDetails.ui.ts')).showDetails,
-    rows: (row) => isSetRow(row) || isMember(row) || row.kind === 'node',
+    rows: (row) => isSetRow(row) || isMember(row) || row.type === 'node',
     single: true,
   },
   showYaml: {
     load: async () => (await import('./features/yaml/showYaml.ui.ts')).showYaml,
-    rows: (row) => isSetRow(row) || hasPod(row) || row.kind === 'node' || isExistingClaim(row),
+    rows: (row) => isSetRow(row) || hasPod(row) || row.type === 'node' || isExistingClaim(row),
   },
   showManager: {
     load: async () => (await import('./features/yaml/showYaml.ui.ts')).showManager,
@@ -129,7 +129,7 @@ export const commands = {
   },
   changeForwardPorts: {
     load: async () => (await import('./features/forward/portForward.ui.ts')).changeForwardPorts,
-    rows: (row) => isStoppable(row) && row.kind !== 'names',
+    rows: (row) => isStoppable(row) && row.type !== 'names',
     palette: false,
   },
   stopForward: {
@@ -156,32 +156,32 @@ export const commands = {
   openInMongoDB: {
     load: async () => (await import('./features/forward/openInMongoDB.ui.ts')).openInMongoDB,
     rows: (row) =>
-      (row.kind === 'forwardSet' && row.forwards.length === 1 ? row.forwards : [row]).some(isMongoDB),
+      (row.type === 'forwardSet' && row.forwards.length === 1 ? row.forwards : [row]).some(isMongoDB),
     single: true,
     context: 'kubesets.hasMongoDB',
     palette: false,
   },
   connectByName: {
     load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).connectByName,
-    rows: (row) => isSetRow(row) || row.kind === 'namespace',
+    rows: (row) => isSetRow(row) || row.type === 'namespace',
     inTitle: true,
   },
   openNamesTerminal: {
     load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).openNamesTerminal,
-    rows: (row) => row.kind === 'names' && row.state.type !== 'closed',
+    rows: (row) => row.type === 'names' && row.state.type !== 'closed',
   },
 
   // Logs and shells
   showLogs: {
     load: async () => (await import('./features/logs/showPodLogs.ui.ts')).showPodLogs,
-    rows: (row) => isSetRow(row) || hasPod(row) || row.kind === 'container',
+    rows: (row) => isSetRow(row) || hasPod(row) || row.type === 'container',
     needs: ['get pods/log'],
     action: { title: ({ name }) => l10n.t('Show Pod Logs of {0}…', name) },
     lens: { title: () => l10n.t('Show Pod Logs'), when: ({ row }) => row !== undefined },
   },
   showPreviousLog: {
     load: async () => (await import('./features/logs/showPodLogs.ui.ts')).showPreviousLog,
-    rows: (row) => row.kind === 'container' && row.restarts > 0,
+    rows: (row) => row.type === 'container' && row.restarts > 0,
     remedy: (row) => isSetRow(row) || hasPod(row),
     needs: ['get pods/log'],
     palette: false,
@@ -200,13 +200,13 @@ export const commands = {
   },
   openShell: {
     load: async () => (await import('./features/shell/openShell.ui.ts')).openShell,
-    rows: (row) => hasPod(row) || (row.kind === 'container' && row.status === 'NotReady'),
+    rows: (row) => hasPod(row) || (row.type === 'container' && row.status === 'NotReady'),
     changes: true,
     needs: ['create pods/exec'],
   },
   openDebugContainer: {
     load: async () => (await import('./features/shell/openDebugContainer.ui.ts')).openDebugContainer,
-    rows: (row) => row.kind === 'container',
+    rows: (row) => row.type === 'container',
     single: true,
     changes: true,
     needs: ['patch pods/ephemeralcontainers', 'create pods/exec'],
@@ -214,7 +214,7 @@ export const commands = {
   measureVolumes: {
     load: async () => (await import('./features/shell/measureVolumes.ui.ts')).measureVolumes,
     rows: (row) =>
-      (row.kind === 'claim' ? row.mountedBy : isMember(row) ? row.pod?.claims : undefined) !== undefined,
+      (row.type === 'claim' ? row.mountedBy : isMember(row) ? row.pod?.claims : undefined) !== undefined,
     single: true,
     changes: true,
     needs: ['create pods/exec'],
@@ -348,7 +348,7 @@ export const commands = {
   },
   delete: {
     load: async () => (await import('./operations/delete/delete.ui.ts')).deleteRows,
-    rows: (row) => isSetRow(row) || (row.kind === 'claim' && row.retained !== undefined),
+    rows: (row) => isSetRow(row) || (row.type === 'claim' && row.retained !== undefined),
     changes: true,
     fightsOperator: true,
     needs: {
@@ -360,20 +360,20 @@ export const commands = {
   },
   cordon: {
     load: async () => (await import('./operations/nodes/cordon.ui.ts')).cordonNode,
-    rows: (row) => row.kind === 'node' && !row.unschedulable,
+    rows: (row) => row.type === 'node' && !row.unschedulable,
     changes: true,
     needs: ['patch nodes'],
   },
   uncordon: {
     load: async () => (await import('./operations/nodes/cordon.ui.ts')).uncordonNode,
-    rows: (row) => row.kind === 'node' && row.unschedulable,
-    remedy: (row) => isSetRow(row) || isMember(row) || row.kind === 'node',
+    rows: (row) => row.type === 'node' && row.unschedulable,
+    remedy: (row) => isSetRow(row) || isMember(row) || row.type === 'node',
     changes: true,
     needs: ['patch nodes'],
   },
   previewDrain: {
     load: async () => (await import('./operations/nodes/cordon.ui.ts')).previewDrain,
-    rows: (row) => row.kind === 'node',
+    rows: (row) => row.type === 'node',
     single: true,
   },
 } satisfies Commands;

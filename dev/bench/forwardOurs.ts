@@ -12,7 +12,7 @@ const [kubeconfig = '', namespace = '', name = '', port = ''] = process.argv.sli
 const config = await loadKubeconfig([kubeconfig], { readFile: (path) => readFile(path, 'utf8') });
 const client = new Client(config.target(), { env: {}, log: () => undefined });
 const forward = new Forward({
-  identity: { context: 'bench', namespace, member: { kind: 'pod', name }, remotePort: Number(port) },
+  identity: { context: 'bench', namespace, member: { type: 'pod', name }, remotePort: Number(port) },
   localPort: 0,
   member: {
     occupant: { type: 'ready', name, uid: 'bench', ports: [] },

@@ -171,7 +171,7 @@ function timesOf(text: string): readonly number[] {
 async function readOurs(worker: TestWorker, folder: string): Promise<Reader> {
   await worker.client.show('sets', true);
   const set = await eventually('the set has a row', async () => {
-    const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
+    const row = (await worker.all('sets')).find(({ type }) => type === 'statefulset');
     return row && 'set' in row ? row.set : undefined;
   });
   const delays: number[] = [];

@@ -43,7 +43,7 @@ export async function run(): Promise<BenchResult[]> {
     worker.client.on(rowsChanged, ({ changes }) => {
       const now = performance.now();
       for (const { row } of changes) {
-        if (row?.kind === 'statefulset') note(ours, `${row.set.name}/${row.replicas}`, now);
+        if (row?.type === 'statefulset') note(ours, `${row.set.name}/${row.replicas}`, now);
       }
     });
     const { kubectl } = await ensureBinaries(() => undefined);

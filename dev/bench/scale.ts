@@ -128,12 +128,12 @@ async function load(worker: TestWorker): Promise<Times> {
     Promise.all((await worker.children('sets')).map(({ key }) => worker.children('sets', key)));
 
   await worker.client.show('sets', true);
-  const agents = await find('', (row) => row.kind === 'namespace' && row.name === 'agents');
-  const set = await find(agents.key, (row) => row.kind === 'daemonset');
+  const agents = await find('', (row) => row.type === 'namespace' && row.name === 'agents');
+  const set = await find(agents.key, (row) => row.type === 'daemonset');
   const sets = elapsed();
-  await find(set.key, (row) => row.kind === 'fold' && row.of === 'ready');
+  await find(set.key, (row) => row.type === 'fold' && row.of === 'ready');
   const pods = elapsed();
-  await find('', (row) => row.kind === 'namespace' && row.name === 'team-0');
+  await find('', (row) => row.type === 'namespace' && row.name === 'team-0');
   await expandNamespaces();
   const allSets = elapsed();
   const listed = `Listed ${PODS} of /api/v1/pods`;

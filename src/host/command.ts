@@ -40,7 +40,7 @@ export interface Command<Deps = never> {
   /** Hides a command for sets that have an operator, because the operator would undo it. */
   readonly fightsOperator?: true;
   /** Hides the command from users who lack one of these permissions. They can depend on the kind of row and on the update strategy. */
-  readonly needs?: Needs | Partial<Record<Row['kind'] | 'onDelete', Needs>>;
+  readonly needs?: Needs | Partial<Record<Row['type'] | 'onDelete', Needs>>;
   /** Offers the command for sets in manifests: in the lightbulb, and behind the CodeLens *More…*. */
   readonly action?: { title(set: ManifestSet): string; when?(set: ManifestSet): boolean };
   /** Offers the command as a CodeLens above a set. `first` puts it before the others. */
@@ -56,7 +56,7 @@ export type Access = Pick<ConnectionState, 'readOnly' | 'isProtected' | 'denied'
 
 /** The object that a command would run on. `namespace` is '' for a node, and undefined if it is unknown. */
 interface Subject {
-  readonly kind: Row['kind'];
+  readonly type: Row['type'];
   readonly namespace: string | undefined;
   readonly updatesOnDelete?: boolean | undefined;
   readonly manager?: SetRow['manager'];
@@ -86,7 +86,7 @@ function hasPermissions({ needs }: Command, access: Access, subject: Subject | u
   if (!needs || subject?.namespace === undefined) return true;
   const denied = access.denied?.[subject.namespace] ?? [];
   const needed =
-    'length' in needs ? needs : needs[subject.updatesOnDelete && needs.onDelete ? 'onDelete' : subject.kind];
+    'length' in needs ? needs : needs[subject.updatesOnDelete && needs.onDelete ? 'onDelete' : subject.type];
   return !needed?.some((need) => denied.includes(need));
 }
 
@@ -108,8 +108,8 @@ export function contextValueOf(commands: Commands, row: Row, access: Access, cau
 }
 
 function namespaceOf(row: Row): string | undefined {
-  if (row.kind === 'node') return '';
-  if (row.kind === 'claim') return row.namespace;
-  if (row.kind === 'container') return row.pod.namespace;
+  if (row.type === 'node') return '';
+  if (row.type === 'claim') return row.namespace;
+  if (row.type === 'container') return row.pod.namespace;
   return 'set' in row ? row.set?.namespace : undefined;
 }

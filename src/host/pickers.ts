@@ -166,7 +166,7 @@ async function pickMember(
   const wanted = 'ordinal' in set ? set.ordinal : undefined;
   if (wanted !== undefined || filter.skipsSingleChoice) {
     const loaded = await withStatus(vscode.l10n.t('Loading pods of {0}…', name), () => rows);
-    const exact = loaded.find((row) => row.kind === 'ordinal' && row.ordinal === wanted);
+    const exact = loaded.find((row) => row.type === 'ordinal' && row.ordinal === wanted);
     if (exact) return exact;
     // Don't substitute another pod for the requested one.
     if (wanted === undefined && loaded.length === 1 && loaded[0]) return loaded[0];

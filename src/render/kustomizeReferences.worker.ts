@@ -150,18 +150,18 @@ function fieldName(key: string): string {
 }
 
 function changesObjects(root: YamlNode): boolean {
-  return root.kind === 'map' && [...root.byKey.keys()].some((key) => !PASSIVE_FIELDS.has(fieldName(key)));
+  return root.type === 'map' && [...root.byKey.keys()].some((key) => !PASSIVE_FIELDS.has(fieldName(key)));
 }
 
 /** Includes duplicate and overridden keys. */
 function referencesIn(node: YamlNode): readonly Reference[] {
-  if (node.kind === 'scalar') return [];
-  if (node.kind === 'seq') return node.items.flatMap(({ value }) => referencesIn(value));
+  if (node.type === 'scalar') return [];
+  if (node.type === 'seq') return node.items.flatMap(({ value }) => referencesIn(value));
   return node.entries.flatMap(({ key, value }) => {
     const field = fieldName(key);
-    const items = value.kind === 'seq' ? value.items.map((item) => item.value) : [value];
+    const items = value.type === 'seq' ? value.items.map((item) => item.value) : [value];
     const texts = LOADING_FIELDS.has(field)
-      ? items.flatMap((one) => (one.kind === 'scalar' ? one.text : []))
+      ? items.flatMap((one) => (one.type === 'scalar' ? one.text : []))
       : [];
     // A generator's file can be written as `key=path`, with any key.
     const targets = texts.map((text) => (field === 'files' ? text.slice(text.indexOf('=') + 1) : text));

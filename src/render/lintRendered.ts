@@ -125,7 +125,7 @@ export class RenderedManifest {
     // All fields of a block with the wrong indentation have the same cause.
     if (this.#chart && MISPLACED.has(code)) return '';
     const found = rendered && nodeAt(this.output, rendered.range.start);
-    if (found?.node.kind !== 'scalar' || found.onKey) return message;
+    if (found?.node.type !== 'scalar' || found.onKey) return message;
     return this.#chart && via ? '' : found.node.text;
   }
 

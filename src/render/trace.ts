@@ -36,7 +36,7 @@ export function subjectOf(output: Manifest, { code, range, path }: Finding): Nod
   const found = code === 'yaml-syntax' ? undefined : nodeAt(output, range.start);
   const map = found?.onKey ? found.node.parent?.node : undefined;
   // An item of a list has no key, so its findings are shown on its first field.
-  const isAboutItem = found && map?.parent?.node.kind === 'seq' && !path.startsWith(found.path);
+  const isAboutItem = found && map?.parent?.node.type === 'seq' && !path.startsWith(found.path);
   return isAboutItem ? { ...found, node: map, path: pathOf(map) } : found;
 }
 
@@ -50,16 +50,16 @@ export function mentions(message: string, value: string): boolean {
  * a template in it can become anything.
  */
 export function agrees(written: YamlNode, rendered: YamlNode): boolean {
-  if (written.kind === 'scalar') {
+  if (written.type === 'scalar') {
     if (written.text.includes('{{')) return true;
-    if (rendered.kind !== 'scalar') return false;
+    if (rendered.type !== 'scalar') return false;
     return written.text === rendered.text || written.value === rendered.value;
   }
-  if (written.kind === 'seq' && rendered.kind === 'seq') {
+  if (written.type === 'seq' && rendered.type === 'seq') {
     if (written.items.length === 0) return rendered.items.length === 0;
     return written.items.every(({ value }) => rendered.items.some((item) => agrees(value, item.value)));
   }
-  if (written.kind !== 'map' || rendered.kind !== 'map') return false;
+  if (written.type !== 'map' || rendered.type !== 'map') return false;
   const common = [...written.byKey].flatMap(([key, { value }]) => {
     const other = rendered.byKey.get(key)?.value;
     return other ? [agrees(value, other)] : [];

@@ -118,7 +118,7 @@ export class ChartTracer {
 }
 
 function isBlock(node: YamlNode): boolean {
-  return node.kind !== 'scalar' && !node.flow;
+  return node.type !== 'scalar' && !node.flow;
 }
 
 function dependenciesOf(template: string): readonly string[] {
@@ -136,7 +136,7 @@ function isLiteral(line: SourceLine | undefined, token: string, { onKey }: NodeA
 
 /** The quotes in a values file don't reach the output of `key: {{ .Values.key }}`, so only the template can add or remove them. */
 function needsQuotesChanged(finding: Finding, token: string, value: ChartValue, line?: SourceLine): boolean {
-  if (!line || value.node.kind !== 'scalar' || line.actions.some((one) => /toYaml|indent/.test(one)))
+  if (!line || value.node.type !== 'scalar' || line.actions.some((one) => /toYaml|indent/.test(one)))
     return false;
   const unquoted = (text: string): string => text.replace(/^["']|["']$/g, '');
   return (finding.fixes?.() ?? []).some(

@@ -118,7 +118,7 @@ export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error
   const named = nodes.find(({ node }) => field !== undefined && node.parent?.step === field);
   const quoted = nodes.findLast(
     ({ node }) =>
-      node.kind === 'scalar' && /[./]|^[a-z][\w-]{2,}$/.test(node.text) && message.includes(node.text),
+      node.type === 'scalar' && /[./]|^[a-z][\w-]{2,}$/.test(node.text) && message.includes(node.text),
   );
   const { uri, range } = named ?? failedPatch(listed(files, PATCHES), message) ?? quoted ?? topOf(files);
   return { uri, range, message };
@@ -145,13 +145,13 @@ function partsOf(
 ): readonly Part[] {
   const items = fields.flatMap((field) => seqAt(manifest.documents[0]?.root, field)?.items ?? []);
   return items.reverse().flatMap(({ value }) => {
-    const scalar = value.kind === 'scalar' ? value : (scalarAt(value, 'path') ?? scalarAt(value, 'patch'));
+    const scalar = value.type === 'scalar' ? value : (scalarAt(value, 'path') ?? scalarAt(value, 'patch'));
     if (!scalar) return [];
     const file = files.get(uriOfPath(scalar.text, uri) ?? '');
     const locate = (range: TextRange): SourceLocation =>
       file ? { uri: file.uri, range } : { uri, range: rangeInScalar(manifest.text, scalar, range) };
     return (file?.manifest ?? parse(scalar.text)).documents.flatMap(({ root }) =>
-      root && root.kind !== 'scalar' ? [{ root, target: at(value, 'target'), locate }] : [],
+      root && root.type !== 'scalar' ? [{ root, target: at(value, 'target'), locate }] : [],
     );
   });
 }
@@ -182,7 +182,7 @@ function hitsOf(part: Part, object: KubeObject, subject: NodeAtOffset): readonly
     const range = (subject.onKey && entryOf(shown)?.keyRange) || tokenOf(shown);
     return { ...part.locate(range), depth, isExact };
   };
-  if (part.root.kind === 'map') return [hit(part.root, 0)];
+  if (part.root.type === 'map') return [hit(part.root, 0)];
   return mapsAt(part.root).map(({ map }) => {
     const pointer = (stringAt(map, 'path') ?? '').split('/').slice(1);
     const steps = pointer.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
@@ -201,13 +201,13 @@ function hitsOf(part: Part, object: KubeObject, subject: NodeAtOffset): readonly
 
 /** Returns the innermost node that contains everything below a node of a patch. */
 function onlyChange(node: YamlNode): YamlNode {
-  const [only, ...more] = node.kind === 'map' ? node.entries : [];
+  const [only, ...more] = node.type === 'map' ? node.entries : [];
   return only && more.length === 0 ? onlyChange(only.value) : node;
 }
 
 /** Finds the `$patch: delete` of the item that a name refers to. */
 function deletionOf(patches: readonly Part[], name: YamlNode): SourceLocation | undefined {
-  if (name.kind !== 'scalar') return undefined;
+  if (name.type !== 'scalar') return undefined;
   for (const part of patches) {
     const found = scalarsIn(part.root).find(
       ({ text, parent }) => text === name.text && stringAt(parent?.node, '$patch') === 'delete',
@@ -272,7 +272,7 @@ function follow(
 }
 
 function itemLike(list: YamlNode, rendered: YamlNode): YamlNode | undefined {
-  const items = list.kind === 'seq' ? list.items.map(({ value }) => value) : [];
+  const items = list.type === 'seq' ? list.items.map(({ value }) => value) : [];
   const nameIn = (item: YamlNode) => stringAt(item, 'name') ?? stringAt(item, 'metadata', 'name');
   const name = nameIn(rendered);
   return (
@@ -287,7 +287,7 @@ function transformerOf(
   { node, path }: NodeAtOffset,
   message: string,
 ): SourceLocation | undefined {
-  if (node.kind !== 'scalar') return undefined;
+  if (node.type !== 'scalar') return undefined;
   // A valid prefix or suffix can only make a name too long. The lowest limit is that of StatefulSets.
   const isHarmless = ({ text, parent }: ScalarNode): boolean =>
     /^name(?:Prefix|Suffix)$/.test(String(parent?.step)) && /^[a-z-]+$/.test(text) && node.text.length <= 52;

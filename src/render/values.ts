@@ -67,7 +67,7 @@ export class Values {
 
   /** Returns the value that has exactly this text. */
   withText(text: string): SourceLocation | undefined {
-    const found = this.#values().find(({ node }) => node.kind === 'scalar' && node.text === text);
+    const found = this.#values().find(({ node }) => node.type === 'scalar' && node.text === text);
     return found && { uri: found.uri, range: tokenOf(found.node) };
   }
 
@@ -107,7 +107,7 @@ export class Values {
         const values = valuesIn({ uri, node: root, keys: prefix }).filter(
           ({ keys }) => !keys.some((_, i) => replaced.has(keys.slice(0, i + 1).join('\0'))),
         );
-        for (const { node, keys } of values) if (node.kind !== 'map') replaced.add(keys.join('\0'));
+        for (const { node, keys } of values) if (node.type !== 'map') replaced.add(keys.join('\0'));
         return values;
       })
       .concat(this.#appVersions));
@@ -121,9 +121,9 @@ function rangeOf({ node, entry }: ChartValue, match: Match): TextRange {
 /** Returns a value and everything below it. Follows aliases and merge keys. */
 function valuesIn(value: ChartValue): readonly ChartValue[] {
   const { uri, node, keys } = value;
-  if (node.kind === 'scalar') return [value];
+  if (node.type === 'scalar') return [value];
   const below =
-    node.kind === 'seq'
+    node.type === 'seq'
       ? node.items.map((item) => ({ uri, node: item.value, keys }))
       : [...node.byKey.values()].map((entry) => ({
           uri,
@@ -140,7 +140,7 @@ function lineIn(
   line: string | undefined,
   files: ReadonlyMap<string, ManifestFile>,
 ): TextRange | undefined {
-  if (line === undefined || node.kind !== 'scalar' || node.style !== 'literal') return undefined;
+  if (line === undefined || node.type !== 'scalar' || node.style !== 'literal') return undefined;
   const lines = node.text.split('\n');
   const index = lines.findIndex((one) => canPrint(one.trim(), line));
   const text = files.get(uri)?.manifest.text ?? '';
@@ -170,10 +170,10 @@ function matchOf(
 ): Match | undefined {
   const key = entry?.key;
   if (onKey && key === node.parent?.step) return agrees(written, node) ? 'key' : undefined;
-  if (node.kind !== 'scalar') return written.kind !== 'scalar' && agrees(written, node) ? 'key' : undefined;
+  if (node.type !== 'scalar') return written.type !== 'scalar' && agrees(written, node) ? 'key' : undefined;
   // A loop over a map can print its keys as values.
   if (key === node.text) return 'key';
-  return written.kind === 'scalar' ? matchOfScalar(written, node) : undefined;
+  return written.type === 'scalar' ? matchOfScalar(written, node) : undefined;
 }
 
 function matchOfScalar(written: ScalarNode, { text, value }: ScalarNode): Match | undefined {
@@ -225,7 +225,7 @@ function rankOf(
   const distances = keys.flatMap((key) => words?.get(key) ?? []);
   const isOwn = keys[0] === 'global' || dependencies.every((name, i) => keys[i] === name);
   const isExplained = distances.length > 0 && keys.every((key) => words?.has(key) || near.has(key));
-  const text = node.kind === 'scalar' ? printedAs(node) : '';
+  const text = node.type === 'scalar' ? printedAs(node) : '';
   // Without its template line, a part must belong to the field, as `image.tag` does.
   const isLikely =
     match === 'part'

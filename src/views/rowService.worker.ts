@@ -230,7 +230,7 @@ export class RowService implements Disposable {
     const { store } = this.#session;
     const set = store.set(pod.meta.owner?.uid ?? '');
     const member = memberOf(pod);
-    if (set && member.kind !== 'pod') run(memberRowKey(setRef(set, store), positionOf(member)));
+    if (set && member.type !== 'pod') run(memberRowKey(setRef(set, store), positionOf(member)));
   }
 
   #flush(): void {
@@ -293,7 +293,7 @@ function affectedBy(
 ): (view: TreeName, key: string) => boolean {
   return (view, key) => {
     const parsed = parseKey(key);
-    switch (parsed?.kind) {
+    switch (parsed?.type) {
       case undefined:
         return nodes.size > 0 || (view === 'sets' && namespaces.size > 0);
       case 'incident':

@@ -22,7 +22,7 @@ export function serveViews({ router, sessions, rows }: ViewServices, sendState: 
     const session = await sessions.openCurrentAndLoad(['nodes'], signal);
     const failure = session.failure('nodes');
     if (failure) throw new UserError(failure);
-    return nodeRows(rows.of(session).sources).filter((row) => row.kind === 'node');
+    return nodeRows(rows.of(session).sources).filter((row) => row.type === 'node');
   });
   router.on(viewRequests.members, async (wanted, signal) => {
     const session = await sessions.openCurrentAndLoad([...setResources, 'pods'], signal);

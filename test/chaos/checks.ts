@@ -54,8 +54,8 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
   async log({ log, screens }) {
     const healed = performance.now();
     const silent = await within(limit, async () => {
-      const db = screens.sets.rows().find((row) => row.kind === 'ordinal' && row.name === 'db-0');
-      if (log.denied && db?.kind === 'ordinal' && db.pod) await log.follow(db.pod.ref);
+      const db = screens.sets.rows().find((row) => row.type === 'ordinal' && row.name === 'db-0');
+      if (log.denied && db?.type === 'ordinal' && db.pod) await log.follow(db.pod.ref);
       return log.receivedAt > healed ? undefined : 'no new line';
     });
     return log.faults.splice(0).join('; ') || silent;
@@ -132,16 +132,16 @@ function inRows({ sets, nodes }: World['screens']): readonly string[] {
   let node = '';
   return [
     ...sets.rows().flatMap((row) => {
-      if (row.kind === 'statefulset' || row.kind === 'daemonset') {
+      if (row.type === 'statefulset' || row.type === 'daemonset') {
         return [`set ${row.set.namespace}/${row.set.name} ${row.set.uid}`];
       }
-      if (!('pod' in row) || !row.pod || row.kind === 'container') return [];
+      if (!('pod' in row) || !row.pod || row.type === 'container') return [];
       const { ref, ready } = row.pod;
       return [`pod ${ref.namespace}/${ref.name} ${ref.uid} ready ${ready}`];
     }),
     ...nodes.rows().flatMap((row) => {
-      if (row.kind === 'nodePod') return [`on ${node}: ${row.pod.ref.uid}`];
-      if (row.kind !== 'node') return [];
+      if (row.type === 'nodePod') return [`on ${node}: ${row.pod.ref.uid}`];
+      if (row.type !== 'node') return [];
       node = row.name;
       return [`node ${row.name}${row.unschedulable ? ' cordoned' : ''}`];
     }),

@@ -65,11 +65,11 @@ export async function makeWorld(): Promise<World> {
     screens.sets
       .rows()
       .find(
-        (row): row is OrdinalRow => row.kind === 'ordinal' && row.name === 'db-0' && row.state === 'ready',
+        (row): row is OrdinalRow => row.type === 'ordinal' && row.name === 'db-0' && row.state === 'ready',
       ),
   );
   const { context, namespace } = row.set;
-  const member = { kind: 'ordinal', set: 'db', ordinal: 0 } as const;
+  const member = { type: 'ordinal', set: 'db', ordinal: 0 } as const;
   const identity = { context, namespace, member, remotePort: podPort };
   const { localPort: forward } = await worker.forwards.start({ identity, localPort: 0 });
   if (!row.pod || !sleepy) throw new Error('The pod or the worker is missing');

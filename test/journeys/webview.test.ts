@@ -68,7 +68,7 @@ test(
 test('hovering over a node shows the cause of its problem', { skip }, async () => {
   await using browser = await openPageBrowser('map');
   const { page } = browser;
-  const reason = { code: 'event', reason: 'KubeletNotReady', message: 'PLEG is not healthy' } as const;
+  const reason = { type: 'event', reason: 'KubeletNotReady', message: 'PLEG is not healthy' } as const;
   await browser.send({ content: { ...grouped, tiles: [{ name: 'node-0', state: 'nodeNotReady', reason }] } });
   await page.getByRole('button', { name: 'Node not ready 1' }).waitFor();
   // The focus ring reveals the tile's position on the canvas.

@@ -114,8 +114,8 @@ export class Mutator {
     for (const base of bases) {
       for (const { root } of parse(base).documents) {
         for (const node of root ? walk(root) : []) {
-          const entry = node.kind === 'scalar' ? entryOf(node) : undefined;
-          if (!entry || node.kind !== 'scalar') continue;
+          const entry = node.type === 'scalar' ? entryOf(node) : undefined;
+          if (!entry || node.type !== 'scalar') continue;
           const same = this.#seen.get(entry.key) ?? [];
           if (same.length < 40) same.push(base.slice(node.range.start, node.range.end));
           this.#seen.set(entry.key, same);
@@ -138,14 +138,14 @@ export class Mutator {
   #change(operator: Operator, text: string, object: KubeObject): Change | undefined {
     const nodes = [...walk(object.node)].filter((node) => node !== object.node);
     const typed = typedOf(object).all;
-    const maps = nodes.filter((node) => node.kind === 'map');
+    const maps = nodes.filter((node) => node.type === 'map');
     switch (operator) {
       case 'odd-value':
-        return this.#odd(text, this.#pick(nodes.filter((node) => node.kind === 'scalar')));
+        return this.#odd(text, this.#pick(nodes.filter((node) => node.type === 'scalar')));
       case 'odd-part':
         return this.#odd(text, this.#pick(nodes));
       case 'swap-value':
-        return this.#swap(this.#pick(nodes.filter((node) => node.kind === 'scalar')));
+        return this.#swap(this.#pick(nodes.filter((node) => node.type === 'scalar')));
       case 'remove-key':
         return this.#remove(text, this.#pick([object.node, ...maps]));
       case 'rename-key':
@@ -155,9 +155,9 @@ export class Mutator {
       case 'add-field':
         return this.#add(text, this.#pick(typed));
       case 'repeat-item':
-        return this.#repeat(text, this.#pick(nodes.filter((node) => node.kind === 'seq')));
+        return this.#repeat(text, this.#pick(nodes.filter((node) => node.type === 'seq')));
       case 'remove-item':
-        return this.#drop(text, this.#pick(nodes.filter((node) => node.kind === 'seq')));
+        return this.#drop(text, this.#pick(nodes.filter((node) => node.type === 'seq')));
     }
   }
 
@@ -166,7 +166,7 @@ export class Mutator {
   }
 
   #odd(text: string, node: YamlNode | undefined): Change | undefined {
-    if (!node || (node.kind !== 'scalar' && !entryOf(node))) return undefined;
+    if (!node || (node.type !== 'scalar' && !entryOf(node))) return undefined;
     return { path: pathOf(node), edits: [inPlaceOf(text, node, this.#pick(oddities))] };
   }
 
@@ -174,7 +174,7 @@ export class Mutator {
     const key = node && entryOf(node)?.key;
     if (
       !node ||
-      node.kind !== 'scalar' ||
+      node.type !== 'scalar' ||
       key === undefined ||
       node.style === 'literal' ||
       node.style === 'folded'
@@ -235,12 +235,12 @@ export class Mutator {
   }
 
   #repeat(text: string, seq: YamlNode | undefined): Change | undefined {
-    if (seq?.kind !== 'seq' || seq.items.length === 0) return undefined;
+    if (seq?.type !== 'seq' || seq.items.length === 0) return undefined;
     return { path: pathOf(seq), edits: insertItem(text, seq, toJs(this.#pick(seq.items).value)) };
   }
 
   #drop(text: string, seq: YamlNode | undefined): Change | undefined {
-    if (seq?.kind !== 'seq' || seq.items.length === 0) return undefined;
+    if (seq?.type !== 'seq' || seq.items.length === 0) return undefined;
     return { path: pathOf(seq), edits: removeItem(text, seq, Math.floor(this.#random() * seq.items.length)) };
   }
 
@@ -337,8 +337,8 @@ const strings = [
 
 function resolved(text: string): string | undefined {
   const value = parse(`a: ${text}`).documents[0]?.root;
-  const node = value?.kind === 'map' ? value.byKey.get('a')?.value : undefined;
-  return node?.kind === 'scalar' && typeof node.value === 'string' ? node.value : undefined;
+  const node = value?.type === 'map' ? value.byKey.get('a')?.value : undefined;
+  return node?.type === 'scalar' && typeof node.value === 'string' ? node.value : undefined;
 }
 
 const operators = [
@@ -354,7 +354,7 @@ interface Change {
 
 function inPlaceOf(text: string, node: YamlNode, value: string): TextEdit {
   const entry =
-    node.kind === 'scalar' && node.style !== 'literal' && node.style !== 'folded' ? undefined : entryOf(node);
+    node.type === 'scalar' && node.style !== 'literal' && node.style !== 'folded' ? undefined : entryOf(node);
   if (!entry) return { range: node.range, text: node.range.start === node.range.end ? ` ${value}` : value };
   return {
     range: { start: text.indexOf(':', entry.keyRange.end) + 1, end: node.range.end },

@@ -37,7 +37,7 @@ export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<stri
     const rows = [...(await worker.all('sets')), ...(await worker.children('nodes'))];
     seen = new Map(
       rows.map((row) => [
-        `${row.kind} ${present(row).label}`,
+        `${row.type} ${present(row).label}`,
         present(row).description.replace(/^\d+\/\d+ · /, ''),
       ]),
     );

@@ -63,7 +63,7 @@ export class TestWorker {
 
   /** Returns all rows of a view, with all parents expanded. Omits incidents, which repeat the rows of sets. */
   async all(view: ViewName, key = ''): Promise<readonly Row[]> {
-    const rows = (await this.children(view, key)).filter(({ kind }) => kind !== 'incident');
+    const rows = (await this.children(view, key)).filter(({ type }) => type !== 'incident');
     const below = await Promise.all(rows.map(async (row) => (row.expandable ? this.all(view, row.key) : [])));
     return rows.flatMap((row, i) => [row, ...(below[i] ?? [])]);
   }

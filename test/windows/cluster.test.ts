@@ -88,7 +88,7 @@ async function assertRows(t: TestContext, env: Variables): Promise<void> {
     return error?.message ?? (watch?.type === 'live' ? 'live' : undefined);
   };
   assert.equal(await eventually('a connection or an error', outcome, PATIENCE), 'live');
-  const sets = (await worker.all('sets')).flatMap((row) => (row.kind === 'statefulset' ? row.set.name : []));
+  const sets = (await worker.all('sets')).flatMap((row) => (row.type === 'statefulset' ? row.set.name : []));
   assert.deepEqual(sets, ['web']);
 }
 
@@ -125,7 +125,7 @@ describe('the worker', () => {
     const { client, forwards } = startWorker(t, { KUBECONFIG });
     const web = { kind: 'StatefulSet', namespace, name: 'web' } as const;
     const { context, clusterId = '' } = (await client.request(viewRequests.members, web)).set;
-    const member = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
+    const member = { type: 'ordinal', set: 'web', ordinal: 0 } as const;
     const identity = { context, clusterId, namespace, member, remotePort: PORT };
     const { localPort } = await forwards.start({ identity, localPort: 0 });
     assert.equal(await ask(localPort, 'ping'), 'ping');

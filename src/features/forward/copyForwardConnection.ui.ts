@@ -53,7 +53,7 @@ export async function copyForwardConnection(
 
 async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow, address: string): Promise<Copied> {
   const { id } = row;
-  if (row.kind === 'forward') {
+  if (row.type === 'forward') {
     const answer = await worker.request(forwardRequests.connectionString, { id, address });
     return { ...answer, name: row.member, group: row.memberOf ?? id };
   }

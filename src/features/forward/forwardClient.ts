@@ -39,7 +39,7 @@ export class ForwardClient {
     // Keep track of a set's ports as pods are added and removed.
     worker.on(rowsChanged, ({ changes }) => {
       for (const { row } of changes) {
-        if (row?.kind !== 'forwardSet') continue;
+        if (row?.type !== 'forwardSet') continue;
         const known = this.#forwards.get(row.id);
         if (known) this.#remember(known, row);
       }
@@ -83,7 +83,7 @@ export class ForwardClient {
   }
 
   #remember({ identity }: StartForward, row: ForwardRow | ForwardSetRow): void {
-    const ports = row.kind === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
+    const ports = row.type === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
     this.#forwards.set(row.id, { identity, localPort: row.localPort, ...ports });
   }
 
@@ -106,7 +106,7 @@ export class ForwardClient {
     for (const [id, forward] of all) this.#forwards.set(id, forward);
     const lost: Restored['lost'][number][] = [];
     const reserved = all.flatMap(([, { identity, localPort, memberPorts = {} }]) =>
-      identity.member.kind === 'set' ? Object.values(memberPorts) : [localPort],
+      identity.member.type === 'set' ? Object.values(memberPorts) : [localPort],
     );
     const restore = async (some: typeof all, isExact: boolean): Promise<typeof all> => {
       const taken: typeof all = [];

@@ -84,11 +84,11 @@ export async function startForward(
   try {
     const { member } = bound;
     // A role can be limited to certain pods.
-    const pod = member.kind === 'ordinal' || member.kind === 'pod' ? memberLabel(member) : undefined;
+    const pod = member.type === 'ordinal' || member.type === 'pod' ? memberLabel(member) : undefined;
     await assertMayForward(session, bound.namespace, restores !== undefined, pod);
     const denied = session.denied('pods', bound.namespace);
     if (denied && restores === undefined) throw new UserError(denied);
-    if (member.kind !== 'set')
+    if (member.type !== 'set')
       return await forwards.start({ ...bound, member }, localPort, isExact, reserved);
     return await sets.start(
       session,
@@ -150,7 +150,7 @@ async function acceptsTunnel(client: Client, namespace: string, name = 'permissi
 /** Returns the pod that a forward points to, or the reason why there is none. Returns undefined while the lists are loading. */
 export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
   const { store } = session;
-  if (!session.listed(['pods', ...SETS[identity.member.kind]], identity.namespace)) return undefined;
+  if (!session.listed(['pods', ...SETS[identity.member.type]], identity.namespace)) return undefined;
   const pods = podsAt(store, identity.namespace, identity.member);
   const staying = pods.find((pod) => pod.meta.deleting === undefined);
   const leaving = pods.filter((pod) => pod.meta.deleting !== undefined);
@@ -163,12 +163,12 @@ const SETS = { ordinal: ['statefulsets'], node: ['daemonsets'], pod: [] } as con
 function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: Pod | undefined): Occupant {
   const absent = (why: string) => ({ type: 'absent', why }) as const;
   if (leaving) return absent(l10n.t('pod {0} is terminating', leaving.meta.name));
-  if (member.kind === 'pod') return absent(l10n.t("pod {0} doesn't exist", member.name));
-  const kind = member.kind === 'ordinal' ? 'StatefulSet' : 'DaemonSet';
+  if (member.type === 'pod') return absent(l10n.t("pod {0} doesn't exist", member.name));
+  const kind = member.type === 'ordinal' ? 'StatefulSet' : 'DaemonSet';
   if (!store.setNamed(kind, namespace, member.set))
     return { ...absent(l10n.t("{0} {1} doesn't exist", kind, member.set)), isGone: true };
   return absent(
-    member.kind === 'ordinal'
+    member.type === 'ordinal'
       ? l10n.t("pod {0} doesn't exist", memberLabel(member))
       : l10n.t('{0} has no pod on {1}', member.set, member.node),
   );

@@ -13,7 +13,7 @@ export async function openInMongoDB(
   ...args: readonly unknown[]
 ): Promise<void> {
   const [row] = singleForwardsOf(args);
-  if (row?.kind !== 'forward') return;
+  if (row?.type !== 'forward') return;
   // Any extension can register a command with this name, and would get the password.
   const extension = vscode.extensions.getExtension(MONGODB_EXTENSION);
   if (!extension) {

@@ -63,7 +63,7 @@ export async function portForward(deps: Deps, ...args: readonly unknown[]): Prom
     const { member } = identity;
     const exact =
       advertised?.remotePort === remotePort &&
-      member.kind === 'ordinal' &&
+      member.type === 'ordinal' &&
       advertised.localPorts[member.ordinal];
     return exact ? { identity, localPort: exact, isExact: true } : { identity, localPort };
   });
@@ -78,7 +78,7 @@ export async function portForwardAll(deps: Deps, ...args: readonly unknown[]): P
     const { set, ports: declared } = await deps.worker.request(viewRequests.members, ref);
     const advertised = await advertisedBy(deps, set);
     const { remotePort, localPort } = await askPorts(declared, title, advertised?.remotePort);
-    const member = { kind: 'set', setKind: set.kind, set: set.name } as const;
+    const member = { type: 'set', setKind: set.kind, set: set.name } as const;
     const identity = { ...clusterRef(set), namespace: set.namespace, member, remotePort };
     if (advertised?.remotePort !== remotePort) return { identity, localPort };
     const memberPorts = advertised.localPorts;
@@ -159,7 +159,7 @@ async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<
   const { wantedPort, localPort } = moved;
   const onPort = async (): Promise<readonly ForwardRow[]> =>
     (await worker.request(forwardRequests.forwards))
-      .flatMap((row) => (row.kind === 'names' ? [] : singlesOf(row)))
+      .flatMap((row) => (row.type === 'names' ? [] : singlesOf(row)))
       .filter((row) => row.localPort === wantedPort);
   const holder = (await onPort()).find(({ state }) => isGone(state));
   if (!holder) return showStatus(vscode.l10n.t('{0}. Using {1}.', conflictText(moved), localPort));
@@ -196,24 +196,24 @@ async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<
   );
 }
 
-const singlesOf = (row: ForwardRow | ForwardSetRow) => (row.kind === 'forwardSet' ? row.forwards : [row]);
+const singlesOf = (row: ForwardRow | ForwardSetRow) => (row.type === 'forwardSet' ? row.forwards : [row]);
 
 /** 0 means any free port. */
 const nextPort = (port: number) => (port === 0 ? 0 : (port + 1) % 65_536);
 const setLabel = ({ name }: SetRef) => ({ label: name });
 
 function portsOf(target: SelectedMember): readonly PortFacts[] {
-  return target.kind === 'nodePod' ? target.pod.ports : (target.pod?.ports ?? target.ports);
+  return target.type === 'nodePod' ? target.pod.ports : (target.pod?.ports ?? target.ports);
 }
 
 function identityOf(row: SelectedMember): Omit<Identity, 'remotePort'> {
-  const ref = row.kind === 'nodePod' ? row.pod.ref : row.set;
+  const ref = row.type === 'nodePod' ? row.pod.ref : row.set;
   // A forward to an ordinal or node waits for the list of sets, which the user may not be allowed to read.
   const member =
-    row.kind !== 'nodePod'
-      ? memberAt(row.set.kind, row.set.name, row.kind === 'ordinal' ? row.ordinal : row.node)
+    row.type !== 'nodePod'
+      ? memberAt(row.set.kind, row.set.name, row.type === 'ordinal' ? row.ordinal : row.node)
       : row.set
         ? row.member
-        : { kind: 'pod' as const, name: ref.name };
+        : { type: 'pod' as const, name: ref.name };
   return { ...clusterRef(ref), namespace: ref.namespace, member };
 }

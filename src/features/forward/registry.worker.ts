@@ -188,7 +188,7 @@ export function isForwardId(id: string, identity: ForwardIdentity<Member | AllMe
 
 export function toRow(id: string, forward: Forward): ForwardRow {
   return {
-    kind: 'forward',
+    type: 'forward',
     key: `forward:${id}`,
     expandable: false,
     id,
@@ -220,7 +220,7 @@ function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
     context,
     clusterId,
     namespace,
-    member.kind,
+    member.type,
     ...partsOf(member),
     remotePort,
     memberOf,
@@ -228,6 +228,6 @@ function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
 }
 
 function partsOf(member: Member | AllMembers): readonly (string | number)[] {
-  if (member.kind === 'set') return [member.setKind, member.set];
-  return member.kind === 'pod' ? [member.name] : [member.set, positionOf(member)];
+  if (member.type === 'set') return [member.setKind, member.set];
+  return member.type === 'pod' ? [member.name] : [member.set, positionOf(member)];
 }

@@ -51,7 +51,7 @@ type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 /** Marks the rows whose targets have the same name in different namespaces or contexts. */
 function distinguished(rows: readonly (ForwardRow | ForwardSetRow)[]): readonly TopRow[] {
   const namesOf = (row: ForwardRow | ForwardSetRow): readonly string[] =>
-    [row, ...(row.kind === 'forwardSet' ? row.forwards : [])].map(({ member }) => member);
+    [row, ...(row.type === 'forwardSet' ? row.forwards : [])].map(({ member }) => member);
   const byName = Map.groupBy(
     rows.flatMap((row) => namesOf(row).map((name) => ({ name, row }))),
     ({ name }) => name,
@@ -108,12 +108,12 @@ class ForwardRows implements Disposable {
   children(key: string): readonly TopRow[] {
     if (key === '') return this.all();
     const row = this.all().find((one) => one.key === key);
-    return row?.kind === 'forwardSet' ? row.forwards : [];
+    return row?.type === 'forwardSet' ? row.forwards : [];
   }
 
   row(id: string): ForwardRow | ForwardSetRow {
     const row = this.all().find((r) => r.id === id);
-    if (!row || row.kind === 'names') throw new Error(`No forward ${id}`);
+    if (!row || row.type === 'names') throw new Error(`No forward ${id}`);
     return row;
   }
 

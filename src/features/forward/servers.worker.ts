@@ -60,7 +60,7 @@ function isOtherClientPort(server: Server, { ports = [] }: V1Container, port: nu
 }
 
 export function podIdentity({ namespace, member }: ForwardIdentity, name: string): PodIdentity {
-  return { name, namespace, ordinal: member.kind === 'ordinal' ? member.ordinal : undefined };
+  return { name, namespace, ordinal: member.type === 'ordinal' ? member.ordinal : undefined };
 }
 
 /** Returns what the pod of a forward runs at its port. @throws UserError if the pod can't be read */
@@ -95,7 +95,7 @@ export function redirectText(
   served: ServedPort,
   localPort: number,
 ): string | undefined {
-  const set = member.kind === 'ordinal' ? store.setNamed('StatefulSet', namespace, member.set) : undefined;
+  const set = member.type === 'ordinal' ? store.setNamed('StatefulSet', namespace, member.set) : undefined;
   const hasPeers = set?.kind === 'StatefulSet' && set.replicas > 1;
   const { system } = served.server.facts;
   if (system === 'cassandra' && hasPeers)

@@ -106,7 +106,7 @@ class SetForward implements Disposable {
       if (member) ports.set(memberKey(member), forward.localPort);
     }
     return {
-      kind: 'forwardSet',
+      type: 'forwardSet',
       key: `forward:${this.#id}`,
       expandable: forwards.length > 0,
       id: this.#id,

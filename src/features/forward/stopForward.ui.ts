@@ -34,9 +34,9 @@ export async function stopAllForwards({ worker, forwards }: Deps): Promise<void>
 export function forwardsOf([clicked, selected]: readonly unknown[]): readonly TopRow[] {
   return rowsOf(clicked, selected).filter(
     (row): row is TopRow =>
-      row.kind === 'names' ||
-      row.kind === 'forwardSet' ||
-      (row.kind === 'forward' && row.memberOf === undefined),
+      row.type === 'names' ||
+      row.type === 'forwardSet' ||
+      (row.type === 'forward' && row.memberOf === undefined),
   );
 }
 
@@ -45,8 +45,8 @@ export function singleForwardsOf([clicked, selected]: readonly unknown[]): reado
   ForwardRow | NamesRow
 )[] {
   const forwards = rowsOf(clicked, selected).flatMap((row): readonly (ForwardRow | NamesRow)[] => {
-    if (row.kind === 'forwardSet') return row.forwards;
-    return row.kind === 'forward' || row.kind === 'names' ? [row] : [];
+    if (row.type === 'forwardSet') return row.forwards;
+    return row.type === 'forward' || row.type === 'names' ? [row] : [];
   });
   return [...new Map(forwards.map((forward) => [forward.id, forward])).values()];
 }

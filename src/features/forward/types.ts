@@ -6,7 +6,7 @@ import type { ClusterRef, SetKind } from '../../state/objects/refs.ts';
 import type { ForwardServer } from '../../views/rows/rows.ts';
 
 export interface AllMembers {
-  readonly kind: 'set';
+  readonly type: 'set';
   readonly setKind: SetKind;
   readonly set: string;
 }

@@ -72,7 +72,7 @@ async function followPod(
   let member: Member | undefined;
   const note = (known: Pod | undefined): void => {
     // An orphaned pod of a DaemonSet no longer names its set.
-    if (known && member?.kind !== 'node') member = memberOf(known);
+    if (known && member?.type !== 'node') member = memberOf(known);
   };
   note(store.pod(pod.uid));
   let isActive = true;
@@ -111,7 +111,7 @@ async function followPod(
   }
   if (signal.aborted) throw cancelled();
   return {
-    member: member ?? { kind: 'pod', name: pod.name },
+    member: member ?? { type: 'pod', name: pod.name },
     error: error?.code === 'not-found' ? undefined : error,
   };
 }
@@ -259,7 +259,7 @@ export class LogStream implements Disposable {
   #leaveGone(present: readonly LogSource[]): void {
     const keys = new Set(present.map(({ key }) => key));
     for (const [key, { source }] of this.#sources) {
-      if (source.member?.kind !== 'node' || keys.has(key)) continue;
+      if (source.member?.type !== 'node' || keys.has(key)) continue;
       if (!this.#deps.session.store.node(source.member.node)) this.#leave(key);
     }
   }

@@ -28,7 +28,7 @@ export async function showPodLogs(
   const pods = rows.flatMap((row) => (isMember(row) && row.pod ? [row.pod] : []));
   const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
   for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
-  const containers = rows.filter((row) => row.kind === 'container');
+  const containers = rows.filter((row) => row.type === 'container');
   for (const container of containers) await openContainer(podLogs, container);
   if (choices.length + containers.length === 0) choices.push(await choose(worker, args, title));
   for (const choice of choices) {
@@ -43,7 +43,7 @@ export async function showPreviousLog(
   arg?: unknown,
 ): Promise<void> {
   const row = rowOf(arg);
-  if (row?.kind === 'container') return openPrevious(podLogs, row.pod, row.name, row.restarts);
+  if (row?.type === 'container') return openPrevious(podLogs, row.pod, row.name, row.restarts);
   const object = row && rowCause(row)?.object;
   const member = isSetRow(row)
     ? (await contentOf(worker, row.set)).members.find(({ pod }) => pod?.ref.uid === row.unready?.podUid)

@@ -75,7 +75,7 @@ function nodeProblem({ conditions }: Node): Pick<Tile, 'since' | 'reason'> {
   const ready = conditions.find(({ type }) => type === 'Ready');
   const since = ready?.since === undefined ? {} : { since: ready.since };
   if (!ready?.message) return since;
-  return { ...since, reason: { code: 'event', reason: ready.reason ?? '', message: ready.message } };
+  return { ...since, reason: { type: 'event', reason: ready.reason ?? '', message: ready.message } };
 }
 
 export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSources): readonly Tile[] {
@@ -94,6 +94,6 @@ function groupOf({ meta }: Node, groupBy: string): { readonly group?: string } {
 
 function reasonOf({ reasons: [reason] }: StateFacts): { readonly reason?: Reason } {
   // Tiles already name the node.
-  if (reason?.code === 'nodeNotReady') return { reason: { code: reason.code } };
+  if (reason?.type === 'nodeNotReady') return { reason: { type: reason.type } };
   return reason ? { reason } : {};
 }

@@ -9,14 +9,14 @@ export type PageLocation = Pick<PageQuery, 'subject' | 'selected'>;
 /** Returns the page that shows a row. A pod whose set is unknown is shown on the page of its node. */
 export function pageLocationOf(row: Row): PageLocation | undefined {
   if (isSetRow(row)) return { subject: row.set };
-  switch (row.kind) {
+  switch (row.type) {
     case 'ordinal':
       return { subject: row.set, selected: row.name };
     case 'nodeMember':
       return { subject: row.set, selected: row.node };
     case 'nodePod': {
       const { set, member, pod } = row;
-      if (set) return { subject: set, selected: member.kind === 'node' ? member.node : memberLabel(member) };
+      if (set) return { subject: set, selected: member.type === 'node' ? member.node : memberLabel(member) };
       const subject = { kind: 'Node', ...clusterRef(pod.ref), name: pod.node ?? '' } as const;
       return { subject, selected: `${pod.ref.namespace}/${pod.ref.name}` };
     }

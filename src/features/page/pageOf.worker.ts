@@ -105,7 +105,7 @@ function setHeader(set: SetObject, from: PageSources): Header {
   const row = measured(setRow(set, from.sources), from);
   const cause = rowCause(row) ?? pendingUpdate(row);
   const pod = row.unready?.isProblem ? view.pod(row.unready.podUid ?? '') : undefined;
-  const blocked = row.kind === 'statefulset' && row.blocked?.starting === false;
+  const blocked = row.type === 'statefulset' && row.blocked?.starting === false;
   return {
     row,
     status: visible(join(readyText(row), blocked ? l10n.t('Rollout blocked') : '', progressText(row))),
@@ -228,7 +228,7 @@ function choose(
   const rank = (one: Candidate): number =>
     (isProblem(one) ? 0 : WORST_FIRST.length) + WORST_FIRST.indexOf(one.state);
   // A few ordinals keep their order, so that lines don't move during a rollout.
-  const isOrdered = all.length <= PAGE_SIZE && all[0]?.row().kind === 'ordinal';
+  const isOrdered = all.length <= PAGE_SIZE && all[0]?.row().type === 'ordinal';
   const sorted = isOrdered ? matching : matching.toSorted((a, b) => rank(a) - rank(b));
   const offset = Math.max(0, Math.min(wanted, Math.floor((sorted.length - 1) / PAGE_SIZE) * PAGE_SIZE));
   const page = sorted.slice(offset, offset + PAGE_SIZE);
@@ -245,7 +245,7 @@ function lineOf(
 ): MemberLine {
   const { view, now } = from.sources;
   const { pod } = row;
-  const node = row.kind === 'nodeMember' ? row.node : pod?.node;
+  const node = row.type === 'nodeMember' ? row.node : pod?.node;
   const zone = view.node(node ?? '')?.meta.labels[ZONE];
   const cause = rowCause(row) ?? explanations(row)[0];
   return {
@@ -255,7 +255,7 @@ function lineOf(
     state: stateOf(row),
     cause: cause && visibleLine(cause.summary),
     role: roleText(pod?.role),
-    ...(row.kind === 'nodePod' ? { namespace: row.pod.ref.namespace } : { node, zone }),
+    ...(row.type === 'nodePod' ? { namespace: row.pod.ref.namespace } : { node, zone }),
     isOutdated: pod?.updated === false,
     ...(pod && {
       version: versions[view.pod(pod.ref.uid)?.revision ?? ''],
@@ -269,7 +269,7 @@ function lineOf(
 
 /** Returns why a pod is in a state that is no problem, for example why it is waiting. */
 function explanations({ reasons }: PodRow): readonly Cause[] {
-  return reasons.filter(({ code }) => code !== 'startingUp').map(causeOf);
+  return reasons.filter(({ type }) => type !== 'startingUp').map(causeOf);
 }
 
 function usageMeters(usage: Usage): Pick<MemberLine, 'cpu' | 'memory'> {

@@ -240,7 +240,7 @@ export class Pages implements Disposable {
 
 /** Returns whether a command is the next step for a state that the page explains, although the tree doesn't count it as a problem. */
 function isNextStep(command: string, row: Row): boolean {
-  if (row.kind === 'node') return command === 'uncordon' && row.ready && !row.reason;
+  if (row.type === 'node') return command === 'uncordon' && row.ready && !row.reason;
   return command === 'restartSet' && isSetRow(row) && !rowCause(row) && pendingUpdate(row) !== undefined;
 }
 

@@ -64,8 +64,8 @@ function resourcesText({ requests = {}, limits = {} }: ContainerFacts['resources
 /** Describes the row of a claim, or the row that says why claims can't be listed. */
 export function claimFact(row: Row): readonly Fact[] {
   const { label, description } = present(row);
-  if (row.kind === 'problem') return fact(label, description);
-  if (row.kind !== 'claim') return [];
+  if (row.type === 'problem') return fact(label, description);
+  if (row.type !== 'claim') return [];
   return fact(l10n.t('Claim {0}', label), description, join(...fullnessLines(row.fullness)));
 }
 

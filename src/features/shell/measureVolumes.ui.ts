@@ -32,7 +32,7 @@ async function selectedClaims(
   arg: unknown,
 ): Promise<{ readonly pod: PodRef; readonly claims: readonly string[] }> {
   const row = rowOf(arg);
-  if (row?.kind === 'claim' && row.mountedBy) return { pod: row.mountedBy, claims: [row.name] };
+  if (row?.type === 'claim' && row.mountedBy) return { pod: row.mountedBy, claims: [row.name] };
   const [member] = await selectedPods(worker, [arg], vscode.l10n.t('Measure Volume Usage'));
   if (member?.pod.claims) return { pod: member.pod.ref, claims: member.pod.claims };
   throw new UserError({ code: 'invalid', message: vscode.l10n.t('This pod has no volume claims.') });

@@ -32,7 +32,7 @@ async function selectedContainer(
   arg: unknown,
 ): Promise<{ readonly pod: PodRef; readonly name: string }> {
   const row = rowOf(arg);
-  if (row?.kind === 'container') return row;
+  if (row?.type === 'container') return row;
   const [member] = await selectedPods(worker, [arg], vscode.l10n.t('Open Debug Container'));
   const name = member && (await containerPicker()(member.pod.containers));
   if (!member || name === undefined) throw cancelled();

@@ -19,7 +19,7 @@ export async function openShell(
   ...args: readonly unknown[]
 ): Promise<void> {
   const rows = rowsOf(args[0], args[1]);
-  const containers = rows.filter((row) => row.kind === 'container');
+  const containers = rows.filter((row) => row.type === 'container');
   for (const { pod, name } of containers) showShell(worker, pod, name);
   if (containers.length > 0 && !rows.some(isMember)) return;
   const pickContainer = containerPicker();
@@ -45,7 +45,7 @@ async function offerDebugContainer(pod: PodRef, name: string, problem: string): 
   const message = vscode.l10n.t('{0}: {1} A debug container brings its own tools.', pod.name, problem);
   if ((await notify('warning', message, open)) === open)
     await vscode.commands.executeCommand('kubesets.openDebugContainer', {
-      row: { kind: 'container', pod, name },
+      row: { type: 'container', pod, name },
     });
 }
 

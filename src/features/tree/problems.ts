@@ -17,7 +17,7 @@ export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[
  * stay in place during a rollout. The pods of a StatefulSet keep their order. `children` is undefined if they aren't known.
  */
 export function comesFirst(row: Row, children?: readonly Row[]): boolean {
-  switch (row.kind) {
+  switch (row.type) {
     case 'incident':
       return true;
     case 'node':
@@ -43,16 +43,16 @@ function hasClaimWarning(row: Row): boolean {
 
 /** Returns a lower number for a worse problem, and undefined for rows without a problem. */
 export function problemRank(row: Row): number | undefined {
-  if (row.kind === 'incident' || row.kind === 'problem') return -3 * WORST_FIRST.length;
+  if (row.type === 'incident' || row.type === 'problem') return -3 * WORST_FIRST.length;
   if ('terminatingClaim' in row || 'atRisk' in row) return -2 * WORST_FIRST.length;
   const rank = readinessRank(row);
-  if (rank !== undefined && (isSetRow(row) || row.kind === 'namespace') && rowSeverity(row) === 'error')
+  if (rank !== undefined && (isSetRow(row) || row.type === 'namespace') && rowSeverity(row) === 'error')
     return rank - WORST_FIRST.length;
   return rank ?? ('fullVolume' in row || 'fullVolumes' in row ? WORST_FIRST.length : undefined);
 }
 
 function readinessRank(row: Row): number | undefined {
-  switch (row.kind) {
+  switch (row.type) {
     case 'namespace':
       // The more workloads aren't ready, the worse the problem.
       return row.notReady > 0 ? 1 / row.notReady : undefined;

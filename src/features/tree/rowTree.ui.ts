@@ -243,9 +243,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   #comesFirst({ row, parent, isFirst }: RowNode): boolean {
-    if (row.kind === 'problem') return !parent;
+    if (row.type === 'problem') return !parent;
     // A namespace stays first until it is ready. Otherwise, it could move away as the user expands it.
-    if (row.kind !== 'namespace' || isFirst || this.#collapsed.has(row.key)) return comesFirst(row);
+    if (row.type !== 'namespace' || isFirst || this.#collapsed.has(row.key)) return comesFirst(row);
     const keys = this.#childKeys.get(row.key);
     return comesFirst(
       row,
@@ -334,7 +334,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Counts the sets that have unready pods, those of them with an error, or the other sets that use a claim that is being deleted. */
   count(problem: 'notReady' | 'errors' | 'atRisk'): number {
     const roots = (this.#childKeys.get('') ?? []).map((key) => this.#nodes.get(key)?.row);
-    return roots.reduce((sum, row) => sum + (row?.kind === 'namespace' ? (row[problem] ?? 0) : 0), 0);
+    return roots.reduce((sum, row) => sum + (row?.type === 'namespace' ? (row[problem] ?? 0) : 0), 0);
   }
 
   get hasRows(): boolean {
@@ -455,7 +455,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
 /** A long list of sets would push everything else out of view. */
 function startsExpanded(row: Row): boolean {
-  return row.kind === 'namespace' || (row.kind === 'incident' && row.sets <= 8);
+  return row.type === 'namespace' || (row.type === 'incident' && row.sets <= 8);
 }
 
 function actionItem({ label, icon, command }: Action): vscode.TreeItem {

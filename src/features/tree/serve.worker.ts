@@ -19,7 +19,7 @@ export function serveTree(
       // Don't wait for the events. They are pushed when they arrive.
       void loadPodWarnings(sessions.current, key, log);
       const parsed = parseKey(key);
-      const namespace = parsed?.kind === 'namespace' ? parsed.name : '';
+      const namespace = parsed?.type === 'namespace' ? parsed.name : '';
       if (namespace !== '' || view === 'nodes') {
         denied
           .load(sessions.current, namespace, sessions.settings.permissions ?? [])

@@ -142,8 +142,8 @@ export class Views implements Disposable {
   /** Selects and expands a set. Returns false if it doesn't appear within a few seconds. */
   async revealSet({ context, namespace, uid }: SetRef): Promise<boolean> {
     const path = [
-      formatKey({ kind: 'namespace', context, name: namespace }),
-      formatKey({ kind: 'set', context, uid }),
+      formatKey({ type: 'namespace', context, name: namespace }),
+      formatKey({ type: 'set', context, uid }),
     ];
     const entry = this.#trees.get('sets');
     if (!entry) return false;
@@ -164,7 +164,7 @@ export class Views implements Disposable {
     const pending = new Set(sets);
     const expand = async (): Promise<boolean> => {
       for (const set of pending) {
-        const namespace = formatKey({ kind: 'namespace', context: set.context, name: set.namespace });
+        const namespace = formatKey({ type: 'namespace', context: set.context, name: set.namespace });
         if (tree.isCollapsed(namespace)) pending.delete(set);
         const node = pending.has(set) && view.visible ? tree.findSet(set) : undefined;
         if (!node) continue;

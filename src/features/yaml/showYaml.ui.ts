@@ -50,7 +50,7 @@ async function objects(
 }
 
 function shownObject(row: Row): ShownObject | undefined {
-  switch (row.kind) {
+  switch (row.type) {
     case 'statefulset':
     case 'daemonset':
       return ofSet(row.set);
@@ -60,7 +60,7 @@ function shownObject(row: Row): ShownObject | undefined {
       return shown(row.pod?.ref.name ?? row.node, row.key, row.set);
     case 'nodePod': {
       const { set, member, pod } = row;
-      if (!set || member.kind === 'pod') return shown(pod.ref.name, row.key, pod.ref);
+      if (!set || member.type === 'pod') return shown(pod.ref.name, row.key, pod.ref);
       // Unlike the row's key, this key still identifies the pod after it is re-created.
       return shown(pod.ref.name, memberRowKey(set, positionOf(member)), set);
     }
@@ -74,7 +74,7 @@ function shownObject(row: Row): ShownObject | undefined {
 }
 
 function ofSet(set: SetRef): ShownObject {
-  return shown(set.name, formatKey({ kind: 'set', context: set.context, uid: set.uid }), set);
+  return shown(set.name, formatKey({ type: 'set', context: set.context, uid: set.uid }), set);
 }
 
 function shown(name: string, key: string, object: Omit<SetRef, 'kind' | 'uid'>): ShownObject {

@@ -129,20 +129,20 @@ function disconnected(context: string): UserError {
 }
 
 function findRow(key: string, sources: RowSources): Row | undefined {
-  const kind = parseKey(key)?.kind;
-  return rowOf(kind === 'node' || kind === 'nodePod' ? 'nodes' : 'sets', key, sources, undefined);
+  const type = parseKey(key)?.type;
+  return rowOf(type === 'node' || type === 'nodePod' ? 'nodes' : 'sets', key, sources, undefined);
 }
 
 function pathOf(row: Row | undefined): string | undefined {
-  if (isSetRow(row)) return apiPath('apps/v1', `${row.kind}s`, row.set);
-  if (row?.kind === 'node') return apiPath('v1', 'nodes', { name: row.name });
+  if (isSetRow(row)) return apiPath('apps/v1', `${row.type}s`, row.set);
+  if (row?.type === 'node') return apiPath('v1', 'nodes', { name: row.name });
   return row && isMember(row) && row.pod ? apiPath('v1', 'pods', row.pod.ref) : undefined;
 }
 
 /** Doesn't look up the claim's row, because the rows of retained claims exist only while they are on screen. */
 function claimPath({ key, namespace = '' }: RowRef): string | undefined {
   const parsed = parseKey(key);
-  return parsed?.kind === 'claim'
+  return parsed?.type === 'claim'
     ? apiPath('v1', 'persistentvolumeclaims', { namespace, name: parsed.id })
     : undefined;
 }

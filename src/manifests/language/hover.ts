@@ -224,7 +224,7 @@ export function hoverAt(
 
 function tokenAt({ node, onKey }: NodeAtOffset): TextRange | undefined {
   if (onKey) return entryOf(node)?.keyRange;
-  return node.kind === 'scalar' && node.range.end > node.range.start ? node.range : undefined;
+  return node.type === 'scalar' && node.range.end > node.range.start ? node.range : undefined;
 }
 
 function fieldText({ field, owner }: SchemaPlace, docs: FieldDocs): string {
@@ -252,7 +252,7 @@ function effectOf(object: KubeObject, path: Path, node: YamlNode, domain: string
   if (tolerations >= 0 && path.length > tolerations + 1) {
     return explainToleration(at(object.node, ...path.slice(0, tolerations + 2)), object.kind);
   }
-  if (tolerations >= 0 && node.kind === 'seq') {
+  if (tolerations >= 0 && node.type === 'seq') {
     const each = node.items.map((item) => explainToleration(item.value, object.kind));
     return each.flatMap((text) => (text === undefined ? [] : `- ${text}`)).join('\n') || undefined;
   }
@@ -264,7 +264,7 @@ function effectOf(object: KubeObject, path: Path, node: YamlNode, domain: string
 
 /** Returns the size of a Secret's value, never the value itself. */
 function secretText(path: Path, node: YamlNode): string | undefined {
-  if (path.length !== 2 || node.kind !== 'scalar' || typeof node.value !== 'string') return undefined;
+  if (path.length !== 2 || node.type !== 'scalar' || typeof node.value !== 'string') return undefined;
   const size =
     path[0] === 'stringData'
       ? new TextEncoder().encode(node.value).length
@@ -285,7 +285,7 @@ function explainDaemonSet({ spec }: SetView, field: string): string | undefined 
   }
   const amount = (key: string, unset: string): string => {
     const node = given(spec, 'updateStrategy', 'rollingUpdate', key);
-    return node?.kind === 'scalar' ? node.text : unset;
+    return node?.type === 'scalar' ? node.text : unset;
   };
   const surge = amount('maxSurge', '0');
   if (!/^0%?$/.test(surge)) {
@@ -307,7 +307,7 @@ function explainToleration(node: YamlNode | undefined, kind: string): string | u
     ...part('value', stringAt(node, 'value')),
     ...part('effect', stringAt(node, 'effect')),
   };
-  if (node?.kind !== 'map' || node.entries.length === 0) return undefined;
+  if (node?.type !== 'map' || node.entries.length === 0) return undefined;
   const sentences = [where(toleration, kind)];
   const seconds = scalarAt(node, 'tolerationSeconds')?.value;
   const isDefault = kind === 'DaemonSet' && DEFAULT_TOLERATIONS.some((one) => isSame(one, toleration));

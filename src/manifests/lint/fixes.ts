@@ -20,7 +20,7 @@ export function without(text: string, map: MapNode, key: string, preferred = fal
 /** Removes a list item. Returns no fix if the node isn't a list item, or if it is an alias. */
 export function withoutItem(text: string, node: YamlNode, preferred = false): readonly Fix[] {
   const { parent } = node;
-  if (parent?.node.kind !== 'seq') return [];
+  if (parent?.node.type !== 'seq') return [];
   const edits = removeItem(text, parent.node, Number(parent.step));
   return edits.length === 0 ? [] : [{ title: l10n.t('Remove this item'), edits, preferred }];
 }

@@ -65,7 +65,7 @@ export function ignoreFixes(manifest: Manifest, { code, document, range }: Findi
   const end = lineEnd(text, range.start);
   const node = nodeAt(manifest, end)?.node;
   // In a multi-line scalar, a comment would become part of the text.
-  if (node?.kind !== 'scalar' || end >= node.range.end) {
+  if (node?.type !== 'scalar' || end >= node.range.end) {
     const start = lineStart(text, range.start);
     const edit = addCode(text, start, end, code) ?? insert(end, ` # kubesets-ignore: ${code}`);
     fixes.push({ title: l10n.t('Ignore {0} for this line', code), edits: [edit] });

@@ -106,7 +106,7 @@ export function mainContainers({ containers }: SetView): readonly ContainerView[
 export function probesOf(container: MapNode): readonly { readonly name: string; readonly node: MapNode }[] {
   return ['startupProbe', 'readinessProbe', 'livenessProbe'].flatMap((name) => {
     const node = at(container, name);
-    return node?.kind === 'map' ? [{ name, node }] : [];
+    return node?.type === 'map' ? [{ name, node }] : [];
   });
 }
 
@@ -118,7 +118,7 @@ export function portOf({ node }: ContainerView): string | number | undefined {
     const name = stringAt(map, 'name');
     const number = at(map, 'containerPort');
     if (name !== undefined) return name;
-    if (number?.kind === 'scalar' && typeof number.value === 'number') return number.value;
+    if (number?.type === 'scalar' && typeof number.value === 'number') return number.value;
   }
   return undefined;
 }

@@ -27,7 +27,7 @@ export function* typeProblems(
 
 /** Returns the document's map if it seems to be a Kubernetes object without an `apiVersion` or `kind`. */
 export function untyped({ root, objects }: ManifestDocument): MapNode | undefined {
-  if (root?.kind !== 'map' || objects.length > 0) return undefined;
+  if (root?.type !== 'map' || objects.length > 0) return undefined;
   const has = root.byKey.has('metadata') || root.byKey.has('spec') || root.byKey.has('data');
   if (!has || isPatchList(root)) return undefined;
   const kind = wordOf(root, 'kind');
@@ -45,7 +45,7 @@ function isPatchList(root: MapNode): boolean {
 /** Returns a field's value as text, matching the key case-insensitively. */
 function wordOf(root: MapNode, field: TypeField): string | undefined {
   const value = entryLike(root, field)?.value;
-  return value?.kind === 'scalar' && typeof value.value === 'string' && value.value !== ''
+  return value?.type === 'scalar' && typeof value.value === 'string' && value.value !== ''
     ? value.value
     : undefined;
 }
@@ -63,7 +63,7 @@ function* missingType(text: string, document: ManifestDocument, field: TypeField
   const value = entry?.value;
   if (
     entry?.key === field &&
-    value?.kind === 'scalar' &&
+    value?.type === 'scalar' &&
     typeof value.value === 'string' &&
     value.value !== ''
   )
@@ -100,7 +100,7 @@ function versionFix(
 ): readonly Fix[] {
   const title = l10n.t('Set apiVersion to {0}', apiVersion);
   if (entry) {
-    if (entry.value.kind !== 'scalar' || entry.alias) return [];
+    if (entry.value.type !== 'scalar' || entry.alias) return [];
     return [{ title, edits: setScalar(entry.value, apiVersion), preferred: true }];
   }
   return [{ title, edits: atTop(text, root, 'apiVersion', apiVersion), preferred: true }];
@@ -163,5 +163,5 @@ function kindNear(kind: string): KindLike | undefined {
 
 function scalarOf(node: MapNode, key: TypeField): ScalarNode | undefined {
   const entry = node.byKey.get(key);
-  return entry?.value.kind === 'scalar' && !entry.alias ? entry.value : undefined;
+  return entry?.value.type === 'scalar' && !entry.alias ? entry.value : undefined;
 }

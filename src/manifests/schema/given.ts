@@ -5,21 +5,21 @@ import { at, scalarAt, type MapNode, type Path, type ScalarNode, type YamlNode }
 /** Returns the node at `path`, unless it is `null`. */
 export function given(node: YamlNode | undefined, ...path: Path): YamlNode | undefined {
   const found = at(node, ...path);
-  return found?.kind === 'scalar' && found.value === null ? undefined : found;
+  return found?.type === 'scalar' && found.value === null ? undefined : found;
 }
 
 /** Returns the value of a string field. Returns '' if the field is missing, and undefined if it isn't a string. */
 export function textIn(node: YamlNode | undefined, ...path: Path): string | undefined {
   const found = given(node, ...path);
   if (!found) return '';
-  return found.kind === 'scalar' && typeof found.value === 'string' ? found.value : undefined;
+  return found.type === 'scalar' && typeof found.value === 'string' ? found.value : undefined;
 }
 
 /** Returns the value of an integer field. Returns `unset` if the field is missing, and undefined if it isn't an integer. */
 export function integerIn(node: YamlNode | undefined, key: string, unset: number): number | undefined {
   const found = given(node, key);
   if (!found) return unset;
-  return found.kind === 'scalar' && Number.isInteger(found.value) ? (found.value as number) : undefined;
+  return found.type === 'scalar' && Number.isInteger(found.value) ? (found.value as number) : undefined;
 }
 
 export function isTrue(node: YamlNode | undefined, ...path: Path): boolean {
@@ -34,16 +34,16 @@ export function isFalse(node: YamlNode | undefined, ...path: Path): boolean {
 export function lengthIn(map: MapNode, key: string): number | undefined {
   const found = given(map, key);
   if (!found) return 0;
-  return found.kind === 'seq' ? found.items.length : undefined;
+  return found.type === 'seq' ? found.items.length : undefined;
 }
 
 /** Returns the strings in a list, or the value of a string field. Skips values of other types. */
 export function textsIn(map: MapNode, key: string): readonly (ScalarNode & { readonly value: string })[] {
   const found = given(map, key);
-  const nodes = found?.kind === 'seq' ? found.items.map((item) => item.value) : found ? [found] : [];
+  const nodes = found?.type === 'seq' ? found.items.map((item) => item.value) : found ? [found] : [];
   return nodes.filter((node) => isText(node));
 }
 
 function isText(node: YamlNode): node is ScalarNode & { readonly value: string } {
-  return node.kind === 'scalar' && typeof node.value === 'string';
+  return node.type === 'scalar' && typeof node.value === 'string';
 }

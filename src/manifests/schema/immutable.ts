@@ -146,8 +146,8 @@ function rejectsForClaim({ path, before, after }: YamlDifference, old: MapNode):
       return false;
     case 'resources': {
       if (path[2] !== 'requests' || path[3] !== 'storage') return true;
-      const was = before?.kind === 'scalar' ? quantityOf(before) : undefined;
-      const is = after?.kind === 'scalar' ? quantityOf(after) : undefined;
+      const was = before?.type === 'scalar' ? quantityOf(before) : undefined;
+      const is = after?.type === 'scalar' ? quantityOf(after) : undefined;
       return was !== undefined && is !== undefined && is < was;
     }
     default:
@@ -163,6 +163,6 @@ function rejectsForConfig({ path, before, after }: YamlDifference, old: MapNode,
   // A key can move between `data` and `stringData` and keep its value.
   const other = mapAt(after ? old : now, part === 'stringData' ? 'data' : 'stringData');
   const whole = after ?? before;
-  const keys = key === undefined && whole?.kind === 'map' ? [...whole.byKey.keys()] : [String(key)];
+  const keys = key === undefined && whole?.type === 'map' ? [...whole.byKey.keys()] : [String(key)];
   return keys.some((one) => other?.byKey.has(one) !== true);
 }

@@ -76,13 +76,13 @@ type Pair = readonly [step: string | number, before: YamlNode | undefined, after
 
 /** Returns how to compare two values: field by field, item by item, or as a whole (undefined). */
 function partsOf(field: Field, before: YamlNode, after: YamlNode): 'fields' | readonly Pair[] | undefined {
-  if (before.kind === 'map' && after.kind === 'map' && after.entries.length > 0) {
+  if (before.type === 'map' && after.type === 'map' && after.entries.length > 0) {
     if (field.holds === 'one') return fieldsOf(field.type) ? 'fields' : undefined;
     if (field.holds !== 'map') return undefined;
     const keys = new Set([...before.byKey.keys(), ...after.byKey.keys()]);
     return [...keys].map((key) => [key, before.byKey.get(key)?.value, after.byKey.get(key)?.value]);
   }
-  if (field.holds !== 'list' || before.kind !== 'seq' || after.kind !== 'seq') return undefined;
+  if (field.holds !== 'list' || before.type !== 'seq' || after.type !== 'seq') return undefined;
   if (before.items.length !== after.items.length) return undefined;
   return after.items.map(({ value }, i) => [i, before.items[i]?.value, value]);
 }
@@ -97,7 +97,7 @@ function valueOf(type: string, key: string, field: Field | undefined, node: Yaml
 /** Returns a canonical string, so that values match if the API server treats them as equal. Returns '' if the value counts as missing. */
 function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   if (!node) return '';
-  if (node.kind === 'scalar') {
+  if (node.type === 'scalar') {
     if (node.value === null || node.value === '') return '';
     const quantity = field?.type === 'quantity' && typeof node.value !== 'boolean';
     const amount = quantity ? parseQuantity(jsonNumber(node.value)) : undefined;
@@ -105,7 +105,7 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   }
   if (!field) return JSON.stringify(toJs(node));
   const one: Field = { ...field, holds: 'one' };
-  if (node.kind === 'seq') {
+  if (node.type === 'seq') {
     const items = node.items.map(
       ({ value }) => textOf(field.holds === 'lists' ? field : one, value) || 'null',
     );

@@ -51,7 +51,7 @@ function collect(typed: Typed, all: Typed[], seen: Set<MapNode>): void {
     const field = fields?.get(key);
     if (!field || !fieldsOf(field.type)) continue;
     for (const node of held(field, value)) {
-      if (node.kind === 'map') collect({ type: field.type, node, owner: typed, field: key }, all, seen);
+      if (node.type === 'map') collect({ type: field.type, node, owner: typed, field: key }, all, seen);
     }
   }
 }
@@ -62,11 +62,11 @@ function collect(typed: Typed, all: Typed[], seen: Set<MapNode>): void {
  */
 export function held(field: Field, value: YamlNode): readonly YamlNode[] {
   if (field.holds === 'one') return [value];
-  if (field.holds === 'list') return value.kind === 'seq' ? value.items.map((item) => item.value) : [];
-  if (value.kind !== 'map') return [];
+  if (field.holds === 'list') return value.type === 'seq' ? value.items.map((item) => item.value) : [];
+  if (value.type !== 'map') return [];
   const values = [...value.byKey.values()].map((entry) => entry.value);
   if (field.holds === 'map') return values;
-  return values.flatMap((one) => (one.kind === 'seq' ? one.items.map((item) => item.value) : []));
+  return values.flatMap((one) => (one.type === 'seq' ? one.items.map((item) => item.value) : []));
 }
 
 /** Returns `typed` if it has the given type, or else its nearest ancestor that does. */

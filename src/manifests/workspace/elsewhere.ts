@@ -66,10 +66,10 @@ function isInPatch(file: ManifestFile, one: Occurrence, same: readonly Occurrenc
 }
 
 function isInKustomization({ node }: WrittenKustomization, kind: NameKind, word: RegExp): boolean {
-  if (node.kind !== 'map') return false;
+  if (node.type !== 'map') return false;
   return node.entries.some(({ key, value }) => {
     if (patches.has(key))
-      return value.kind === 'seq' && value.items.some((item) => isInItem(item.value, kind, word));
+      return value.type === 'seq' && value.items.some((item) => isInItem(item.value, kind, word));
     const named = fields.get(key);
     return (named === 'anything' || named?.includes(kind)) === true && isBelow(value, word);
   });
@@ -77,7 +77,7 @@ function isInKustomization({ node }: WrittenKustomization, kind: NameKind, word:
 
 /** Searches the target and the inline text of a patch. */
 function isInItem(item: YamlNode, kind: NameKind, word: RegExp): boolean {
-  const text = item.kind === 'scalar' ? item.text : stringAt(item, 'patch');
+  const text = item.type === 'scalar' ? item.text : stringAt(item, 'patch');
   if (text?.includes('\n') && word.test(text)) return true;
   const target = mapAt(item, 'target');
   if (!target) return false;
@@ -88,12 +88,12 @@ function isInItem(item: YamlNode, kind: NameKind, word: RegExp): boolean {
 
 function isBelow(value: YamlNode, word: RegExp): boolean {
   for (const node of walk(value)) {
-    if (node.kind === 'scalar' ? word.test(node.text) : node.kind === 'map' && hasKey(node, word))
+    if (node.type === 'scalar' ? word.test(node.text) : node.type === 'map' && hasKey(node, word))
       return true;
   }
   return false;
 }
 
-function hasKey(node: Extract<YamlNode, { kind: 'map' }>, word: RegExp): boolean {
+function hasKey(node: Extract<YamlNode, { type: 'map' }>, word: RegExp): boolean {
   return node.entries.some(({ key }) => word.test(key));
 }

@@ -150,7 +150,7 @@ function filesIn({ node, uri }: WrittenKustomization, keys: readonly string[]): 
   return keys
     .flatMap((key) => seqAt(node, key)?.items ?? [])
     .flatMap(({ value }) => {
-      const path = value.kind === 'scalar' ? value.text : stringAt(value, 'path');
+      const path = value.type === 'scalar' ? value.text : stringAt(value, 'path');
       return path === undefined || path.includes('\n') ? [] : (uriOfPath(path, folder) ?? []);
     });
 }

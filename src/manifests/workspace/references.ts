@@ -47,8 +47,8 @@ export function* namedObjects(
 /** Returns the location of each name in a field. A field holds the name either directly or in the `name` field of nested objects. */
 function membersOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
   const value = node.byKey.get(field)?.value;
-  if (value?.kind === 'scalar') return [{ holder: node, field }];
-  const held = value?.kind === 'map' ? [value] : mapsAt(value).map(({ map }) => map);
+  if (value?.type === 'scalar') return [{ holder: node, field }];
+  const held = value?.type === 'map' ? [value] : mapsAt(value).map(({ map }) => map);
   return held.map((holder) => ({ holder, field: 'name' }));
 }
 

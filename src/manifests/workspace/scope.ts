@@ -51,7 +51,7 @@ function claimNamesIn(document: ManifestDocument): readonly string[] {
   const names: string[] = [];
   if (document.root && document.objects.length > 0) {
     for (const node of walk(document.root)) {
-      const name = node.kind === 'map' ? stringAt(node, 'claimName') : undefined;
+      const name = node.type === 'map' ? stringAt(node, 'claimName') : undefined;
       if (name !== undefined) names.push(name);
     }
   }

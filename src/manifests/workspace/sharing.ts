@@ -18,8 +18,8 @@ export function placesByOffset(
   let seen = 0;
   for (let node = open.pop(); node; node = open.pop()) {
     if (++seen > mostPlaces) return undefined;
-    if (node.kind === 'scalar') count(node.range.start);
-    else if (node.kind === 'seq') open.push(...node.items.map(({ value }) => value));
+    if (node.type === 'scalar') count(node.range.start);
+    else if (node.type === 'seq') open.push(...node.items.map(({ value }) => value));
     else {
       for (const { keyRange, value } of node.byKey.values()) {
         if (text.charAt(keyRange.start) === '*') return undefined;

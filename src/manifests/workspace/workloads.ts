@@ -54,7 +54,7 @@ export function identityOf(workload: Workload): string {
 export function labelsIn(map: MapNode | undefined): ReadonlyMap<string, string> {
   const labels = new Map<string, string>();
   for (const [key, { value }] of map?.byKey ?? []) {
-    if (value.kind !== 'scalar') continue;
+    if (value.type !== 'scalar') continue;
     if (value.value === null) labels.set(key, '');
     else if (typeof value.value === 'string') labels.set(key, value.value);
   }
@@ -81,7 +81,7 @@ function meets(requirement: MapNode, labels: ReadonlyMap<string, string>): boole
   if (key === undefined) return true; // Another rule reports the missing key.
   const value = labels.get(key);
   const values = (seqAt(requirement, 'values')?.items ?? []).map(({ value: item }) =>
-    item.kind === 'scalar' ? item.text : undefined,
+    item.type === 'scalar' ? item.text : undefined,
   );
   switch (stringAt(requirement, 'operator')) {
     case 'In':

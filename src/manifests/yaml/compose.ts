@@ -188,7 +188,7 @@ export class Composer {
   #parent(): Parent | undefined {
     const frame = this.#frames.at(-1);
     if (!frame) return undefined;
-    if (frame.node.kind === 'seq') return { node: frame.node, step: frame.node.items.length };
+    if (frame.node.type === 'seq') return { node: frame.node, step: frame.node.items.length };
     return { node: frame.node, step: frame.key?.text ?? '' };
   }
 
@@ -199,12 +199,12 @@ export class Composer {
     const next = skipTrivia(this.#text, this.#cursor);
     const c = this.#text.charAt(next);
     const introduces =
-      frame.node.kind === 'map' ? c === ':' || c === '?' || c === ',' : c === '-' || c === ',';
+      frame.node.type === 'map' ? c === ':' || c === '?' || c === ',' : c === '-' || c === ',';
     if (introduces) this.#cursor = next + 1;
   }
 
   #scalar(event: ScalarEvent): void {
-    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.kind === 'seq') this.#toValue();
+    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.type === 'seq') this.#toValue();
     const style = styles[event.style] ?? 'plain';
     this.#cursor = Math.max(this.#cursor, event.tagEnd, event.anchorEnd);
     const { start, end } = this.#extent(event, style);
@@ -220,7 +220,7 @@ export class Composer {
     if (typeof value === 'number' && !Number.isFinite(value)) this.#report('not-a-number', range);
     const size = 1 + (text.length >> 4);
     const node: ScalarNode = {
-      kind: 'scalar',
+      type: 'scalar',
       range,
       parent: this.#parent(),
       height: 1,
@@ -248,7 +248,7 @@ export class Composer {
   }
 
   #alias(event: AliasEvent): void {
-    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.kind === 'seq') this.#toValue();
+    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.type === 'seq') this.#toValue();
     const name = this.#text.slice(event.anchorStart, event.anchorEnd);
     const range = this.#range(event.anchorStart - 1, event.anchorEnd);
     this.#cursor = event.anchorEnd;
@@ -261,12 +261,12 @@ export class Composer {
       return this.#arrive({ value: target, alias: range }, false);
     }
     this.#report(target ? 'alias-in-itself' : 'unknown-alias', range);
-    const nothing = { kind: 'scalar', height: 1, size: 1, value: null, text: '', style: 'plain' } as const;
+    const nothing = { type: 'scalar', height: 1, size: 1, value: null, text: '', style: 'plain' } as const;
     this.#arrive({ value: { ...nothing, range, parent: this.#parent() } }, false);
   }
 
   #open(event: OpenEvent): void {
-    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.kind === 'seq') this.#toValue();
+    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.type === 'seq') this.#toValue();
     const anchor = event.anchorStart < 0 ? undefined : this.#text.slice(event.anchorStart, event.anchorEnd);
     if (anchor !== undefined) this.#anchors.set(anchor, 'open');
     const flow = event.style === flowStyle;
@@ -278,8 +278,8 @@ export class Composer {
     );
     const node: OpenMap | OpenSeq =
       event.type === EVENT_ID.SEQUENCE
-        ? { ...common, kind: 'seq', items: [] }
-        : { ...common, kind: 'map', entries: [], byKey: new Map<string, MapEntry>(), duplicates: [] };
+        ? { ...common, type: 'seq', items: [] }
+        : { ...common, type: 'map', entries: [], byKey: new Map<string, MapEntry>(), duplicates: [] };
     this.#frames.push({ node, anchor, bare: false, keys: new Set(), key: undefined });
   }
 
@@ -304,7 +304,7 @@ export class Composer {
       this.root = arrival.value;
       return;
     }
-    if (frame.node.kind === 'map' && !frame.key) {
+    if (frame.node.type === 'map' && !frame.key) {
       frame.key = this.#key(arrival, plain);
       if (frame.key.range.start === frame.node.range.start) frame.bare = true;
       return;
@@ -315,7 +315,7 @@ export class Composer {
       throw new TooComplex('it is nested too deeply', (arrival.alias ?? range).start - this.#base);
     node.height = Math.max(node.height, height + 1);
     node.size += size;
-    if (node.kind === 'seq') node.items.push(arrival);
+    if (node.type === 'seq') node.items.push(arrival);
     else if (key) {
       frame.key = undefined;
       if (key.merge) this.#merge(node, arrival, key.range);
@@ -326,7 +326,7 @@ export class Composer {
 
   #key({ value, alias }: Arrival, plain: boolean): NonNullable<Frame['key']> {
     const range = alias ?? value.range;
-    if (value.kind !== 'scalar') {
+    if (value.type !== 'scalar') {
       this.#report('bad-key', { start: range.start, end: Math.min(range.end, range.start + 1) });
       return { text: undefined, range, merge: false };
     }
@@ -341,9 +341,9 @@ export class Composer {
    * (goyaml.v2 `merge`).
    */
   #merge(into: OpenMap, { value, alias }: Arrival, keyRange: TextRange): void {
-    const sources = value.kind === 'seq' ? value.items.map((item) => item.value).reverse() : [value];
+    const sources = value.type === 'seq' ? value.items.map((item) => item.value).reverse() : [value];
     for (const source of sources) {
-      if (source.kind !== 'map') {
+      if (source.type !== 'map') {
         this.#report('bad-merge', alias ?? (value.range.end > value.range.start ? value.range : keyRange));
         return;
       }

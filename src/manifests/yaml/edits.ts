@@ -95,7 +95,7 @@ function insertIntoFlow(
   const entry = entryOf(node);
   // Convert an empty `{}` or `[]` in a block map to block style.
   if (entry && node.parent && !inFlow(node.parent.node)) return [nestUnder(text, entry, whole, style)];
-  const inside = node.kind === 'map' ? `{${piece}}` : `[${piece}]`;
+  const inside = node.type === 'map' ? `{${piece}}` : `[${piece}]`;
   return [replace(node.range.start, node.range.end, inside)];
 }
 
@@ -127,14 +127,14 @@ export function putIn(
   const entry = map.byKey.get(key);
   if (!entry || !map.entries.includes(entry)) return entry ? [] : insertKey(text, map, key, nested, position);
   if (rest.length > 0 && !isNull(entry.value)) {
-    return entry.value.kind === 'map' ? putIn(text, entry.value, rest, value, position) : [];
+    return entry.value.type === 'map' ? putIn(text, entry.value, rest, value, position) : [];
   }
   return replaceValue(text, map, entry, nested);
 }
 
 function replaceValue(text: string, map: MapNode, entry: MapEntry, value: JsonValue): TextEdit[] {
   const whole = typeof value === 'object' && value !== null;
-  if (entry.value.kind === 'scalar' && !entry.alias && !whole) return setScalar(entry.value, value);
+  if (entry.value.type === 'scalar' && !entry.alias && !whole) return setScalar(entry.value, value);
   if (whole && !inFlow(map)) return [nestUnder(text, entry, value, styleOf(text, rootOf(map)))];
   const from = skipTrivia(text, entry.keyRange.end) + 1;
   return [replace(from, endOf(entry), ` ${whole ? flowText(value) : scalarText(value, inFlow(map))}`)];
@@ -307,7 +307,7 @@ export function endOf(held: MapEntry | SeqItem): number {
 /** Returns whether `node` is inside `[…]` or `{…}`, where commas and brackets end a plain scalar. */
 export function inFlow(node: YamlNode): boolean {
   for (let next: YamlNode | undefined = node; next; next = next.parent?.node) {
-    if (next.kind !== 'scalar' && next.flow) return true;
+    if (next.type !== 'scalar' && next.flow) return true;
   }
   return false;
 }
@@ -315,7 +315,7 @@ export function inFlow(node: YamlNode): boolean {
 /** Returns whether sequence dashes line up with the parent key, as in kubectl's output. Defaults to true. */
 export function sequencesAtKey(text: string, root: YamlNode): boolean {
   for (const node of walk(root)) {
-    if (node.kind !== 'seq' || node.flow || node.parent?.node.kind !== 'map') continue;
+    if (node.type !== 'seq' || node.flow || node.parent?.node.type !== 'map') continue;
     const { step, node: map } = node.parent;
     const entry = map.entries.find((candidate) => candidate.key === step);
     if (entry) return columnOf(text, entry.keyRange.start) === columnOf(text, node.range.start);

@@ -50,12 +50,12 @@ export function nodeAt(manifest: Manifest, offset: number): NodeAtOffset | undef
 }
 
 function below(node: YamlNode, offset: number): { node: YamlNode; onKey: boolean } | undefined {
-  if (node.kind === 'map') {
+  if (node.type === 'map') {
     for (const entry of node.entries) {
       if (holds(entry.keyRange, offset)) return { node: entry.value, onKey: true };
       if (!entry.alias && holds(entry.value.range, offset)) return { node: entry.value, onKey: false };
     }
-  } else if (node.kind === 'seq') {
+  } else if (node.type === 'seq') {
     const item = node.items.find(({ value, alias }) => !alias && holds(value.range, offset));
     if (item) return { node: item.value, onKey: false };
   }
@@ -107,14 +107,14 @@ interface Walked {
 }
 
 function step(node: YamlNode, path: string): Walked | undefined {
-  if (node.kind === 'scalar') return undefined;
+  if (node.type === 'scalar') return undefined;
   const bracket = /^\.?\[((?:"(?:[^"\\]|\\.)*"|[^\]"])*)\]/.exec(path);
   if (bracket) {
     const inside = bracket[1] ?? '';
-    const found = node.kind === 'seq' ? itemOf(node, inside) : at(node, inside.replace(/^"(.*)"$/, '$1'));
+    const found = node.type === 'seq' ? itemOf(node, inside) : at(node, inside.replace(/^"(.*)"$/, '$1'));
     return found && { node: found, rest: path.slice(bracket[0].length) };
   }
-  return node.kind === 'map' ? fieldOf(node, path.replace(/^\./, '')) : undefined;
+  return node.type === 'map' ? fieldOf(node, path.replace(/^\./, '')) : undefined;
 }
 
 function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
@@ -131,7 +131,7 @@ function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
     wanted.every(({ key, value }) => {
       const have = at(map, key);
       // A missing key counts as a match, because its default isn't known here.
-      return have === undefined || (have.kind === 'scalar' && String(have.value) === value);
+      return have === undefined || (have.type === 'scalar' && String(have.value) === value);
     });
   return mapsAt(seq).find(matches)?.map;
 }

@@ -24,7 +24,7 @@ export interface Parent {
 }
 
 export interface ScalarNode extends NodeBase {
-  readonly kind: 'scalar';
+  readonly type: 'scalar';
   /** The value that Kubernetes reads. */
   readonly value: Scalar;
   /** The decoded text, such as `0400` or `yes`, before it becomes a number or boolean. */
@@ -43,7 +43,7 @@ export interface MapEntry {
 }
 
 export interface MapNode extends NodeBase {
-  readonly kind: 'map';
+  readonly type: 'map';
   readonly flow: boolean;
   /** All entries in source order. Includes duplicates, but not `<<`. */
   readonly entries: readonly MapEntry[];
@@ -59,7 +59,7 @@ export interface SeqItem {
 }
 
 export interface SeqNode extends NodeBase {
-  readonly kind: 'seq';
+  readonly type: 'seq';
   readonly flow: boolean;
   readonly items: readonly SeqItem[];
 }
@@ -69,8 +69,8 @@ export type YamlNode = ScalarNode | MapNode | SeqNode;
 export type JsonValue = Scalar | readonly JsonValue[] | { readonly [key: string]: JsonValue };
 
 function child(node: YamlNode | undefined, step: PathStep): YamlNode | undefined {
-  if (node?.kind === 'map') return node.byKey.get(String(step))?.value;
-  if (node?.kind === 'seq' && typeof step === 'number') return node.items[step]?.value;
+  if (node?.type === 'map') return node.byKey.get(String(step))?.value;
+  if (node?.type === 'seq' && typeof step === 'number') return node.items[step]?.value;
   return undefined;
 }
 
@@ -80,17 +80,17 @@ export function at(node: YamlNode | undefined, ...path: Path): YamlNode | undefi
 
 export function mapAt(node: YamlNode | undefined, ...path: Path): MapNode | undefined {
   const found = at(node, ...path);
-  return found?.kind === 'map' ? found : undefined;
+  return found?.type === 'map' ? found : undefined;
 }
 
 export function seqAt(node: YamlNode | undefined, ...path: Path): SeqNode | undefined {
   const found = at(node, ...path);
-  return found?.kind === 'seq' ? found : undefined;
+  return found?.type === 'seq' ? found : undefined;
 }
 
 export function scalarAt(node: YamlNode | undefined, ...path: Path): ScalarNode | undefined {
   const found = at(node, ...path);
-  return found?.kind === 'scalar' ? found : undefined;
+  return found?.type === 'scalar' ? found : undefined;
 }
 
 /** Returns the string at `path`. Returns undefined for values of other types. */
@@ -106,24 +106,24 @@ export function mapsAt(
 ): readonly { map: MapNode; index: number }[] {
   const maps: { map: MapNode; index: number }[] = [];
   seqAt(node, ...path)?.items.forEach(({ value }, index) => {
-    if (value.kind === 'map') maps.push({ map: value, index });
+    if (value.type === 'map') maps.push({ map: value, index });
   });
   return maps;
 }
 
 export function entryOf(node: YamlNode): MapEntry | undefined {
-  if (node.parent?.node.kind !== 'map') return undefined;
+  if (node.parent?.node.type !== 'map') return undefined;
   return node.parent.node.entries.find((entry) => entry.value === node && !entry.alias);
 }
 
 /** Returns the range to highlight for a node. For a scalar, this is the value. For other nodes, it is the key or the first character. */
 export function tokenOf(node: YamlNode): TextRange {
-  if (node.kind === 'scalar' && node.style !== 'literal' && node.style !== 'folded') {
+  if (node.type === 'scalar' && node.style !== 'literal' && node.style !== 'folded') {
     if (node.range.end > node.range.start) return node.range;
   }
   const entry = entryOf(node);
   if (entry) return entry.keyRange;
-  const first = node.kind === 'map' ? node.entries[0]?.keyRange : undefined;
+  const first = node.type === 'map' ? node.entries[0]?.keyRange : undefined;
   return first ?? { start: node.range.start, end: Math.min(node.range.end, node.range.start + 1) };
 }
 
@@ -150,11 +150,11 @@ export function pathOf(node: YamlNode): string {
 
 /** Converts a node to JSON. Aliased values are shared, not copied. */
 export function toJs(node: YamlNode, seen = new Map<YamlNode, JsonValue>()): JsonValue {
-  if (node.kind === 'scalar') return node.value;
+  if (node.type === 'scalar') return node.value;
   const known = seen.get(node);
   if (known !== undefined) return known;
   let value: JsonValue;
-  if (node.kind === 'seq') value = node.items.map((item) => toJs(item.value, seen));
+  if (node.type === 'seq') value = node.items.map((item) => toJs(item.value, seen));
   else value = Object.fromEntries([...node.byKey].map(([key, entry]) => [key, toJs(entry.value, seen)]));
   seen.set(node, value);
   return value;
@@ -165,8 +165,8 @@ export function* walk(node: YamlNode): Generator<YamlNode> {
   const open: YamlNode[] = [node];
   for (let next = open.pop(); next; next = open.pop()) {
     yield next;
-    if (next.kind === 'scalar') continue;
-    const below = next.kind === 'map' ? next.entries : next.items;
+    if (next.type === 'scalar') continue;
+    const below = next.type === 'map' ? next.entries : next.items;
     for (let i = below.length - 1; i >= 0; i--) {
       const held = below[i];
       if (held && !held.alias) open.push(held.value);
@@ -176,9 +176,9 @@ export function* walk(node: YamlNode): Generator<YamlNode> {
 
 /** Returns the scalars that `walk` yields. */
 export function scalarsIn(node: YamlNode | undefined): ScalarNode[] {
-  return node ? [...walk(node)].filter((one) => one.kind === 'scalar') : [];
+  return node ? [...walk(node)].filter((one) => one.type === 'scalar') : [];
 }
 
 export function isNull(node: YamlNode): boolean {
-  return node.kind === 'scalar' && node.value === null;
+  return node.type === 'scalar' && node.value === null;
 }

@@ -44,12 +44,12 @@ class Mover {
 
   #copy(original: YamlNode, parent: Parent | undefined): YamlNode {
     const range = movedRange(original.range, this.#by);
-    if (original.kind === 'scalar') {
+    if (original.type === 'scalar') {
       const copy = { ...original, range, parent };
       this.#copies.set(original, copy);
       return copy;
     }
-    if (original.kind === 'seq') {
+    if (original.type === 'seq') {
       const items: SeqItem[] = [];
       const copy: SeqNode = { ...original, range, parent, items };
       this.#copies.set(original, copy);
@@ -325,7 +325,7 @@ function objectsOf(root: YamlNode, document: ManifestDocument): KubeObject[] {
 function objectOf(node: YamlNode, document: ManifestDocument): KubeObject | undefined {
   const apiVersion = stringAt(node, 'apiVersion');
   const kind = stringAt(node, 'kind');
-  if (node.kind !== 'map' || apiVersion === undefined || kind === undefined) return undefined;
+  if (node.type !== 'map' || apiVersion === undefined || kind === undefined) return undefined;
   const metadata = mapAt(node, 'metadata');
   return {
     apiVersion,

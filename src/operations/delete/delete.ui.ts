@@ -22,7 +22,7 @@ export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknow
 export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   const rows = rowsOf(args[0], args[1]);
   const claims = rows.flatMap((row) =>
-    row.kind === 'claim' && row.retained !== undefined
+    row.type === 'claim' && row.retained !== undefined
       ? { ...row, apiVersion: 'v1', kind: 'PersistentVolumeClaim', uid: row.retained }
       : [],
   );

@@ -41,7 +41,7 @@ async function selectedNodes(
   title: string,
   cordoned?: boolean,
 ): Promise<Nodes> {
-  const [first, ...more] = rowsOf(clicked, selected).filter((row) => row.kind === 'node');
+  const [first, ...more] = rowsOf(clicked, selected).filter((row) => row.type === 'node');
   if (first) return [first, ...more];
   const choices = worker.request(viewRequests.nodes).then((all) => {
     const nodes = all.filter(({ unschedulable }) => cordoned === undefined || unschedulable === cordoned);

@@ -72,7 +72,7 @@ function isTcp({ protocol }: PortFacts): boolean {
 }
 
 function objectOf(row: Row): KubectlObject | undefined {
-  switch (row.kind) {
+  switch (row.type) {
     case 'statefulset':
     case 'daemonset':
       return setObject(row.set, row.ports);

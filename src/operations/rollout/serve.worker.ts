@@ -52,7 +52,7 @@ export function serveRollout({ router, sessions, rows }: ViewServices): void {
         : undefined;
     if (!live || !blocked) return null;
     const names = new Set(blocked.pods.map(({ name }) => name));
-    const ordinals = everyMemberRow(live, sources).filter((row) => row.kind === 'ordinal');
+    const ordinals = everyMemberRow(live, sources).filter((row) => row.type === 'ordinal');
     return {
       by: blocked.by,
       starting: blocked.starting,

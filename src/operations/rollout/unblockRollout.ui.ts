@@ -39,7 +39,7 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
       actions: [action],
     });
     if (answer !== action) throw cancelled();
-    return rollBack(deps, arg ?? { row: { kind: 'statefulset', set } });
+    return rollBack(deps, arg ?? { row: { type: 'statefulset', set } });
   }
   await confirmPlan(deps, {
     target: set,

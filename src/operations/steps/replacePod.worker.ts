@@ -151,7 +151,7 @@ async function untilReady(
             message: l10n.t('Pod {0} was deleted before it was ready.', meta.name),
           });
         const { state, reasons } = podState(pod, clock.date(), seconds);
-        const readyAt = reasons.find((reason) => reason.code === 'settling')?.until;
+        const readyAt = reasons.find((reason) => reason.type === 'settling')?.until;
         return (state === 'ready' || readyAt !== undefined) && { pod, readyAt };
       },
       signal,

@@ -20,7 +20,7 @@ import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
  */
 export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<void> {
   const row = rowOf(arg);
-  const member = row?.kind === 'claim' ? row.member : row && isMember(row) ? row : undefined;
+  const member = row?.type === 'claim' ? row.member : row && isMember(row) ? row : undefined;
   const set =
     member?.set ?? (await selectedSet(deps.worker, arg, vscode.l10n.t('Grow Volumes'), 'StatefulSet'));
   const title = vscode.l10n.t('Grow Volumes of {0}', set.name);

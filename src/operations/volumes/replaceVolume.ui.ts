@@ -25,24 +25,24 @@ export async function replaceVolume(deps: ConfirmDeps, arg?: unknown): Promise<v
 }
 
 function memberOf(row: Row | undefined): Member | undefined {
-  if (row?.kind === 'claim') return row.member;
-  if (row?.kind === 'ordinal') return row;
+  if (row?.type === 'claim') return row.member;
+  if (row?.type === 'ordinal') return row;
   if (!row || !(isSetRow(row) || isMember(row)) || !row.set) return undefined;
   const ordinal = parseOrdinal(row.set.name, (isSetRow(row) ? row.unready?.member : row.pod?.ref.name) ?? '');
   return ordinal === undefined ? undefined : { set: row.set, ordinal };
 }
 
 function claimOf(row: Row | undefined): string | undefined {
-  if (row?.kind === 'claim') return row.name;
+  if (row?.type === 'claim') return row.name;
   const object = row && rowCause(row)?.object;
   return object?.kind === 'PersistentVolumeClaim' ? object.name : undefined;
 }
 
 async function pickMember({ worker }: ConfirmDeps, title: string): Promise<Member> {
   const set = await selectedSet(worker, undefined, title, 'StatefulSet');
-  const [row] = await selectedMembers(worker, [{ row: { kind: 'statefulset', set } }], {
+  const [row] = await selectedMembers(worker, [{ row: { type: 'statefulset', set } }], {
     title,
-    accepts: ({ kind }) => kind === 'ordinal',
+    accepts: ({ type }) => type === 'ordinal',
     none: (name) => vscode.l10n.t('{0} currently has no pod.', name),
   });
   return row as OrdinalRow;

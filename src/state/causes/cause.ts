@@ -40,7 +40,7 @@ export function causeOf(reason: Reason): Cause {
   return {
     code: cause,
     summary:
-      reason.code === 'container' && reason.init
+      reason.type === 'container' && reason.init
         ? l10n.t('{0} (init container {1})', text, reason.name)
         : text,
     evidence: reasonText(reason) || text,
@@ -62,20 +62,20 @@ export function found(
   evidence = '',
   object?: CauseObject,
 ): Reason {
-  return { code: 'found', cause, values, evidence, ...(object && { object }) };
+  return { type: 'found', cause, values, evidence, ...(object && { object }) };
 }
 
 function objectOf(reason: Reason): CauseObject | undefined {
-  if (reason.code === 'found') return reason.object;
-  if (reason.code === 'claim') return { kind: 'PersistentVolumeClaim', name: reason.name };
-  if (reason.code === 'container') return { kind: 'Container', name: reason.name };
+  if (reason.type === 'found') return reason.object;
+  if (reason.type === 'claim') return { kind: 'PersistentVolumeClaim', name: reason.name };
+  if (reason.type === 'container') return { kind: 'Container', name: reason.name };
   return 'node' in reason && reason.node !== undefined ? { kind: 'Node', name: reason.node } : undefined;
 }
 
 const match = (cause: CauseCode, ...values: readonly string[]): Match => ({ cause, values });
 
 export function matchOf(reason: Reason): Match {
-  switch (reason.code) {
+  switch (reason.type) {
     case 'found':
       return reason;
     case 'unschedulable':
@@ -101,7 +101,7 @@ export function matchOf(reason: Reason): Match {
       return match('node-gone');
     default:
       return match(
-        ['nodeName', 'nodeSelector', 'nodeAffinity', 'taint'].includes(reason.code) ? 'excluded' : 'waiting',
+        ['nodeName', 'nodeSelector', 'nodeAffinity', 'taint'].includes(reason.type) ? 'excluded' : 'waiting',
         reasonText(reason),
       );
   }
@@ -122,7 +122,7 @@ const EVENTS: Readonly<Record<string, readonly [MessageSource, CauseCode]>> = {
   Evicted: ['pod', 'pod-failed'],
 };
 
-function eventMatch({ reason, message }: Extract<Reason, { code: 'event' }>): Match {
+function eventMatch({ reason, message }: Extract<Reason, { type: 'event' }>): Match {
   if (reason === 'FailedScheduling') return schedulerMatch(message);
   if (reason === 'FailedPostStartHook') return match('hook-failed');
   if (reason === 'ReadinessGatesNotReady')
@@ -134,14 +134,14 @@ function eventMatch({ reason, message }: Extract<Reason, { code: 'event' }>): Ma
   return matchMessage(source, message) ?? match(isNetwork ? 'network-failed' : fallback, innermost(message));
 }
 
-function claimMatch({ name, phase, deleting, message }: Extract<Reason, { code: 'claim' }>): Match {
+function claimMatch({ name, phase, deleting, message }: Extract<Reason, { type: 'claim' }>): Match {
   if (deleting) return match('claim-terminating', name);
   if (phase === 'Lost') return match('volume-lost', name);
   if (message === undefined) return match('claim-unbound', name);
   return matchMessage('claim', message) ?? match('provisioning-failed', innermost(message));
 }
 
-type ContainerReason = Extract<Reason, { code: 'container' }>;
+type ContainerReason = Extract<Reason, { type: 'container' }>;
 
 function containerMatch(container: ContainerReason): Match {
   const { name, reason, message = '', ended } = container;

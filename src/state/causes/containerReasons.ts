@@ -7,7 +7,7 @@ import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
 import { latestReason, newestWarnings, sinceText } from './sources.ts';
 
-type ContainerReason = Extract<Reason, { code: 'container' }>;
+type ContainerReason = Extract<Reason, { type: 'container' }>;
 
 export interface Evidence {
   readonly pod: Pod;
@@ -20,7 +20,7 @@ export const MAX_EVENT_INTERVAL = 5 * 60_000;
 
 /** Adds what events and the log say about a container that can't start or has exited. The root cause comes first. */
 export function explainContainer(reason: Reason, evidence: Evidence): readonly Reason[] {
-  if (reason.code !== 'container') return [reason];
+  if (reason.type !== 'container') return [reason];
   if (/image/i.test(reason.reason)) return explainPull(reason, evidence.warnings);
   const { ended } = reason;
   if (!ended || ended.reason === 'OOMKilled') return [reason];
@@ -88,7 +88,7 @@ export function loopingContainer({ containers, meta }: Pod, now: number): Contai
  * that keeps restarting, else one that has failed before. `now` is in ms since 1970.
  */
 export function crashedContainer(pod: Pod, now: number): ContainerFacts | undefined {
-  const reasons = podState(pod, now, 0).reasons.filter((reason) => reason.code === 'container');
+  const reasons = podState(pod, now, 0).reasons.filter((reason) => reason.type === 'container');
   const blamed = reasons.find(({ ended }) => ended);
   if (blamed) return pod.containers.find(({ name }) => name === blamed.name);
   const failed = pod.containers.filter(({ exitCode, lastExitCode }) => (exitCode ?? lastExitCode ?? 0) !== 0);

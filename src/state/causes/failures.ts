@@ -74,7 +74,7 @@ function locate(
   const { cause, values } = cachedMatch(reason, pod);
   if (OF_NODES[cause]) {
     // A pod that isn't scheduled has the node in its values.
-    const node = reason.code === 'found' ? values[0] : pod?.targetNode;
+    const node = reason.type === 'found' ? values[0] : pod?.targetNode;
     return node ? { failure: { cause, values: [] }, node } : {};
   }
   const [first = ''] = values;
@@ -87,7 +87,7 @@ function locate(
 }
 
 function cachedMatch(reason: Reason, pod: Pod | undefined): Match {
-  if (reason.code === 'network') return { cause: 'network-not-ready', values: [] };
+  if (reason.type === 'network') return { cause: 'network-not-ready', values: [] };
   if (!pod || !('message' in reason)) return matchOf(reason);
   const known = matches.get(pod);
   if (known && known.message === reason.message) return known;

@@ -20,7 +20,7 @@ export function networkReason(name: string, sources: NetworkSources): Reason | u
   if (!fault) return undefined;
   const reason = pluginReason(name, sources, fault === 'cilium' ? 'cilium-agent' : undefined);
   // The condition and the taint are normal while a plugin is updated.
-  return reason ?? (fault === 'kubelet' ? { code: 'network', node: name } : undefined);
+  return reason ?? (fault === 'kubelet' ? { type: 'network', node: name } : undefined);
 }
 
 /** If `container` is set, only a plugin with this container counts. */
@@ -31,7 +31,7 @@ function pluginReason(node: string, sources: NetworkSources, container?: string)
   const cause = found?.reasons[0];
   if (!cause) return undefined;
   const { name, namespace } = found.pod.meta;
-  return { code: 'network', node, plugin: { name, namespace, cause } };
+  return { type: 'network', node, plugin: { name, namespace, cause } };
 }
 
 /** Adds the network plugin to the reasons of a pod that isn't ready, if the plugin is the cause. */
@@ -39,7 +39,7 @@ export function withNetworkReason(pod: Pod, facts: StateFacts, sources: NetworkS
   const { state, reasons } = facts;
   const node = pod.targetNode;
   if (state === 'ready' || node === undefined) return facts;
-  const at = reasons.findIndex(({ code }) => code === 'nodeNotReady');
+  const at = reasons.findIndex(({ type }) => type === 'nodeNotReady');
   if (pod.hostNetwork) {
     // Such a pod starts without a network, so its own reasons come first. It may be the plugin.
     if (at < 0 || !networkFault(sources.node?.(node))) return facts;
@@ -60,7 +60,7 @@ function sandboxReason(
   if (state !== 'starting' || hasRun) return undefined;
   if (!first) return networkReason(node, sources);
   const isNetwork =
-    first.code === 'event' &&
+    first.type === 'event' &&
     (first.reason === 'NetworkNotReady' ||
       (first.reason === 'FailedCreatePodSandBox' && /network (?:for )?sandbox/.test(first.message)));
   return isNetwork ? pluginReason(node, sources) : undefined;

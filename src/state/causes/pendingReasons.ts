@@ -30,7 +30,7 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
     return claimReason(claim, waiting, sources, now);
   });
   if (message === undefined) return claims.length > 0 ? claims : silentScheduler(pod, findings, now);
-  const scheduler: Reason = { code: 'unschedulable', message };
+  const scheduler: Reason = { type: 'unschedulable', message };
   if (claims.length > 0) return [...claims, scheduler];
   // Claims are bound a moment before the scheduler tries again.
   if (waitsForClaim && now < pod.meta.created + LIMITS.scheduler) return [];
@@ -63,7 +63,7 @@ function foreignClaimReason(claim: Claim, pod: Pod, now: number): readonly Reaso
   // A re-created pod has the name of its predecessor, whose ephemeral claims take a moment to go.
   const isOfPredecessor = owner?.kind === 'Pod' && owner.name === pod.meta.name;
   if (isOfPredecessor && now < pod.meta.created + LIMITS.scheduler) return [];
-  if (deleting !== undefined) return [{ code: 'claim', name, phase: claim.phase, deleting: true }];
+  if (deleting !== undefined) return [{ type: 'claim', name, phase: claim.phase, deleting: true }];
   const evidence = l10n.t("Claim {0} exists, but doesn't belong to pod {1}.", name, pod.meta.name);
   return [found('claim-name-taken', [name], evidence, { kind: 'PersistentVolumeClaim', name })];
 }
@@ -96,8 +96,8 @@ function claimReason(claim: Claim, waiting: Waiting, sources: PodSources, now: n
   const { phase, meta } = claim;
   if (phase === 'Bound') return [];
   const [failure] = latestReason(sources.warningsOf(meta.uid), () => true);
-  if (failure?.code === 'event')
-    return [{ code: 'claim', name: meta.name, phase, deleting: false, message: failure.message }];
+  if (failure?.type === 'event')
+    return [{ type: 'claim', name: meta.name, phase, deleting: false, message: failure.message }];
   return waiting.waitsForClaim ? unboundReason(claim, waiting, now) : [];
 }
 

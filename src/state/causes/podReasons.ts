@@ -87,7 +87,7 @@ function joiningNode(
     state === 'terminating'
   )
     return undefined;
-  const hasFailed = reasons.some((reason) => reason.code === 'network' && reason.plugin);
+  const hasFailed = reasons.some((reason) => reason.type === 'network' && reason.plugin);
   // A pod with a Ready timestamp or a running container proves that the node has worked.
   return hasFailed || pod.phase !== 'Pending' ? undefined : found('node-joining', [node.meta.name]);
 }
@@ -107,10 +107,10 @@ function stateOnNode(
   }
   if (isOutage(exclusions)) {
     // The status of a pod on a failed node may be stale. `settling` stays, because it schedules the next update of the row.
-    const settling = facts.reasons.filter(({ code }) => code === 'settling');
+    const settling = facts.reasons.filter(({ type }) => type === 'settling');
     return facts.state === 'failing' || facts.state === 'terminating'
       ? { state: facts.state, reasons: causes(pod, facts, sources, now) }
-      : { state: 'notReady', reasons: [{ code: 'nodeNotReady' }, ...settling] };
+      : { state: 'notReady', reasons: [{ type: 'nodeNotReady' }, ...settling] };
   }
   const state = exclusions.length > 0 && facts.state !== 'terminating' ? 'misscheduled' : facts.state;
   return { state, reasons: [...exclusions, ...causes(pod, facts, sources, now)] };
@@ -124,26 +124,26 @@ function withLatentProblem(pod: Pod, facts: StateFacts, sources: PodSources, now
   const name = pod.claims.find((claim) => sources.claim(pod.meta.namespace, claim)?.phase === 'Lost');
   return name === undefined
     ? facts
-    : { ...facts, reasons: [{ code: 'claim', name, phase: 'Lost', deleting: false }] };
+    : { ...facts, reasons: [{ type: 'claim', name, phase: 'Lost', deleting: false }] };
 }
 
 /** Returns whether a pod needs attention. Returns false while the pod is being created, started, replaced or deleted in the usual time. */
 export function isProblem({ state, reasons: [first] }: StateFacts): boolean {
-  if (first?.code === 'found') return !causeTypes[first.cause].isNormal;
+  if (first?.type === 'found') return !causeTypes[first.cause].isNormal;
   switch (state) {
     case 'failing':
     case 'misscheduled':
       return true;
     case 'notReady':
-      return first?.code !== 'settling';
+      return first?.type !== 'settling';
     case 'starting':
-      return first !== undefined && first.code !== 'startingUp';
+      return first !== undefined && first.type !== 'startingUp';
     case 'ready':
     case 'pending':
     case 'terminating':
       return first !== undefined;
     case 'missing':
-      return first !== undefined && first.code !== 'notObserved' && first.code !== 'setDeleting';
+      return first !== undefined && first.type !== 'notObserved' && first.type !== 'setDeleting';
     default:
       return false;
   }
@@ -174,7 +174,7 @@ function causes(
     case 'starting':
       return [...node, ...startingReasons(evidence, own, probe(/^/), now)];
     default:
-      if (reasons.some(({ code }) => code === 'settling')) return [...node, ...reasons];
+      if (reasons.some(({ type }) => type === 'settling')) return [...node, ...reasons];
       // The last exit explains more than a probe that fails while the container starts again.
       return [
         ...node,
@@ -184,7 +184,7 @@ function causes(
 }
 
 const hasExited = (reasons: readonly Reason[]): boolean =>
-  reasons.some((reason) => reason.code === 'container' && reason.ended);
+  reasons.some((reason) => reason.type === 'container' && reason.ended);
 
 /** Probes may fail while a program is starting, so their failure then comes last. */
 function startingReasons(
@@ -227,15 +227,15 @@ function terminationReasons(
 /** Returns whether events, the log or other objects can tell more about a pod. */
 export function needsFindings({ state, reasons }: StateFacts): boolean {
   if (state === 'starting' || state === 'notReady') return !isAvailable({ state, reasons });
-  if (state === 'failing') return reasons.some(({ code }) => code === 'container');
-  return state === 'pending' || reasons.some(({ code }) => code === 'found' || code === 'event');
+  if (state === 'failing') return reasons.some(({ type }) => type === 'container');
+  return state === 'pending' || reasons.some(({ type }) => type === 'found' || type === 'event');
 }
 
 function nodeReasons(pod: Pod, lookup: PodSources['node']): readonly Reason[] {
   if (!lookup || pod.nodeName === undefined) return [];
   const node = lookup(pod.nodeName);
-  if (!node) return [{ code: 'nodeGone' }];
-  return isNodeReady(node) ? [] : [{ code: 'nodeNotReady', node: pod.nodeName }];
+  if (!node) return [{ type: 'nodeGone' }];
+  return isNodeReady(node) ? [] : [{ type: 'nodeNotReady', node: pod.nodeName }];
 }
 
 /**

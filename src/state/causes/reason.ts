@@ -3,24 +3,24 @@ import type { Match } from './table.ts';
 
 /** An observation that explains the state of a pod. `causeOf` looks up its cause. */
 export type Reason =
-  | { readonly code: 'waitsForOrdinal'; readonly pod: string; readonly state: MemberState }
-  | { readonly code: 'nodeName'; readonly want: string }
-  | { readonly code: 'nodeSelector'; readonly key: string; readonly want: string; readonly have?: string }
-  | { readonly code: 'nodeAffinity'; readonly expression: string; readonly invalid: boolean }
-  | { readonly code: 'taint'; readonly key: string; readonly value: string; readonly effect: string }
-  | { readonly code: 'event'; readonly reason: string; readonly message: string }
-  | { readonly code: 'unschedulable'; readonly message: string }
+  | { readonly type: 'waitsForOrdinal'; readonly pod: string; readonly state: MemberState }
+  | { readonly type: 'nodeName'; readonly want: string }
+  | { readonly type: 'nodeSelector'; readonly key: string; readonly want: string; readonly have?: string }
+  | { readonly type: 'nodeAffinity'; readonly expression: string; readonly invalid: boolean }
+  | { readonly type: 'taint'; readonly key: string; readonly value: string; readonly effect: string }
+  | { readonly type: 'event'; readonly reason: string; readonly message: string }
+  | { readonly type: 'unschedulable'; readonly message: string }
   /** A cause that was derived from objects. `values` are those of its texts. */
-  | (Match & { readonly code: 'found'; readonly evidence: string; readonly object?: CauseObject })
+  | (Match & { readonly type: 'found'; readonly evidence: string; readonly object?: CauseObject })
   | {
-      readonly code: 'claim';
+      readonly type: 'claim';
       readonly name: string;
       readonly phase: string;
       readonly deleting: boolean;
       readonly message?: string;
     }
   | {
-      readonly code: 'container';
+      readonly type: 'container';
       readonly name: string;
       /** As shown by kubectl, for example `CrashLoopBackOff`. */
       readonly reason: string;
@@ -30,25 +30,25 @@ export type Reason =
       readonly ended?: { readonly reason: string; readonly exitCode: number; readonly message?: string };
       readonly memoryLimit?: string;
     }
-  | { readonly code: 'failed'; readonly reason: string; readonly message?: string }
-  | { readonly code: 'setDeleting' }
-  | { readonly code: 'notObserved' } // the controller hasn't processed this generation yet
+  | { readonly type: 'failed'; readonly reason: string; readonly message?: string }
+  | { readonly type: 'setDeleting' }
+  | { readonly type: 'notObserved' } // the controller hasn't processed this generation yet
   /** `isAvailable` is set if the pod would be ready according to its own status. */
-  | { readonly code: 'nodeNotReady'; readonly node?: string; readonly isAvailable?: true }
+  | { readonly type: 'nodeNotReady'; readonly node?: string; readonly isAvailable?: true }
   /** The node lacks a network for pods. `plugin` is the failing pod of its network plugin, if that is known. */
   | {
-      readonly code: 'network';
+      readonly type: 'network';
       readonly node: string;
       readonly plugin?: { readonly name: string; readonly namespace: string; readonly cause: Reason };
     }
-  | { readonly code: 'nodeGone' } // its node was deleted
+  | { readonly type: 'nodeGone' } // its node was deleted
   /**
    * The container is running. Before `until`, failing probes are normal. At `probedAt`, its startup or readiness probe reaches its
    * `failureThreshold`. Both times are in ms since 1970.
    */
-  | { readonly code: 'startingUp'; readonly until: number; readonly probedAt: number }
+  | { readonly type: 'startingUp'; readonly until: number; readonly probedAt: number }
   /** The pod is Ready. At `until` (ms since 1970), it will have been Ready for minReadySeconds. */
-  | { readonly code: 'settling'; readonly until: number };
+  | { readonly type: 'settling'; readonly until: number };
 
 /** The object that a cause is about. */
 export interface CauseObject {

@@ -38,7 +38,7 @@ export function stateText(state: MemberState): string {
 
 /** Returns the complete explanation, for tooltips. {@link causeText} returns a shorter one. */
 export function reasonText(reason: Reason): string {
-  switch (reason.code) {
+  switch (reason.type) {
     case 'waitsForOrdinal':
       return l10n.t('Waiting for {0} ({1})', reason.pod, stateText(reason.state).toLowerCase());
     case 'nodeName':
@@ -89,14 +89,14 @@ export function reasonText(reason: Reason): string {
   }
 }
 
-function networkDetails({ node, plugin }: Extract<Reason, { code: 'network' }>): string {
+function networkDetails({ node, plugin }: Extract<Reason, { type: 'network' }>): string {
   if (!plugin) return l10n.t('Network plugin is not ready on {0}', node);
   const pod = `${plugin.namespace}/${plugin.name}`;
   return l10n.t('Network plugin pod {0} is failing on {1}: {2}', pod, node, reasonText(plugin.cause));
 }
 
 /** For example `main: OOMKilled, exit code 137, memory limit 64Mi · CrashLoopBackOff: back-off 5m0s`. */
-function containerDetails(reason: Extract<Reason, { code: 'container' }>): string {
+function containerDetails(reason: Extract<Reason, { type: 'container' }>): string {
   const { name, message, ended, memoryLimit } = reason;
   const status = [reason.reason, message].filter(Boolean).join(': ');
   if (!ended) return `${name}: ${status}`;

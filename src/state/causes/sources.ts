@@ -30,7 +30,7 @@ export function latestReason(
   matches: (warning: Warning) => boolean,
 ): readonly Reason[] {
   const [latest] = newestWarnings(warnings.filter(matches), 1);
-  return latest ? [{ code: 'event', reason: latest.reason, message: latest.message }] : [];
+  return latest ? [{ type: 'event', reason: latest.reason, message: latest.message }] : [];
 }
 
 /** Returns a sentence with a time (ms since 1970) in UTC, as kubectl prints it. */

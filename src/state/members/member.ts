@@ -10,9 +10,9 @@ import type { PodRef, SetKind } from '../objects/refs.ts';
  * its name. Members name their set instead of using its UID, so they survive when the set is deleted and applied again.
  */
 export type Member =
-  | { readonly kind: 'ordinal'; readonly set: string; readonly ordinal: number }
-  | { readonly kind: 'node'; readonly set: string; readonly node: string }
-  | { readonly kind: 'pod'; readonly name: string };
+  | { readonly type: 'ordinal'; readonly set: string; readonly ordinal: number }
+  | { readonly type: 'node'; readonly set: string; readonly node: string }
+  | { readonly type: 'pod'; readonly name: string };
 
 interface PodIndex {
   podNamed(namespace: string, name: string): Pod | undefined;
@@ -21,34 +21,34 @@ interface PodIndex {
 
 export function memberOf({ meta: { name, owner }, revision, targetNode }: Pod): Member {
   if (owner?.kind === 'DaemonSet' && targetNode !== undefined)
-    return { kind: 'node', set: owner.name, node: targetNode };
+    return { type: 'node', set: owner.name, node: targetNode };
   const parts = parsePodName(name);
-  if (!parts) return { kind: 'pod', name };
+  if (!parts) return { type: 'pod', name };
   const { parent: set, ordinal } = parts;
   // Pods have no owner while their StatefulSet is re-created to change its immutable fields. Their revision still names the set.
   const isOfSet = owner ? owner.kind === 'StatefulSet' && owner.name === set : revision.startsWith(`${set}-`);
-  return isOfSet ? { kind: 'ordinal', set, ordinal } : { kind: 'pod', name };
+  return isOfSet ? { type: 'ordinal', set, ordinal } : { type: 'pod', name };
 }
 
 /** Returns the ordinal or node, which is unique within a set. For other pods, returns the name. */
 export function positionOf(member: Member): number | string {
-  return member.kind === 'ordinal' ? member.ordinal : member.kind === 'node' ? member.node : member.name;
+  return member.type === 'ordinal' ? member.ordinal : member.type === 'node' ? member.node : member.name;
 }
 
 /** Reverses {@link positionOf}. Also accepts an ordinal as text. */
 export function memberAt(kind: SetKind, set: string, position: number | string): Member {
   return kind === 'StatefulSet'
-    ? { kind: 'ordinal', set, ordinal: Number(position) }
-    : { kind: 'node', set, node: String(position) };
+    ? { type: 'ordinal', set, ordinal: Number(position) }
+    : { type: 'node', set, node: String(position) };
 }
 
 /** Returns the name to show: `mongodb-0`, `fluentd on node-3`. */
 export function memberLabel(member: Member): string {
-  return member.kind === 'node' ? l10n.t('{0} on {1}', member.set, member.node) : nameOf(member);
+  return member.type === 'node' ? l10n.t('{0} on {1}', member.set, member.node) : nameOf(member);
 }
 
-function nameOf(member: Exclude<Member, { kind: 'node' }>): string {
-  return member.kind === 'pod' ? member.name : podName(member.set, member.ordinal);
+function nameOf(member: Exclude<Member, { type: 'node' }>): string {
+  return member.type === 'pod' ? member.name : podName(member.set, member.ordinal);
 }
 
 /**
@@ -56,11 +56,11 @@ function nameOf(member: Exclude<Member, { kind: 'node' }>): string {
  * Doesn't read the other pods of the set.
  */
 export function podsAt(view: PodIndex, namespace: string, member: Member): readonly Pod[] {
-  const pods = member.kind === 'node' ? view.podsOn(member.node) : [view.podNamed(namespace, nameOf(member))];
+  const pods = member.type === 'node' ? view.podsOn(member.node) : [view.podNamed(namespace, nameOf(member))];
   const isAtMember = (pod: Pod | undefined): pod is Pod => {
     if (pod?.meta.namespace !== namespace) return false;
     const found = memberOf(pod);
-    return member.kind === 'pod' || (found.kind === member.kind && found.set === member.set);
+    return member.type === 'pod' || (found.type === member.type && found.set === member.set);
   };
   return pods.filter(isAtMember).sort(currentFirst);
 }
@@ -106,6 +106,6 @@ export function successor(
 ): Promise<Pod> {
   // On a node, a terminating pod can also be a predecessor.
   const isSuccessor = ({ meta }: Pod): boolean =>
-    meta.uid !== previous.uid && (member.kind !== 'node' || meta.deleting === undefined);
+    meta.uid !== previous.uid && (member.type !== 'node' || meta.deleting === undefined);
   return until(store.onDidChange, () => podsAt(store, previous.namespace, member).find(isSuccessor), signal);
 }

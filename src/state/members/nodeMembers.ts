@@ -82,7 +82,7 @@ export function nodeMembers(set: DaemonSet, sources: NodeMemberSources, now: num
 type Groups = Record<MemberState, NodeMember[]>;
 type Counts = Record<MemberState, number>;
 
-const NODE_GONE: Reason = { code: 'nodeGone' };
+const NODE_GONE: Reason = { type: 'nodeGone' };
 
 function onNode(
   set: DaemonSet,
@@ -107,7 +107,7 @@ function vacant(
   if (exclusions.length > 0)
     return { state: 'excluded', reasons: network ? [network, ...exclusions] : exclusions };
   if (unlisted) return { state: unlisted, reasons: [] };
-  if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ code: 'setDeleting' }] };
+  if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ type: 'setDeleting' }] };
   const reasons: Reason[] = [
     // The message of FailedDaemonPod contains the node's name.
     ...creationFailure(sources.warningsOf(set.meta.uid), pods, ({ message }) =>
@@ -115,6 +115,6 @@ function vacant(
     ),
   ];
   if (reasons.length === 0) reasons.push(...vacancyReasons(name, sources));
-  if (set.generation > set.status.observedGeneration) reasons.push({ code: 'notObserved' });
+  if (set.generation > set.status.observedGeneration) reasons.push({ type: 'notObserved' });
   return { state: 'missing', reasons };
 }

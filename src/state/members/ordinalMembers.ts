@@ -77,18 +77,18 @@ function vacant(
   sources: OrdinalSources,
 ): StateFacts {
   if (sources.unlisted) return { state: sources.unlisted, reasons: [] };
-  if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ code: 'setDeleting' }] };
+  if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ type: 'setDeleting' }] };
   if (blocker && set.podManagementPolicy !== 'Parallel') {
     return {
       state: 'waiting',
-      reasons: [{ code: 'waitsForOrdinal', pod: blocker.name, state: blocker.state }],
+      reasons: [{ type: 'waitsForOrdinal', pod: blocker.name, state: blocker.state }],
     };
   }
   const reasons: Reason[] = [];
   for (const template of set.claimTemplates) {
     const claim = sources.claim(set.meta.namespace, claimName(template.name, set.meta.name, ordinal));
     if (claim?.meta.deleting === undefined) continue;
-    reasons.push({ code: 'claim', name: claim.meta.name, phase: claim.phase, deleting: true });
+    reasons.push({ type: 'claim', name: claim.meta.name, phase: claim.phase, deleting: true });
   }
   const named = ` Pod ${podName(set.meta.name, ordinal)} in StatefulSet `;
   reasons.push(
@@ -97,7 +97,7 @@ function vacant(
     ),
   );
   if (reasons.length === 0) reasons.push(...vacancyReasons(podName(set.meta.name, ordinal), sources));
-  if (set.generation > set.status.observedGeneration) reasons.push({ code: 'notObserved' });
+  if (set.generation > set.status.observedGeneration) reasons.push({ type: 'notObserved' });
   return { state: 'missing', reasons };
 }
 

@@ -21,7 +21,7 @@ const STATUS_DELAY = 10_000;
 const STARTUP = 30_000;
 
 const READY: StateFacts = { state: 'ready', reasons: [] };
-const STRANDED: StateFacts = { state: 'notReady', reasons: [{ code: 'nodeNotReady', isAvailable: true }] };
+const STRANDED: StateFacts = { state: 'notReady', reasons: [{ type: 'nodeNotReady', isAvailable: true }] };
 
 /**
  * Returns the state of a pod according to its own status. Like the StatefulSet controller, treats a pod as `ready` once it has
@@ -37,7 +37,7 @@ export function podState(pod: Pod, now: number, minReadySeconds: number): StateF
   if (failures.length > 0) return { state: 'failing', reasons: failures };
   const until = startupEnd(pod);
   const startingUp: readonly Reason[] =
-    pod.phase === 'Running' && now < until ? [{ code: 'startingUp', until, probedAt: probedAt(pod) }] : [];
+    pod.phase === 'Running' && now < until ? [{ type: 'startingUp', until, probedAt: probedAt(pod) }] : [];
   if (pod.phase === 'Pending' || pod.containers.some(isStarting)) {
     const crashes = pod.containers.flatMap(previousCrash);
     return { state: 'starting', reasons: crashes.length > 0 ? crashes : startingUp };
@@ -53,7 +53,7 @@ function readyState(pod: Pod, now: number, minReadySeconds: number): StateFacts 
   // Like IsPodAvailable in pkg/api/v1/pod/util.go.
   if (since === undefined) return { state: 'notReady', reasons: [] };
   const until = since + minReadySeconds * 1000;
-  return until <= now ? READY : { state: 'notReady', reasons: [{ code: 'settling', until }] };
+  return until <= now ? READY : { state: 'notReady', reasons: [{ type: 'settling', until }] };
 }
 
 /** Returns when the pod became Ready (ms since 1970), or undefined if it isn't Ready. */
@@ -63,7 +63,7 @@ export function readySince(pod: Pod): number | undefined {
 
 function podFailure(pod: Pod): Reason {
   const reason = pod.reason ?? podStatus(pod).status;
-  return { code: 'failed', reason, ...(pod.message ? { message: pod.message } : {}) };
+  return { type: 'failed', reason, ...(pod.message ? { message: pod.message } : {}) };
 }
 
 /** Returns why a container can't start or keeps crashing. Empty if it is running or starting normally. */
@@ -84,14 +84,14 @@ export function containerFailure(container: ContainerFacts): readonly Reason[] {
   return [];
 }
 
-type ContainerReason = Extract<Reason, { code: 'container' }>;
+type ContainerReason = Extract<Reason, { type: 'container' }>;
 
 function containerReason(container: ContainerFacts, reason: string): ContainerReason {
   const { name, message, resources, lastReason } = container;
   const isOomKilled = [container.reason, lastReason].includes('OOMKilled');
   const memoryLimit = isOomKilled ? resources?.limits?.memory : undefined;
   return {
-    code: 'container',
+    type: 'container',
     name,
     reason,
     ...messageOf(message),
@@ -149,7 +149,7 @@ function unready(pod: Pod): readonly Reason[] {
   }
   // All containers are ready, so a readiness gate is the cause.
   return ready?.message
-    ? [{ code: 'event', reason: ready.reason ?? 'NotReady', message: ready.message }]
+    ? [{ type: 'event', reason: ready.reason ?? 'NotReady', message: ready.message }]
     : [];
 }
 
@@ -192,12 +192,12 @@ export function effectiveState(
   if (facts.state !== 'ready' || !node || isNodeReady(node)) return facts;
   // The rows of a DaemonSet already name the node.
   if (pod.meta.owner?.kind === 'DaemonSet') return STRANDED;
-  return { state: 'notReady', reasons: [{ code: 'nodeNotReady', node: node.meta.name, isAvailable: true }] };
+  return { state: 'notReady', reasons: [{ type: 'nodeNotReady', node: node.meta.name, isAvailable: true }] };
 }
 
 /** Returns whether controllers count a pod as available. They ignore the state of its node. */
 export function isAvailable({ state, reasons }: StateFacts): boolean {
-  return state === 'ready' || reasons.some((reason) => reason.code === 'nodeNotReady' && reason.isAvailable);
+  return state === 'ready' || reasons.some((reason) => reason.type === 'nodeNotReady' && reason.isAvailable);
 }
 
 /** Returns when a node last failed or recovered (ms since 1970). */

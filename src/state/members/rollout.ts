@@ -67,7 +67,7 @@ export function targetRevision({ start, partition, status }: StatefulSet, ordina
 function isAwaited({ state, reasons, pod }: OrdinalMember): boolean {
   if (!pod || isAvailable({ state, reasons }) || state === 'terminating') return false;
   // The pod will be ready after minReadySeconds.
-  if (reasons.some(({ code }) => code === 'settling')) return false;
+  if (reasons.some(({ type }) => type === 'settling')) return false;
   return pod.phase !== 'Failed' && pod.phase !== 'Succeeded';
 }
 
@@ -78,7 +78,7 @@ function isStarting(member: OrdinalMember, now: number): boolean {
     reasons: [first],
   } = member;
   if (state !== 'starting' && state !== 'pending') return false;
-  return first?.code === 'startingUp' ? now < first.probedAt : !isProblem(member);
+  return first?.type === 'startingUp' ? now < first.probedAt : !isProblem(member);
 }
 
 /** How long (ms) the first probe may take. Includes a margin, because start times are rounded down to seconds. */

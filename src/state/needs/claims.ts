@@ -81,5 +81,5 @@ export function workloadUsesClaim(workloadName: string, spec: SetSpec, claim: st
 /** Returns why no new pod can use a claim, however long it waits: the claim is being deleted, or has lost its volume. */
 export function claimObstacle({ meta, phase }: Claim): Reason | undefined {
   const deleting = meta.deleting !== undefined;
-  return deleting || phase === 'Lost' ? { code: 'claim', name: meta.name, phase, deleting } : undefined;
+  return deleting || phase === 'Lost' ? { type: 'claim', name: meta.name, phase, deleting } : undefined;
 }

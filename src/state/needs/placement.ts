@@ -140,7 +140,7 @@ export function placementOn(spec: PlacementSpec, node: Node): Placement {
     node,
   );
   if (reasons.length === 0) return YES;
-  const keep = reasons.every((reason) => reason.code === 'taint' && reason.effect !== 'NoExecute');
+  const keep = reasons.every((reason) => reason.type === 'taint' && reason.effect !== 'NoExecute');
   return { shouldRun: false, keep, reasons };
 }
 
@@ -148,12 +148,12 @@ export function placementOn(spec: PlacementSpec, node: Node): Placement {
 export function exclusionsOf(spec: PlacementSpec, node: Node): readonly Reason[] {
   const reasons: Reason[] = [];
   if (spec.nodeName && spec.nodeName !== node.meta.name) {
-    reasons.push({ code: 'nodeName', want: spec.nodeName });
+    reasons.push({ type: 'nodeName', want: spec.nodeName });
   }
   if (spec.nodeSelector) selectorReasons(spec.nodeSelector, node, reasons);
   if (spec.nodeAffinityTerms) affinityReasons(spec.nodeAffinityTerms, node, reasons);
   for (const { key, value, effect } of untolerated(spec, node))
-    reasons.push({ code: 'taint', key, value, effect });
+    reasons.push({ type: 'taint', key, value, effect });
   return reasons;
 }
 
@@ -166,14 +166,14 @@ const OUTAGE_TAINTS = [
 ];
 
 export function isNetworkTaint(reason: Reason): boolean {
-  return reason.code === 'taint' && NETWORK_TAINTS.includes(reason.key);
+  return reason.type === 'taint' && NETWORK_TAINTS.includes(reason.key);
 }
 
 /** Returns whether a node is excluded only because it isn't ready. */
 export function isOutage(exclusions: readonly Reason[]): boolean {
   return (
     exclusions.length > 0 &&
-    exclusions.every((reason) => reason.code === 'taint' && OUTAGE_TAINTS.includes(reason.key))
+    exclusions.every((reason) => reason.type === 'taint' && OUTAGE_TAINTS.includes(reason.key))
   );
 }
 
@@ -190,7 +190,7 @@ function selectorReasons(selector: Readonly<Record<string, string>>, node: Node,
     const want = selector[key] as string;
     const have = Object.hasOwn(node.meta.labels, key) ? node.meta.labels[key] : undefined;
     if (have === want) continue;
-    reasons.push({ code: 'nodeSelector', key, want, ...(have === undefined ? {} : { have }) });
+    reasons.push({ type: 'nodeSelector', key, want, ...(have === undefined ? {} : { have }) });
   }
 }
 
@@ -201,10 +201,10 @@ function affinityReasons(terms: readonly NodeSelectorTerm[], node: Node, reasons
     const invalid = isInvalidTerm(term);
     const unmet = unmetRequirement(term, node);
     if (!invalid && !unmet) return;
-    found.push({ code: 'nodeAffinity', expression: unmet ? describeRequirement(unmet) : '', invalid });
+    found.push({ type: 'nodeAffinity', expression: unmet ? describeRequirement(unmet) : '', invalid });
   }
   // An empty list of terms matches no node.
   reasons.push(
-    ...(found.length > 0 ? found : [{ code: 'nodeAffinity', expression: '', invalid: true } as const]),
+    ...(found.length > 0 ? found : [{ type: 'nodeAffinity', expression: '', invalid: true } as const]),
   );
 }

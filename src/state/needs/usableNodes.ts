@@ -53,8 +53,8 @@ function blockedBy(obstacle: Reason): UsableNodes {
   return { type: 'blocked', obstacle };
 }
 
-function isTaint({ code }: Reason): boolean {
-  return code === 'taint';
+function isTaint({ type }: Reason): boolean {
+  return type === 'taint';
 }
 
 function exclusionsOn(placement: PlacementSpec, node: Node): readonly Reason[] {
@@ -118,12 +118,12 @@ function unreachableVolume(volumes: readonly VolumeFacts[], nodes: readonly Node
 
 /** Returns the requirement that the best node doesn't meet, such as `disk=nvme`. */
 function unmetLabel(exclusions: readonly (readonly Reason[])[]): string {
-  const unmet = exclusions.map((all) => all.filter(({ code }) => code !== 'taint'));
+  const unmet = exclusions.map((all) => all.filter(({ type }) => type !== 'taint'));
   const [reason] = unmet.reduce((best, one) => (one.length < best.length ? one : best));
   const text =
-    reason?.code === 'nodeSelector'
+    reason?.type === 'nodeSelector'
       ? `${reason.key}=${reason.want}`
-      : reason?.code === 'nodeAffinity'
+      : reason?.type === 'nodeAffinity'
         ? reason.expression
         : '';
   return text.replace(/^[^/ =]*\//, '') || 'nodeAffinity';
@@ -135,7 +135,7 @@ function blockedReason(
   exclusions: ReadonlyMap<Node, readonly Reason[]>,
   evidence: string,
 ): Reason {
-  const taintsOf = (node: Node) => (exclusions.get(node) ?? []).filter((reason) => reason.code === 'taint');
+  const taintsOf = (node: Node) => (exclusions.get(node) ?? []).filter((reason) => reason.type === 'taint');
   const isTemporary = ({ key }: { key: string }): boolean => key.startsWith('node.');
   const rank = (node: Node): number => {
     const lasting = taintsOf(node).filter((taint) => !isTemporary(taint));

@@ -73,7 +73,7 @@ export class PodRecorder implements Disposable {
     const set = this.#store.set(pod.meta.owner?.uid ?? '');
     if (set?.kind !== 'StatefulSet') return undefined;
     const member = memberOf(pod);
-    return member.kind === 'ordinal' ? { set, ordinal: member.ordinal } : undefined;
+    return member.type === 'ordinal' ? { set, ordinal: member.ordinal } : undefined;
   }
 
   dispose(): void {

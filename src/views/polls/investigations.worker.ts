@@ -58,12 +58,12 @@ function suspectsOfSet(row: SetRow): readonly Suspect[] {
   const { state, reason, podUid, member, isProblem, others = [] } = row.unready;
   const common = { key: row.key, isUnexplained: true, delay: STARTING_DELAY_MS };
   if (podUid === undefined) {
-    const isUnexplained = !reason || reason.code === 'found' || reason.code === 'notObserved';
+    const isUnexplained = !reason || reason.type === 'found' || reason.type === 'notObserved';
     return isUnexplained ? [{ ...common, uid: row.set.uid, member, delay: MISSING_DELAY_MS }] : [];
   }
   const more = others.map((uid) => ({ ...common, uid }));
   if (!needsFindings({ state, reasons: reason ? [reason] : [] })) return more;
-  const isUrgent = row.kind === 'statefulset' && row.blocked?.pod === member && reason?.code === 'startingUp';
+  const isUrgent = row.type === 'statefulset' && row.blocked?.pod === member && reason?.type === 'startingUp';
   return [{ ...common, uid: podUid, isUrgent, ...((isProblem || isUrgent) && { delay: 0 }) }, ...more];
 }
 
@@ -154,9 +154,9 @@ export async function loadPodWarnings(session: Session, key: string, log: Log): 
 
 function podOfRow({ store }: Session, key: string): Pod | undefined {
   const parsed = parseKey(key);
-  if (parsed?.kind !== 'ordinal' && parsed?.kind !== 'nodeMember') return undefined;
+  if (parsed?.type !== 'ordinal' && parsed?.type !== 'nodeMember') return undefined;
   const set = store.set(parsed.uid);
   if (!set) return undefined;
-  const member = memberAt(set.kind, set.meta.name, parsed.kind === 'ordinal' ? parsed.ordinal : parsed.node);
+  const member = memberAt(set.kind, set.meta.name, parsed.type === 'ordinal' ? parsed.ordinal : parsed.node);
   return podsAt(store, set.meta.namespace, member).find(({ meta }) => meta.owner?.uid === parsed.uid);
 }

@@ -64,7 +64,7 @@ export class PodUsage implements RowPoll {
 
   #usageOf(row: Row): Usage | undefined {
     const { store, namespaces } = this.#context.session;
-    switch (row.kind) {
+    switch (row.type) {
       case 'statefulset':
       case 'daemonset':
         return usageOf(this.#metrics, store.podsOf(row.set.uid));

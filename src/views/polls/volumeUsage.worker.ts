@@ -109,11 +109,11 @@ export class VolumeUsage implements RowPoll {
   }
 
   #measured(row: Row): Row {
-    if (row.kind === 'claim') {
+    if (row.type === 'claim') {
       const [fullness] = this.#of(row.namespace, [row.name]);
       return fullness ? { ...row, fullness } : row;
     }
-    if (row.kind === 'namespace') {
+    if (row.type === 'namespace') {
       const claims = [...(this.#recorded.get(row.name)?.keys() ?? [])];
       const fullVolumes = this.#of(row.name, claims).filter(isFull).length;
       return fullVolumes > 0 ? { ...row, fullVolumes } : row;

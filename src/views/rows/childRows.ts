@@ -25,7 +25,7 @@ export function childRowsOfPod(
 ): readonly Row[] {
   const namespace = member?.set.meta.namespace ?? pod?.meta.namespace ?? '';
   const claims = claimRows(parent, namespace, member, claimsOf(member, pod), sources).map((row) =>
-    row.kind === 'claim' && pod?.claims.includes(row.name) ? withPod(row, pod, sources.view) : row,
+    row.type === 'claim' && pod?.claims.includes(row.name) ? withPod(row, pod, sources.view) : row,
   );
   const containers = pod ? containerRows(parent, pod, sources.view) : [];
   return [...claims, ...containers, ...warningRows(parent, member?.set, pod, claims, sources)];
@@ -80,8 +80,8 @@ function claimRows(
 function claimRow(parent: string, claim: Claim, target: ClusterRef): ClaimRow {
   const { name, namespace } = claim.meta;
   return {
-    kind: 'claim',
-    key: formatKey({ kind: 'claim', parent, id: name }),
+    type: 'claim',
+    key: formatKey({ type: 'claim', parent, id: name }),
     expandable: false,
     ...clusterRef(target),
     namespace,
@@ -100,8 +100,8 @@ function missingClaim(
   target: ClusterRef,
 ): ClaimRow {
   return {
-    kind: 'claim',
-    key: formatKey({ kind: 'claim', parent, id: claim.name }),
+    type: 'claim',
+    key: formatKey({ type: 'claim', parent, id: claim.name }),
     expandable: false,
     ...clusterRef(target),
     ...claim,
@@ -121,8 +121,8 @@ export function retainedRows(parent: string, set: StatefulSet, sources: RowSourc
 export function retainedGroup(namespace: string, sources: RowSources): readonly GroupRow[] {
   const count = retainedClaims(sources, [namespace]).length;
   if (count === 0) return [];
-  const key = formatKey({ kind: 'retained', context: sources.view.context, name: namespace });
-  return [{ kind: 'group', key, expandable: true, group: 'retainedVolumes', count }];
+  const key = formatKey({ type: 'retained', context: sources.view.context, name: namespace });
+  return [{ type: 'group', key, expandable: true, group: 'retainedVolumes', count }];
 }
 
 export function retainedInNamespace(
@@ -141,8 +141,8 @@ function retainedRow(parent: string, claim: Claim, { view }: RowSources): ClaimR
 
 function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly ContainerRow[] {
   return pod.containers.filter(isUnhealthy).map((container) => ({
-    kind: 'container',
-    key: formatKey({ kind: 'container', parent, id: container.name }),
+    type: 'container',
+    key: formatKey({ type: 'container', parent, id: container.name }),
     expandable: false,
     pod: podRef(pod, target),
     name: container.name,
@@ -163,7 +163,7 @@ function warningRows(
   const { view } = sources;
   const warnings = pod ? [...view.warningsOf(pod.meta.uid)] : [];
   for (const row of claims) {
-    const claim = row.kind === 'claim' ? view.claim(row.namespace, row.name) : undefined;
+    const claim = row.type === 'claim' ? view.claim(row.namespace, row.name) : undefined;
     if (claim) warnings.push(...view.warningsOf(claim.meta.uid));
   }
   if (!pod && set) warnings.push(...view.warningsOf(set.meta.uid));
@@ -179,8 +179,8 @@ function warningRow(parent: string, warning: Warning, { now, expectChange }: Row
   const minutes = Math.max(0, Math.floor((now - warning.last) / MINUTE));
   expectChange?.(warning.last + (minutes + 1) * MINUTE);
   return {
-    kind: 'warning',
-    key: formatKey({ kind: 'warning', parent, id: warning.meta.uid }),
+    type: 'warning',
+    key: formatKey({ type: 'warning', parent, id: warning.meta.uid }),
     expandable: false,
     reason: warning.reason,
     message: warning.message,
@@ -194,15 +194,15 @@ function warningRow(parent: string, warning: Warning, { now, expectChange }: Row
 export function problemRow(sources: RowSources, parent: string, what: string): readonly ProblemRow[] {
   const error = sources.problem?.(what);
   if (!error) return [];
-  const key = formatKey({ kind: 'problem', parent, id: what });
-  return [{ kind: 'problem', key, expandable: false, what, error }];
+  const key = formatKey({ type: 'problem', parent, id: what });
+  return [{ type: 'problem', key, expandable: false, what, error }];
 }
 
 /** Returns the top row that marks a view as not live, if any resource can't be watched. */
 export function polledRow(sources: RowSources): readonly ProblemRow[] {
   const polled = sources.polled?.();
   if (!polled) return [];
-  const key = formatKey({ kind: 'problem', parent: '', id: 'polled' });
+  const key = formatKey({ type: 'problem', parent: '', id: 'polled' });
   const what = polled.what.join(', ');
-  return [{ kind: 'problem', key, expandable: false, what, error: polled.error, isPolled: true }];
+  return [{ type: 'problem', key, expandable: false, what, error: polled.error, isPolled: true }];
 }

@@ -40,7 +40,7 @@ export function affectedRows(
         Number(errors.has(b)) - Number(errors.has(a)) ||
         compareNames(a.set.namespace, b.set.namespace) ||
         compareNames(a.set.name, b.set.name) ||
-        compareNames(a.kind, b.kind),
+        compareNames(a.type, b.type),
     )
     .map((row) => ({ ...row, expandable: false, incident: key }));
 }
@@ -71,7 +71,7 @@ function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources
   const objects = nodes.flatMap((name) => sources.view.node(name) ?? []);
   const zones = Map.groupBy(objects, ({ meta }) => meta.labels['topology.kubernetes.io/zone'] ?? '');
   return {
-    kind: 'incident',
+    type: 'incident',
     key: keyOf(id, sources),
     expandable: true,
     failure,
@@ -89,5 +89,5 @@ function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources
 const isError = (row: SetRow): boolean => rowSeverity(row) === 'error';
 
 function keyOf(name: string, { view: { context } }: RowSources): string {
-  return formatKey({ kind: 'incident', context, name });
+  return formatKey({ type: 'incident', context, name });
 }

@@ -4,16 +4,16 @@ import type { Row } from './rows.ts';
 
 /** Sets and pods are identified by UID, because their names can be reused. */
 export type RowKey =
-  | { readonly kind: 'namespace' | 'retained' | 'incident'; readonly context: string; readonly name: string }
-  | { readonly kind: 'set'; readonly context: string; readonly uid: string }
-  | { readonly kind: 'ordinal'; readonly context: string; readonly uid: string; readonly ordinal: number }
-  | { readonly kind: 'nodeMember'; readonly context: string; readonly uid: string; readonly node: string }
-  | { readonly kind: 'fold'; readonly context: string; readonly uid: string; readonly of: MemberState }
-  | { readonly kind: 'group'; readonly context: string; readonly uid: string; readonly group: GroupName }
-  | { readonly kind: 'node'; readonly context: string; readonly name: string }
-  | { readonly kind: 'nodePod'; readonly context: string; readonly uid: string }
+  | { readonly type: 'namespace' | 'retained' | 'incident'; readonly context: string; readonly name: string }
+  | { readonly type: 'set'; readonly context: string; readonly uid: string }
+  | { readonly type: 'ordinal'; readonly context: string; readonly uid: string; readonly ordinal: number }
+  | { readonly type: 'nodeMember'; readonly context: string; readonly uid: string; readonly node: string }
+  | { readonly type: 'fold'; readonly context: string; readonly uid: string; readonly of: MemberState }
+  | { readonly type: 'group'; readonly context: string; readonly uid: string; readonly group: GroupName }
+  | { readonly type: 'node'; readonly context: string; readonly name: string }
+  | { readonly type: 'nodePod'; readonly context: string; readonly uid: string }
   | {
-      readonly kind: 'claim' | 'container' | 'warning' | 'problem';
+      readonly type: 'claim' | 'container' | 'warning' | 'problem';
       readonly parent: string;
       readonly id: string;
     };
@@ -35,40 +35,40 @@ export function memberRowKey(
   position: number | string,
 ): string {
   return typeof position === 'number'
-    ? formatKey({ kind: 'ordinal', context, uid, ordinal: position })
-    : formatKey({ kind: 'nodeMember', context, uid, node: position });
+    ? formatKey({ type: 'ordinal', context, uid, ordinal: position })
+    : formatKey({ type: 'nodeMember', context, uid, node: position });
 }
 
 function partsOf(key: RowKey): readonly string[] {
-  switch (key.kind) {
+  switch (key.type) {
     case 'namespace':
     case 'retained':
     case 'incident':
     case 'node':
-      return [key.kind, key.context, key.name];
+      return [key.type, key.context, key.name];
     case 'set':
     case 'nodePod':
-      return [key.kind, key.context, key.uid];
+      return [key.type, key.context, key.uid];
     case 'ordinal':
-      return [key.kind, key.context, key.uid, String(key.ordinal)];
+      return [key.type, key.context, key.uid, String(key.ordinal)];
     case 'nodeMember':
-      return [key.kind, key.context, key.uid, key.node];
+      return [key.type, key.context, key.uid, key.node];
     case 'fold':
-      return [key.kind, key.context, key.uid, key.of];
+      return [key.type, key.context, key.uid, key.of];
     case 'group':
-      return [key.kind, key.context, key.uid, key.group];
+      return [key.type, key.context, key.uid, key.group];
     case 'claim':
     case 'container':
     case 'warning':
     case 'problem':
-      return [key.kind, key.parent, key.id];
+      return [key.type, key.parent, key.id];
   }
 }
 
 export function parseKey(text: string): RowKey | undefined {
-  const [kind, a, b, c, ...more] = text.split('/').map(decodePart);
-  if (kind === undefined || a === undefined || b === undefined || more.length > 0) return undefined;
-  return c === undefined ? pairKey(kind, a, b) : tripleKey(kind, a, b, c);
+  const [type, a, b, c, ...more] = text.split('/').map(decodePart);
+  if (type === undefined || a === undefined || b === undefined || more.length > 0) return undefined;
+  return c === undefined ? pairKey(type, a, b) : tripleKey(type, a, b, c);
 }
 
 function decodePart(part: string): string | undefined {
@@ -80,37 +80,37 @@ function decodePart(part: string): string | undefined {
   }
 }
 
-function pairKey(kind: string, a: string, b: string): RowKey | undefined {
-  switch (kind) {
+function pairKey(type: string, a: string, b: string): RowKey | undefined {
+  switch (type) {
     case 'namespace':
     case 'retained':
     case 'incident':
     case 'node':
-      return { kind, context: a, name: b };
+      return { type, context: a, name: b };
     case 'set':
     case 'nodePod':
-      return { kind, context: a, uid: b };
+      return { type, context: a, uid: b };
     case 'claim':
     case 'container':
     case 'warning':
     case 'problem':
-      return { kind, parent: a, id: b };
+      return { type, parent: a, id: b };
     default:
       return undefined;
   }
 }
 
-function tripleKey(kind: string, context: string, uid: string, last: string): RowKey | undefined {
-  switch (kind) {
+function tripleKey(type: string, context: string, uid: string, last: string): RowKey | undefined {
+  switch (type) {
     case 'ordinal':
-      return /^\d+$/.test(last) ? { kind, context, uid, ordinal: Number(last) } : undefined;
+      return /^\d+$/.test(last) ? { type, context, uid, ordinal: Number(last) } : undefined;
     case 'nodeMember':
-      return { kind, context, uid, node: last };
+      return { type, context, uid, node: last };
     case 'fold':
-      return { kind, context, uid, of: last as MemberState };
+      return { type, context, uid, of: last as MemberState };
     case 'group':
       return last === 'retainedVolumes' || last === 'leftoverPods'
-        ? { kind, context, uid, group: last }
+        ? { type, context, uid, group: last }
         : undefined;
     default:
       return undefined;

@@ -91,13 +91,13 @@ export function memberParent(
 ): string | undefined {
   const ref = setRef(set, sources.view);
   const { context, uid } = ref;
-  const fold = (of: MemberState): string => formatKey({ kind: 'fold', context, uid, of });
+  const fold = (of: MemberState): string => formatKey({ type: 'fold', context, uid, of });
   if (set.kind === 'StatefulSet') {
     const found = ordinalMembersOf(set, sources);
     const member = found.ordinals.find(({ ordinal }) => ordinal === position);
     if (member) return isFolded(found.ordinals.length) ? fold(member.state) : setKey(ref);
     const left = found.leftovers.some(({ ordinal }) => ordinal === position);
-    return left ? formatKey({ kind: 'group', context, uid, group: 'leftoverPods' }) : undefined;
+    return left ? formatKey({ type: 'group', context, uid, group: 'leftoverPods' }) : undefined;
   }
   const { members, counts } = nodeMembersOf(set, sources);
   const found = members.find(({ node }) => node === position);
@@ -122,7 +122,7 @@ function ordinalRow(set: SetObject, ref: SetRef, member: OrdinalMember, sources:
   const { ordinal, name } = member;
   const row = commonFields(set, ref, ordinal, member, sources);
   return {
-    kind: 'ordinal',
+    type: 'ordinal',
     ...row,
     expandable: row.expandable || (set.kind === 'StatefulSet' && set.claimTemplates.length > 0),
     ordinal,
@@ -131,7 +131,7 @@ function ordinalRow(set: SetObject, ref: SetRef, member: OrdinalMember, sources:
 }
 
 function nodeMemberRow(set: SetObject, ref: SetRef, member: NodeMember, sources: RowSources): NodeMemberRow {
-  return { kind: 'nodeMember', ...commonFields(set, ref, member.node, member, sources), node: member.node };
+  return { type: 'nodeMember', ...commonFields(set, ref, member.node, member, sources), node: member.node };
 }
 
 function commonFields(
@@ -174,13 +174,13 @@ function foldRows(set: SetRef, counts: Partial<Record<MemberState, number>>): re
   return WORST_FIRST.flatMap((of) => {
     const count = counts[of] ?? 0;
     if (count === 0) return [];
-    const key = formatKey({ kind: 'fold', context: set.context, uid: set.uid, of });
-    return [{ kind: 'fold', key, expandable: true, set, of, count } as const];
+    const key = formatKey({ type: 'fold', context: set.context, uid: set.uid, of });
+    return [{ type: 'fold', key, expandable: true, set, of, count } as const];
   });
 }
 
 function groupRow(set: SetRef, group: GroupName, count: number): readonly GroupRow[] {
   if (count === 0) return [];
-  const key = formatKey({ kind: 'group', context: set.context, uid: set.uid, group });
-  return [{ kind: 'group', key, expandable: true, set, group, count }];
+  const key = formatKey({ type: 'group', context: set.context, uid: set.uid, group });
+  return [{ type: 'group', key, expandable: true, set, group, count }];
 }

@@ -31,8 +31,8 @@ function newNodeRow(node: Node, { view, unlisted }: RowSources): NodeRow {
   const pods = view.podsOn(name).length;
   const reason = networkReason(name, podSources(view));
   return {
-    kind: 'node',
-    key: formatKey({ kind: 'node', context: view.context, name }),
+    type: 'node',
+    key: formatKey({ type: 'node', context: view.context, name }),
     expandable: pods > 0,
     ...clusterRef(view),
     name,
@@ -62,8 +62,8 @@ function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): 
   const facts = podStateOnNode(pod, set, sources);
   expectStateChange(facts, sources);
   return {
-    kind: 'nodePod',
-    key: formatKey({ kind: 'nodePod', context: view.context, uid: pod.meta.uid }),
+    type: 'nodePod',
+    key: formatKey({ type: 'nodePod', context: view.context, uid: pod.meta.uid }),
     expandable: false,
     ...(set ? { set: setRef(set, view) } : {}),
     member: memberOf(pod),

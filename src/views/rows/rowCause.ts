@@ -8,7 +8,7 @@ import { fullVolumeCause } from '../text/volumeText.ts';
 /** Returns why the row of a set, a pod or an incident needs attention. Returns undefined for healthy rows, and for normal progress. */
 export function rowCause(row: Row): Cause | undefined {
   if (isSetRow(row)) return setCause(row) ?? fullVolumeCause(row.fullVolume);
-  if (row.kind === 'incident') {
+  if (row.type === 'incident') {
     const { failure, nodes, node } = row;
     const object = node && ({ kind: 'Node', name: node.name } as const);
     return causeOf(found(failure.cause, [...failure.values, ...nodes], '', object));
@@ -19,12 +19,12 @@ export function rowCause(row: Row): Cause | undefined {
 }
 
 function claimCause({ terminatingClaim: name }: Pick<SetRow, 'terminatingClaim'>): Cause | undefined {
-  return name === undefined ? undefined : causeOf({ code: 'claim', name, phase: 'Bound', deleting: true });
+  return name === undefined ? undefined : causeOf({ type: 'claim', name, phase: 'Bound', deleting: true });
 }
 
 function setCause(row: SetRow): Cause | undefined {
   const { unready } = row;
-  const blocked = row.kind === 'statefulset' && !row.blocked?.starting ? row.blocked : undefined;
+  const blocked = row.type === 'statefulset' && !row.blocked?.starting ? row.blocked : undefined;
   const rollout =
     blocked &&
     causeOf(found(blocked.by === 'outdated' ? 'rollout-blocked' : 'rollout-failed', [blocked.pod]));
@@ -58,9 +58,9 @@ export type RowSeverity = 'ok' | 'progressing' | 'warning' | 'error';
 export function rowSeverity(row: Row): RowSeverity {
   if (isSetRow(row)) return setSeverity(row);
   if (isMember(row)) return memberSeverity(row);
-  if (row.kind === 'namespace') return namespaceSeverity(row);
-  if (row.kind === 'incident') return row.errors > 0 ? 'error' : 'warning';
-  return row.kind === 'node' && (!row.ready || row.reason) ? 'warning' : 'ok';
+  if (row.type === 'namespace') return namespaceSeverity(row);
+  if (row.type === 'incident') return row.errors > 0 ? 'error' : 'warning';
+  return row.type === 'node' && (!row.ready || row.reason) ? 'warning' : 'ok';
 }
 
 function setSeverity(row: SetRow): RowSeverity {
@@ -68,7 +68,7 @@ function setSeverity(row: SetRow): RowSeverity {
   const all = podsOf(row);
   if (!rowCause(row))
     return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
-  const needed = row.kind === 'statefulset' ? Math.floor(all / 2) + 1 : 1;
+  const needed = row.type === 'statefulset' ? Math.floor(all / 2) + 1 : 1;
   // A full volume doesn't turn a restart into an outage.
   return unready?.isProblem && all > 0 && ready < needed ? 'error' : 'warning';
 }
@@ -96,7 +96,7 @@ export function pendingUpdate(row: SetRow): Cause | undefined {
 
 /** Returns the number of pods that a set should have. */
 export function podsOf(row: SetRow): number {
-  return row.kind === 'statefulset' ? row.replicas : (row.eligible ?? row.desired);
+  return row.type === 'statefulset' ? row.replicas : (row.eligible ?? row.desired);
 }
 
 export function remedyText(cause: Cause | undefined): string {

@@ -69,7 +69,7 @@ function withSeverities(row: NamespaceRow, sets: readonly SetRow[] = []): Namesp
 export function childRows(key: string, sources: RowSources, namespaces?: readonly string[]): readonly Row[] {
   const parsed = parseKey(key);
   if (!parsed) return [];
-  switch (parsed.kind) {
+  switch (parsed.type) {
     case 'incident':
       return affectedRows(key, setsToRead(unreadySets(sources.view, namespaces), sources), sources);
     case 'namespace':
@@ -93,12 +93,12 @@ export function childRows(key: string, sources: RowSources, namespaces?: readonl
   }
 }
 
-type SetKey = Extract<RowKey, { kind: 'set' | 'fold' | 'group' | 'ordinal' | 'nodeMember' }>;
+type SetKey = Extract<RowKey, { type: 'set' | 'fold' | 'group' | 'ordinal' | 'nodeMember' }>;
 
 function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly Row[] {
   const set = sources.view.set(parsed.uid);
   if (!set) return [];
-  switch (parsed.kind) {
+  switch (parsed.type) {
     case 'set':
       return memberRows(set, sources);
     case 'fold':
@@ -125,13 +125,13 @@ export function parentKey(key: string, sources: RowSources): string | undefined 
   const parsed = parseKey(key);
   if (!parsed) return undefined;
   const { view } = sources;
-  switch (parsed.kind) {
+  switch (parsed.type) {
     case 'incident':
     case 'namespace':
     case 'node':
       return '';
     case 'retained':
-      return formatKey({ kind: 'namespace', context: parsed.context, name: parsed.name });
+      return formatKey({ type: 'namespace', context: parsed.context, name: parsed.name });
     case 'set':
     case 'ordinal':
     case 'nodeMember': {
@@ -140,7 +140,7 @@ export function parentKey(key: string, sources: RowSources): string | undefined 
     }
     case 'fold':
     case 'group':
-      return formatKey({ kind: 'set', context: parsed.context, uid: parsed.uid });
+      return formatKey({ type: 'set', context: parsed.context, uid: parsed.uid });
     case 'nodePod':
       return nodeKeyOf(view, parsed.uid);
     case 'claim':
@@ -153,17 +153,17 @@ export function parentKey(key: string, sources: RowSources): string | undefined 
 
 function nodeKeyOf(view: StoreView, podUid: string): string | undefined {
   const node = view.pod(podUid)?.targetNode;
-  return node === undefined ? undefined : formatKey({ kind: 'node', context: view.context, name: node });
+  return node === undefined ? undefined : formatKey({ type: 'node', context: view.context, name: node });
 }
 
 function setOrMemberParent(
-  key: Extract<RowKey, { kind: 'set' | 'ordinal' | 'nodeMember' }>,
+  key: Extract<RowKey, { type: 'set' | 'ordinal' | 'nodeMember' }>,
   set: SetObject,
   sources: RowSources,
 ): string | undefined {
-  switch (key.kind) {
+  switch (key.type) {
     case 'set':
-      return formatKey({ kind: 'namespace', context: key.context, name: set.meta.namespace });
+      return formatKey({ type: 'namespace', context: key.context, name: set.meta.namespace });
     case 'ordinal':
       return memberParent(set, key.ordinal, sources);
     case 'nodeMember':

@@ -30,7 +30,7 @@ interface WorkloadRow extends MeasuredRow {
 }
 
 export interface NamespaceRow extends RowBase {
-  readonly kind: 'namespace';
+  readonly type: 'namespace';
   readonly context: string;
   readonly name: string;
   readonly sets: number;
@@ -49,7 +49,7 @@ export interface NamespaceRow extends RowBase {
 
 /** A failure that affects several sets. */
 export interface IncidentRow extends RowBase {
-  readonly kind: 'incident';
+  readonly type: 'incident';
   readonly failure: SharedFailure;
   readonly sets: number;
   /** The number of sets with the severity `error`. */
@@ -76,7 +76,7 @@ export interface UnreadyMember {
 }
 
 export interface StatefulSetRow extends WorkloadRow {
-  readonly kind: 'statefulset';
+  readonly type: 'statefulset';
   /** The key of the parent row, if that is an incident. */
   readonly incident?: string;
   readonly set: SetRef;
@@ -99,7 +99,7 @@ export interface StatefulSetRow extends WorkloadRow {
 }
 
 export interface DaemonSetRow extends WorkloadRow {
-  readonly kind: 'daemonset';
+  readonly type: 'daemonset';
   /** The key of the parent row, if that is an incident. */
   readonly incident?: string;
   readonly set: SetRef;
@@ -123,7 +123,7 @@ export interface DaemonSetRow extends WorkloadRow {
 export type SetRow = StatefulSetRow | DaemonSetRow;
 
 export function isSetRow(row: Row | undefined): row is SetRow {
-  return row?.kind === 'statefulset' || row?.kind === 'daemonset';
+  return row?.type === 'statefulset' || row?.type === 'daemonset';
 }
 
 export interface MemberRow extends WorkloadRow {
@@ -137,19 +137,19 @@ export interface MemberRow extends WorkloadRow {
 }
 
 export interface OrdinalRow extends MemberRow {
-  readonly kind: 'ordinal';
+  readonly type: 'ordinal';
   readonly ordinal: number;
   readonly name: string;
 }
 
 export interface NodeMemberRow extends MemberRow {
-  readonly kind: 'nodeMember';
+  readonly type: 'nodeMember';
   readonly node: string;
 }
 
 /** A row that groups the excluded nodes of a DaemonSet. Large sets also use these rows to group their pods by state. */
 export interface FoldRow extends RowBase {
-  readonly kind: 'fold';
+  readonly type: 'fold';
   readonly set: SetRef;
   readonly of: MemberState;
   readonly count: number;
@@ -160,14 +160,14 @@ export interface FoldRow extends RowBase {
  * groups the claims of deleted sets.
  */
 export interface GroupRow extends RowBase {
-  readonly kind: 'group';
+  readonly type: 'group';
   readonly set?: SetRef;
   readonly group: 'retainedVolumes' | 'leftoverPods';
   readonly count: number;
 }
 
 export interface ClaimRow extends RowBase, ClusterRef {
-  readonly kind: 'claim';
+  readonly type: 'claim';
   readonly namespace: string;
   readonly name: string;
   /** The phase of the claim, `Missing` if it doesn't exist, or `Loading` until claims have been listed. */
@@ -189,7 +189,7 @@ export interface ClaimRow extends RowBase, ClusterRef {
 }
 
 export interface ContainerRow extends RowBase {
-  readonly kind: 'container';
+  readonly type: 'container';
   readonly pod: PodRef;
   readonly name: string;
   readonly status: string;
@@ -200,7 +200,7 @@ export interface ContainerRow extends RowBase {
 }
 
 export interface WarningRow extends RowBase {
-  readonly kind: 'warning';
+  readonly type: 'warning';
   readonly reason: string;
   readonly message: string;
   readonly count: number;
@@ -210,7 +210,7 @@ export interface WarningRow extends RowBase {
 }
 
 export interface NodeRow extends MeasuredRow, NodeRef {
-  readonly kind: 'node';
+  readonly type: 'node';
   readonly uid: string;
   readonly ready: boolean;
   /** Why the node lacks a network for pods. */
@@ -222,7 +222,7 @@ export interface NodeRow extends MeasuredRow, NodeRef {
 }
 
 export interface NodePodRow extends WorkloadRow {
-  readonly kind: 'nodePod';
+  readonly type: 'nodePod';
   readonly set?: SetRef;
   readonly member: Member;
   readonly state: MemberState;
@@ -232,7 +232,7 @@ export interface NodePodRow extends WorkloadRow {
 
 /** Explains why rows can't be shown, or aren't live. */
 export interface ProblemRow extends RowBase {
-  readonly kind: 'problem';
+  readonly type: 'problem';
   /** The plural name of the resource in the API: `nodes`, `persistentvolumeclaims`, … */
   readonly what: string;
   readonly error: ErrorData;
@@ -265,7 +265,7 @@ interface ForwardTargetRow extends RowBase {
 }
 
 export interface ForwardRow extends ForwardTargetRow, Partial<ForwardServer> {
-  readonly kind: 'forward';
+  readonly type: 'forward';
   readonly id: string;
   /** The ID of the parent {@link ForwardSetRow}. */
   readonly memberOf?: string;
@@ -289,7 +289,7 @@ export interface ForwardRow extends ForwardTargetRow, Partial<ForwardServer> {
 
 /** The forwards to all pods of a set. */
 export interface ForwardSetRow extends ForwardTargetRow {
-  readonly kind: 'forwardSet';
+  readonly type: 'forwardSet';
   readonly id: string;
   readonly context: string;
   readonly namespace: string;
@@ -305,7 +305,7 @@ export interface ForwardSetRow extends ForwardTargetRow {
 
 /** A proxy that reaches Services and pods by their names in the cluster. */
 export interface NamesRow extends RowBase {
-  readonly kind: 'names';
+  readonly type: 'names';
   readonly id: string;
   readonly context: string;
   readonly server: string;
@@ -341,9 +341,9 @@ export type Row =
 
 /** Returns the row that commands run on. The incident of a node stands for that node. */
 export function commandRow(row: Row): Row {
-  return row.kind === 'incident' ? (row.node ?? row) : row;
+  return row.type === 'incident' ? (row.node ?? row) : row;
 }
 
 export function isMember(row: Row): row is OrdinalRow | NodeMemberRow | NodePodRow {
-  return row.kind === 'ordinal' || row.kind === 'nodeMember' || row.kind === 'nodePod';
+  return row.type === 'ordinal' || row.type === 'nodeMember' || row.type === 'nodePod';
 }

@@ -18,7 +18,7 @@ import type { DaemonSetRow, NamespaceRow, StatefulSetRow, UnreadyMember, SetRow 
 import type { RowSources, SetState } from './rowSources.ts';
 
 export function setKey(set: SetRef): string {
-  return formatKey({ kind: 'set', context: set.context, uid: set.uid });
+  return formatKey({ type: 'set', context: set.context, uid: set.uid });
 }
 
 export function podSources(view: StoreView): PodSources {
@@ -93,11 +93,11 @@ const TRANSITIONAL: ReadonlySet<MemberState> = new Set(['pending', 'starting', '
 
 /** Schedules an update for states that change with time rather than through an event. */
 export function expectStateChange({ state, reasons }: StateFacts, sources: RowSources): void {
-  if (TRANSITIONAL.has(state) || reasons[0]?.code === 'found')
+  if (TRANSITIONAL.has(state) || reasons[0]?.type === 'found')
     sources.expectChange?.((Math.floor(sources.now / LIMIT_INTERVAL) + 1) * LIMIT_INTERVAL);
   for (const reason of reasons) {
     if ('until' in reason) sources.expectChange?.(reason.until);
-    if (reason.code === 'startingUp' && sources.now < reason.probedAt)
+    if (reason.type === 'startingUp' && sources.now < reason.probedAt)
       sources.expectChange?.(reason.probedAt);
   }
 }
@@ -126,8 +126,8 @@ export function namespaceRows(
   return [...found]
     .sort(([a], [b]) => compareNames(a, b))
     .map(([name, counts]) => ({
-      kind: 'namespace',
-      key: formatKey({ kind: 'namespace', context, name }),
+      type: 'namespace',
+      key: formatKey({ type: 'namespace', context, name }),
       expandable: true,
       context,
       name,
@@ -239,7 +239,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow,
   const blocked = blockedRollout(set, ordinals, sources.now);
   const members = ordinals.concat(found?.leftovers.filter(isProblem) ?? []);
   const row: StatefulSetRow = {
-    kind: 'statefulset',
+    type: 'statefulset',
     key: setKey(ref),
     expandable: !found || ordinals.length + found.leftovers.length + found.retained.length > 0,
     set: ref,
@@ -276,7 +276,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, reado
   const { desired, current, updated } = set.status;
   const members = found?.members.concat(found.surging) ?? [];
   const row: DaemonSetRow = {
-    kind: 'daemonset',
+    type: 'daemonset',
     key: setKey(ref),
     expandable: !found || found.members.length > 0,
     set: ref,
@@ -299,7 +299,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, reado
 const MAX_OTHERS = 4;
 
 const isVague = ({ reasons: [first] }: StateFacts): boolean =>
-  first?.code === 'container' && first.reason === 'NotReady';
+  first?.type === 'container' && first.reason === 'NotReady';
 
 const SETTLED: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
 
@@ -329,7 +329,7 @@ function unready<P extends MemberStatus>(
           .filter((one) => one !== first && one.state !== 'terminating')
           .slice(0, MAX_OTHERS)
           .flatMap((one) => one.pod?.meta.uid ?? []);
-  const reason = reasons.find(({ code }) => code !== 'startingUp') ?? reasons[0];
+  const reason = reasons.find(({ type }) => type !== 'startingUp') ?? reasons[0];
   return {
     unready: {
       member: nameOf(first),

@@ -21,14 +21,14 @@ export function podText(row: PodRow): RowText {
   const role = roleText(pod?.role);
   const containers = pod && pod.total > 1 ? l10n.t('{0}/{1} containers', pod.ready, pod.total) : '';
   const restarts = restartsText(pod?.restarts ?? 0);
-  const recreated = row.kind !== 'nodePod' && state === 'ready' ? recreatedText(row.recreatedIn) : '';
+  const recreated = row.type !== 'nodePod' && state === 'ready' ? recreatedText(row.recreatedIn) : '';
   const revision = pod && !pod.updated ? l10n.t('old revision') : '';
   const details = reasons.map(reasonText);
   const status = pod?.status ?? stateOf(row);
   const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
   const cause = rowCause(row);
   const text = {
-    noun: row.kind === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
+    noun: row.type === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
     label: labelOf(row),
     description: join(
       memberText(row),
@@ -57,13 +57,13 @@ export function roleText(role: Role | undefined): string | undefined {
 }
 
 function labelOf(row: PodRow): string {
-  if (row.kind === 'ordinal') return row.name;
-  return row.kind === 'nodeMember' ? row.node : row.pod.ref.name;
+  if (row.type === 'ordinal') return row.name;
+  return row.type === 'nodeMember' ? row.node : row.pod.ref.name;
 }
 
 function titleOf(row: PodRow): string {
   if (row.pod) return l10n.t('Pod {0}', `${row.pod.ref.namespace}/${row.pod.ref.name}`);
-  if (row.kind === 'ordinal') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
+  if (row.type === 'ordinal') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
   return l10n.t('Node {0}', labelOf(row));
 }
 
@@ -77,13 +77,13 @@ function iconOf(row: PodRow): Pick<RowText, 'icon' | 'color'> {
 /** Returns the cause and the state. Omits the state if the cause implies it. */
 export function memberText(facts: StateFacts): string {
   const [first] = facts.reasons;
-  if (!first || first.code === 'startingUp') return stateOf(facts);
+  if (!first || first.type === 'startingUp') return stateOf(facts);
   return join(causeText(first), impliesState(facts.state, first) ? '' : stateOf(facts));
 }
 
 function impliesState(state: MemberState, reason: Reason): boolean {
-  if (state === 'excluded' || reason.code === 'waitsForOrdinal' || reason.code === 'settling') return true;
-  return reason.code === 'container' && reason.reason === 'NotReady' && !reason.ended;
+  if (state === 'excluded' || reason.type === 'waitsForOrdinal' || reason.type === 'settling') return true;
+  return reason.type === 'container' && reason.reason === 'NotReady' && !reason.ended;
 }
 
 export function stateOf(facts: StateFacts): string {

@@ -52,7 +52,7 @@ export function present(row: Row): Presentation {
 }
 
 function textOf(row: Row): RowText {
-  switch (row.kind) {
+  switch (row.type) {
     case 'incident':
       return incidentText(row);
     case 'namespace':
@@ -189,7 +189,7 @@ function warningText(row: WarningRow): RowText {
   return {
     noun: l10n.t('Warning'),
     label: row.reason,
-    description: join(causeText({ code: 'event', reason: row.reason, message: row.message }), times),
+    description: join(causeText({ type: 'event', reason: row.reason, message: row.message }), times),
     ...warningIcon,
     tooltip: [row.message, times].filter(Boolean),
   };
@@ -239,7 +239,7 @@ function setText(row: SetRow): RowText {
     noun: set.kind,
     label: set.name,
     description: join(problem?.member, blocked, progress, nearText(row)),
-    icon: row.kind === 'statefulset' ? 'database' : 'server-environment',
+    icon: row.type === 'statefulset' ? 'database' : 'server-environment',
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
       join(readyText(row), blocked, progress),
@@ -269,7 +269,7 @@ function severityIcon(row: Row): Partial<Pick<RowText, 'icon' | 'color'>> {
 
 /** Says what the icon shows, for screen readers. */
 function severityText(row: Row): string {
-  if (!isSetRow(row) && row.kind !== 'incident') return '';
+  if (!isSetRow(row) && row.type !== 'incident') return '';
   const severity = rowSeverity(row);
   return severity === 'error' ? l10n.t('error') : severity === 'warning' ? l10n.t('warning') : '';
 }
@@ -284,26 +284,26 @@ export function progressText(row: SetRow): string {
   return join(
     pendingUpdate(row)?.summary,
     row.deleting ? l10n.t('being deleted') : '',
-    row.kind === 'statefulset' && row.held ? l10n.t('rollout on hold') : '',
+    row.type === 'statefulset' && row.held ? l10n.t('rollout on hold') : '',
     updated || row.deleting || isWaiting(row) ? updated : startText(row.unready),
-    row.kind === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '',
+    row.type === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '',
   );
 }
 
 /** Describes a rolling update that can't continue. If `problem` is set, its text already names the pod. */
 function blockedText(row: SetRow, problem: UnreadyMember | undefined): string {
-  if (row.kind === 'daemonset' || !row.blocked) return '';
+  if (row.type === 'daemonset' || !row.blocked) return '';
   if (row.blocked.starting && !problem) {
     const { pod } = row.blocked;
     const reason = row.unready?.member === pod ? row.unready.reason : undefined;
-    return join(reason?.code === 'event' ? causeText(reason) : '', l10n.t('Rollout waiting for {0}', pod));
+    return join(reason?.type === 'event' ? causeText(reason) : '', l10n.t('Rollout waiting for {0}', pod));
   }
   return problem ? l10n.t('Rollout blocked') : l10n.t('Rollout blocked by {0}', row.blocked.pod);
 }
 
 /** Whether a rolling update waits for a pod that may still become ready. */
 function isWaiting(row: SetRow): boolean {
-  return row.kind === 'statefulset' && row.blocked?.starting === true;
+  return row.type === 'statefulset' && row.blocked?.starting === true;
 }
 
 function startText(unready: UnreadyMember | undefined): string {
@@ -320,7 +320,7 @@ function detailsOf({ state, reason }: UnreadyMember): string {
   return reason ? reasonText(reason) : stateText(state);
 }
 
-function problemText({ what, error, isPolled }: Extract<Row, { kind: 'problem' }>): RowText {
+function problemText({ what, error, isPolled }: Extract<Row, { type: 'problem' }>): RowText {
   const noun = l10n.t('Problem');
   const tooltip = error.remedy ? [error.message, error.remedy] : [error.message];
   if (!isPolled)

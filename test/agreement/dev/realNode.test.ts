@@ -93,14 +93,14 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
       await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const { set } = await eventually('the set', async () =>
         (await worker.all('sets')).find(
-          (row): row is StatefulSetRow => row.kind === 'statefulset' && row.set.name === name,
+          (row): row is StatefulSetRow => row.type === 'statefulset' && row.set.name === name,
         ),
       );
       const { id, localPort } = await worker.forwards.start({
         identity: {
           context: set.context,
           namespace,
-          member: { kind: 'ordinal', set: name, ordinal: 0 },
+          member: { type: 'ordinal', set: name, ordinal: 0 },
           remotePort,
         },
         localPort: 0,

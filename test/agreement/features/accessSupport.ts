@@ -114,7 +114,7 @@ export class Window implements Disposable {
     await this.worker.client.show('sets', true);
     const find = async () =>
       (await this.worker.all('sets'))
-        .filter((row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready')
+        .filter((row): row is OrdinalRow => row.type === 'ordinal' && row.state === 'ready')
         .map(({ pod }) => pod?.ref)
         .find((ref) => ref?.name === name && ref.uid !== not);
     return eventually(`the row of ${name}`, find, PATIENCE);
@@ -122,10 +122,10 @@ export class Window implements Disposable {
 
   /** Forwards a port of `web-0`, and returns the local port. */
   async forward(): Promise<number> {
-    const member = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
+    const member = { type: 'ordinal', set: 'web', ordinal: 0 } as const;
     const identity = { context: 'work', namespace: this.#namespace, member, remotePort: 8080 };
     const row = await this.worker.forwards.start({ identity, localPort: 0 });
-    assert.ok(row.kind === 'forward');
+    assert.ok(row.type === 'forward');
     return row.localPort;
   }
 

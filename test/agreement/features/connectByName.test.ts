@@ -77,7 +77,7 @@ describe('Connect by Name', { concurrency: false }, () => {
 
   const rowOf = async (id: string, by: TestWorker = worker): Promise<NamesRow> => {
     const row = (await by.client.request(forwardRequests.forwards)).find((one) => one.id === id);
-    assert.ok(row?.kind === 'names');
+    assert.ok(row?.type === 'names');
     return row;
   };
 

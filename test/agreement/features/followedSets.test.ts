@@ -53,7 +53,7 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
     await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=1']);
     await eventually('the tree is updated', async () => {
       const [set] = await worker.children('sets', namespace.key);
-      return set?.kind === 'statefulset' && set.replicas === 1;
+      return set?.type === 'statefulset' && set.replicas === 1;
     });
     assert.equal(updates.length, silent);
   } finally {

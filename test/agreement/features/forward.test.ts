@@ -99,7 +99,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       identity: {
         context: 'test',
         namespace: space.name,
-        member: { kind: 'ordinal', set: 'mongodb', ordinal },
+        member: { type: 'ordinal', set: 'mongodb', ordinal },
         remotePort,
       },
       localPort: 0,
@@ -242,7 +242,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       identity: {
         context: 'kube-sets',
         namespace: space.name,
-        member: { kind: 'ordinal', set: 'mongodb', ordinal: 1 },
+        member: { type: 'ordinal', set: 'mongodb', ordinal: 1 },
         remotePort: PORT,
       },
       localPort: 0,

@@ -60,18 +60,18 @@ describe('Port Forward All', { concurrency: false }, () => {
     const named = { kind, namespace: space.name, name };
     const { set } = await worker.client.request(viewRequests.members, named);
     const { context, clusterId = '', namespace } = set;
-    const member = { kind: 'set', setKind: kind, set: name } as const;
+    const member = { type: 'set', setKind: kind, set: name } as const;
     const forward: StartForward = {
       identity: { context, clusterId, namespace, member, remotePort },
       localPort,
     };
     const row = await worker.forwards.start(forward);
-    assert.ok(row.kind === 'forwardSet');
+    assert.ok(row.type === 'forwardSet');
     return row;
   }
 
   const current = async (): Promise<ForwardSetRow | undefined> =>
-    (await worker.client.request(forwardRequests.forwards)).find((row) => row.kind === 'forwardSet');
+    (await worker.client.request(forwardRequests.forwards)).find((row) => row.type === 'forwardSet');
 
   const answering = (row: ForwardSetRow | undefined): Promise<readonly (string | undefined)[]> =>
     Promise.all((row?.forwards ?? []).map(({ localPort }) => ask(localPort, 'ping')));
@@ -213,7 +213,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     const { id, forwards } = await start('DaemonSet', 'agent');
     const named = { kind: 'DaemonSet', namespace: space.name, name: 'agent' } as const;
     const { members } = await worker.client.request(viewRequests.members, named);
-    const nodes = members.map((member) => `agent on ${member.kind === 'nodeMember' && member.node}`);
+    const nodes = members.map((member) => `agent on ${member.type === 'nodeMember' && member.node}`);
     assert.ok(nodes.length > 1);
     assert.deepEqual(forwards.map(({ member }) => member).sort(), nodes.sort());
     await eventually('all nodes', async () =>

@@ -82,7 +82,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
       identity: {
         context: 'test',
         namespace: space.name,
-        member: { kind: 'ordinal', set: 'db', ordinal: 0 },
+        member: { type: 'ordinal', set: 'db', ordinal: 0 },
         remotePort: PORT,
       },
       localPort: 0,

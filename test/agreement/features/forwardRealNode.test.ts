@@ -94,7 +94,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
     const identity = {
       context: 'test',
       namespace: 'default',
-      member: { kind: 'ordinal', set: 'peer', ordinal: 0 },
+      member: { type: 'ordinal', set: 'peer', ordinal: 0 },
       remotePort,
     } as const;
     // Concurrent tests share the client, so count only this forward's WebSockets.

@@ -232,13 +232,13 @@ describe('connection strings', { concurrency: 4 }, () => {
       const identity = {
         context: 'kube-sets',
         namespace: namespace.name,
-        member: { kind: 'pod', name: 'db' },
+        member: { type: 'pod', name: 'db' },
         remotePort: 1,
       } as const;
       const { id } = await worker.forwards.start({ identity, localPort: 0 });
       await eventually('the pod runs', async () =>
         (await worker.client.request(forwardRequests.forwards)).some(
-          (row) => row.kind === 'forward' && row.state.type === 'listening',
+          (row) => row.type === 'forward' && row.state.type === 'listening',
         ),
       );
       const copied = await worker.client.request(forwardRequests.connectionString, { id, address: 'host:1' });

@@ -37,7 +37,7 @@ async function openSet(replicas: number, quota?: number) {
   });
   await worker.client.show('sets', true);
   const ref = await eventually('the set has a row', async () => {
-    const row = (await worker.all('sets')).find(({ kind }) => kind === 'statefulset');
+    const row = (await worker.all('sets')).find(({ type }) => type === 'statefulset');
     return row && 'set' in row ? row.set : undefined;
   });
   await worker.client.request(logRequests.openLog, openLog({ set: ref, containers: [] }));

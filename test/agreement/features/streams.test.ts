@@ -48,7 +48,7 @@ async function openPod(annotations: Record<string, string> = {}) {
   worker.client.on(streamEnded, () => received.ends++);
   await worker.client.show('sets', true);
   const pod = await eventually('the pod has a row', async () => {
-    const member = (await worker.all('sets')).find((row) => row.kind === 'ordinal');
+    const member = (await worker.all('sets')).find((row) => row.type === 'ordinal');
     return member?.pod?.ref;
   });
   return {

@@ -88,7 +88,7 @@ test('tools for language models give short answers, change nothing and read no S
   const podLists = () =>
     proxy.reads.filter((path) => /\/pods\?(?!.*watch=).*labelSelector/.test(path)).length;
   await eventually('the view has pods', async () =>
-    (await worker.all('sets')).some((row) => row.kind === 'ordinal' && row.state === 'ready'),
+    (await worker.all('sets')).some((row) => row.type === 'ordinal' && row.state === 'ready'),
   );
   const before = podLists();
   assert.ok(before > 0);

@@ -20,9 +20,9 @@ describe('Show YAML', { concurrency: 2 }, () => {
       await cluster.apply(statefulSet('db', { namespace: namespace.name }));
       await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const member = await eventually('a ready pod', async () =>
-        (await worker.all('sets')).find((row) => row.kind === 'ordinal' && row.state === 'ready'),
+        (await worker.all('sets')).find((row) => row.type === 'ordinal' && row.state === 'ready'),
       );
-      assert.ok(member.kind === 'ordinal');
+      assert.ok(member.type === 'ordinal');
       const { set } = member;
       const ref = { target: clusterRef(set), namespace: set.namespace, isRefresh: false };
       const pod = { ...ref, key: member.key };
@@ -39,9 +39,9 @@ describe('Show YAML', { concurrency: 2 }, () => {
 
       await cluster.must(['-n', namespace.name, 'scale', 'statefulset/db', '--replicas=0']);
       const claim = await eventually('the retained claim', async () =>
-        (await worker.all('sets')).find((row) => row.kind === 'claim' && row.retained),
+        (await worker.all('sets')).find((row) => row.type === 'claim' && row.retained),
       );
-      assert.ok(claim.kind === 'claim');
+      assert.ok(claim.type === 'claim');
       const refresh = { ...ref, target: clusterRef(claim), key: claim.key, isRefresh: true };
       assert.match(await worker.client.request(yamlRequests.yaml, refresh), /kind: PersistentVolumeClaim/);
     } finally {

@@ -148,7 +148,7 @@ test('reconnects after the API server restarts, without missing changes', async 
   const workers = Array.from({ length: rounds(2, 4) }, () => new TestWorker({ kubeconfig }));
   t.after(() => workers.forEach((worker) => worker.dispose()));
   const showsBoth = async (worker: TestWorker): Promise<boolean> => {
-    const names = (await worker.children('sets')).map((row) => row.kind === 'namespace' && row.name);
+    const names = (await worker.children('sets')).map((row) => row.type === 'namespace' && row.name);
     return worker.state?.watch.type === 'live' && names.includes(ns.name) && names.includes(other.name);
   };
   for (const worker of workers) {

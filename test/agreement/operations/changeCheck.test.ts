@@ -87,9 +87,9 @@ describe('checks before a change', { concurrency: 3 }, () => {
       await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const rows = await eventually('the set has a row', async () => {
         const all = await worker.all('sets');
-        return all.some(({ kind }) => kind === 'statefulset') && all;
+        return all.some(({ type }) => type === 'statefulset') && all;
       });
-      const { set } = rows.find(({ kind }) => kind === 'statefulset') as StatefulSetRow | DaemonSetRow;
+      const { set } = rows.find(({ type }) => type === 'statefulset') as StatefulSetRow | DaemonSetRow;
       const scale = { type: 'scale', set, replicas: 2 } as const;
       const { plan, cluster: planned } = await worker.client.request(planRequests.plan, {
         target: set,

@@ -105,7 +105,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
       eventually(`the retained claims are ${expected.join(', ')}`, async () => {
         const rows = await worker.all('sets');
         const retained = rows.flatMap((row) =>
-          row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
+          row.type === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
         );
         for (const one of retained) seen.add(one);
         return retained.join() === expected.join();
@@ -116,7 +116,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     const rows = await worker.all('sets');
     assert.match(present(rows[0] ?? assert.fail()).description ?? '', / 1 retained volume$/);
     assert.deepEqual(
-      rows.flatMap((row) => (row.kind === 'group' ? [row.count] : [])),
+      rows.flatMap((row) => (row.type === 'group' ? [row.count] : [])),
       [1, 1],
     );
 
@@ -172,7 +172,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
       return (
         rows
           .flatMap((row) =>
-            row.kind === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
+            row.type === 'claim' && row.retained && row.namespace === ns.name ? [row.name] : [],
           )
           .join() === 'data-old-0'
       );

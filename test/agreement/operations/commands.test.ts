@@ -113,7 +113,7 @@ test('Delete offers a dry run and kubectl commands for a set, and deletes one of
   await worker.client.show('sets', true);
   const retained = await eventually('the retained claim', async () =>
     (await worker.all('sets')).find(
-      (one) => one.kind === 'claim' && one.retained && one.name === 'data-cache-1',
+      (one) => one.type === 'claim' && one.retained && one.name === 'data-cache-1',
     ),
   );
   const [{ text }] = await answering(['Delete and Lose Data'], () => deleteRows(deps, { row: retained }));

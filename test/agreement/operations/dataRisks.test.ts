@@ -172,7 +172,7 @@ test("doesn't delete a retained claim that comes back into use while the dialog 
   const scale = (replicas: number) => here.change('back', { replicas }).then(() => here.ready('back'));
   await scale(1);
   const retained = await here.uid('pvc', 'data-back-1');
-  const row = { kind: 'claim', context, namespace, name: 'data-back-1', retained };
+  const row = { type: 'claim', context, namespace, name: 'data-back-1', retained };
   await assert.rejects(
     answering([() => scale(2), 'Delete and Lose Data'], () => deleteRows(deps, { row })),
     { reason: 'claim-in-use' },

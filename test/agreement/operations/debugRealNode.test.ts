@@ -76,7 +76,7 @@ describe('debug containers on a real node', { skip }, () => {
       return Boolean(name === 'app-0' ? main?.state?.running : main?.restartCount) && pod?.metadata;
     });
     const { context } = await worker.client.request(stateRequests.where);
-    return { row: { kind: 'container', name: 'main', pod: { context, namespace: space.name, name, uid } } };
+    return { row: { type: 'container', name: 'main', pod: { context, namespace: space.name, name, uid } } };
   }
 
   async function debug(row: object, debugImage = busybox.name): Promise<FakeTerminal> {

@@ -67,7 +67,7 @@ describe('Delete Manifest Objects in Order', { concurrency: 6 }, () => {
       await product.worker.client.show('sets', true);
       const namespace = await eventually('the namespace has a row', async () =>
         (await product.worker.children('sets')).find(
-          (row) => row.kind === 'namespace' && row.name === ns.name,
+          (row) => row.type === 'namespace' && row.name === ns.name,
         ),
       );
       const rows = await eventually('both claims have rows', async () => {

@@ -48,11 +48,11 @@ type Row = (context: string) => { readonly row: object };
 const set =
   (name: string): Row =>
   (context) => ({
-    row: { kind: 'statefulset', set: { kind: 'StatefulSet', context, ...known(`StatefulSet ${name}`) } },
+    row: { type: 'statefulset', set: { kind: 'StatefulSet', context, ...known(`StatefulSet ${name}`) } },
   });
 const pod: Row = (context) => ({
   row: {
-    kind: 'ordinal',
+    type: 'ordinal',
     name: 'db-0',
     state: 'ready',
     reasons: [],
@@ -61,17 +61,17 @@ const pod: Row = (context) => ({
   },
 });
 const container: Row = (context) => ({
-  row: { kind: 'container', name: 'main', pod: { context, ...known('Pod db-0') } },
+  row: { type: 'container', name: 'main', pod: { context, ...known('Pod db-0') } },
 });
 const claim: Row = (context) => ({
   row: {
-    kind: 'claim',
+    type: 'claim',
     name: 'data-stuck-0',
     member: { set: { kind: 'StatefulSet', context, ...known('StatefulSet stuck') }, ordinal: 0 },
   },
 });
 const node: Row = (context) => ({
-  row: { kind: 'node', context, name: NODE, uid: known(`Node ${NODE}`).uid },
+  row: { type: 'node', context, name: NODE, uid: known(`Node ${NODE}`).uid },
 });
 const file = (): Uri => new Uri('/db.yaml');
 

@@ -79,7 +79,7 @@ describe('Failover Drill', { concurrency: 2 }, () => {
       const pod = row.pod?.ref ?? assert.fail();
       await using _endpoints = await fakeEndpoints(namespace.name, pod.uid);
       const { set } = row;
-      const member = { kind: 'ordinal', set: 'db', ordinal: 0 } as const;
+      const member = { type: 'ordinal', set: 'db', ordinal: 0 } as const;
       const { context, clusterId = '' } = set;
       const identity = { context, clusterId, namespace: namespace.name, member, remotePort: 5432 };
       await client.request(forwardRequests.startForward, { identity, localPort: 0 });
@@ -135,8 +135,8 @@ describe('Failover Drill', { concurrency: 2 }, () => {
       await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const { set, pod } = await eventually('the set is being deleted', async () => {
         const rows = await worker.all('sets');
-        const isDeleting = rows.some((row) => row.kind === 'statefulset' && row.deleting);
-        const row = rows.find((row) => row.kind === 'ordinal');
+        const isDeleting = rows.some((row) => row.type === 'statefulset' && row.deleting);
+        const row = rows.find((row) => row.type === 'ordinal');
         return isDeleting && row?.pod && { set: row.set, pod: row.pod.ref };
       });
       await assert.rejects(perform(worker, { type: 'drill', set, pod }), /being deleted/);

@@ -213,7 +213,7 @@ test('explains a changed selector, and that a manifest reverts Scale', async () 
   const selector = { matchExpressions: [{ key: 'app', operator: 'Exists' }] };
   await assert.rejects(apply(definition('own', { selector }), []), /selector of StatefulSet own/);
   fake.reset('2', 'Scale');
-  await scaleSet(commandDeps(worker), { row: { kind: 'statefulset', set } });
+  await scaleSet(commandDeps(worker), { row: { type: 'statefulset', set } });
   await assert.rejects(apply(definition('own'), []), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /replicas 2 → 1/);
 });
@@ -233,7 +233,7 @@ test('Grow Volumes rejects a smaller size, and explains how to finish after a ca
   const grow = async (...answers: string[]) => {
     fake.reset(...answers);
     await growVolumes({ ...deps, worker: { ...deps.worker, request } } as never, {
-      row: { kind: 'statefulset', set },
+      row: { type: 'statefulset', set },
     });
   };
   await assert.rejects(grow('1M'), { code: 'cancelled' });
@@ -279,7 +279,7 @@ test('stops waiting for a claim if its new size is infeasible', async () => {
 test('the kubectl commands of Grow Volumes have the same result', async (t) => {
   const { set } = await create('manual');
   fake.reset('1.5Mi', 'Copy as kubectl');
-  await assert.rejects(growVolumes(commandDeps(worker), { row: { kind: 'statefulset', set } }), {
+  await assert.rejects(growVolumes(commandDeps(worker), { row: { type: 'statefulset', set } }), {
     code: 'cancelled',
   });
   assert.match(fake.clipboard, /wait persistentvolumeclaim.* &&\n.*whenDeleted.*Retain/s);

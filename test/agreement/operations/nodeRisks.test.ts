@@ -32,7 +32,7 @@ after(async () => {
 });
 
 const onNode = { spec: noClaims, pod: { nodeSelector: { 'kubernetes.io/hostname': NODE } } };
-const node = { row: { kind: 'node', context, name: NODE } };
+const node = { row: { type: 'node', context, name: NODE } };
 
 test("Preview Drain warns about a set's only pod, and about its budget", async (t) => {
   await here.create('single', onNode);

@@ -154,7 +154,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
 
   async function run(command: CommandFunction, ...answers: readonly string[]): Promise<void> {
     fake.reset(...answers);
-    await command(commandDeps(worker) as never, { row: { kind: 'statefulset', set: (await members()).set } });
+    await command(commandDeps(worker) as never, { row: { type: 'statefulset', set: (await members()).set } });
   }
 
   before(async () => {
@@ -170,7 +170,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     assert.equal(first.node, 'real-1');
 
     const { context } = (await members()).set;
-    const member = { kind: 'ordinal', set: 'pg', ordinal: 0 } as const;
+    const member = { type: 'ordinal', set: 'pg', ordinal: 0 } as const;
     const identity = { context, namespace, member, remotePort: 5432 };
     const { id, localPort } = await worker.forwards.start({ identity, localPort: 0 });
     const copied = { id, address: `127.0.0.1:${localPort}` };

@@ -117,7 +117,7 @@ function replacing(
 
 /** Runs the command on the row of the claim `data` of pod 1. */
 function command(set: SetRef, as = worker): () => Promise<void> {
-  const row = { kind: 'claim', name: `data-${set.name}-1`, member: { set, ordinal: 1 } };
+  const row = { type: 'claim', name: `data-${set.name}-1`, member: { set, ordinal: 1 } };
   return () => replaceVolume(commandDeps(as), { row });
 }
 

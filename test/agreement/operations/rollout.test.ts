@@ -82,7 +82,7 @@ async function world(name: string, cluster = shared): Promise<World> {
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
   await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
   const row = async (): Promise<StatefulSetRow | undefined> =>
-    (await worker.all('sets')).find((one) => one.kind === 'statefulset');
+    (await worker.all('sets')).find((one) => one.type === 'statefulset');
   return {
     worker,
     row,
@@ -256,14 +256,14 @@ describe('rolling updates', { concurrency: 4 }, () => {
     await it.apply({ version: '2', partition: 3 });
     await eventually('on hold', async () => (await it.row())?.held);
     await eventually('the new revision exists', async () =>
-      (await it.worker.all('sets')).some((row) => row.kind === 'ordinal' && row.pod?.updated === false),
+      (await it.worker.all('sets')).some((row) => row.type === 'ordinal' && row.pod?.updated === false),
     );
     const next = { type: 'continue', set, pods: 'next' } as const;
     const plan = await perform(it.worker, next);
     assert.deepEqual(effectsOn('Pod', plan), ['recreate db-2']);
     await isReady(it, 'db-0:1 db-1:1 db-2:2');
     assert.deepEqual(effectsOn('Pod', await changedPlan(it.worker, next, plan)), ['recreate db-1']);
-    const ordinals = (await it.worker.all('sets')).filter((row) => row.kind === 'ordinal');
+    const ordinals = (await it.worker.all('sets')).filter((row) => row.type === 'ordinal');
     assert.deepEqual(
       ordinals.map((row) => [row.name, row.pod?.updated]),
       [

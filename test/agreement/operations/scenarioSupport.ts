@@ -144,7 +144,7 @@ export class Scenario implements AsyncDisposable {
   /** Returns the argument of a command that runs on the row of a pod. */
   async podRow(name: string): Promise<object> {
     const ref = { context: this.context, namespace: this.namespace, name, uid: await this.uid('pod', name) };
-    return { row: { kind: 'ordinal', pod: { ref } } };
+    return { row: { type: 'ordinal', pod: { ref } } };
   }
 
   /** Creates a ResourceQuota, and waits until it is enforced. Returns a function that removes it. */
@@ -166,7 +166,7 @@ export function withImage(image: string, labels: object = {}): object {
 
 /** Returns the argument of a command that runs on the row of a StatefulSet. */
 export function setRow(set: SetRef): object {
-  return { row: { kind: 'statefulset', set } };
+  return { row: { type: 'statefulset', set } };
 }
 
 /** Makes the objects the content of a file, and returns its URI. */

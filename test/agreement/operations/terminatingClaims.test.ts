@@ -63,8 +63,8 @@ await cluster.apply(
   set('late'),
   set('rolled'),
 );
-const db1 = await row('db-1', (one) => one.kind === 'ordinal' && one.state === 'ready');
-const node = (db1.kind === 'ordinal' && db1.pod?.node) || assert.fail('db-1 has no node');
+const db1 = await row('db-1', (one) => one.type === 'ordinal' && one.state === 'ready');
+const node = (db1.type === 'ordinal' && db1.pod?.node) || assert.fail('db-1 has no node');
 await cluster.apply({
   apiVersion: 'apps/v1',
   kind: 'DaemonSet',
@@ -79,11 +79,11 @@ await cluster.apply({
 });
 for (const name of ['db', 'held', 'manual', 'web', 'safe', 'late', 'rolled', 'agent'])
   await row(name, isReady);
-await row('stuck-0', (one) => one.kind === 'ordinal' && one.pod?.status === 'Running');
+await row('stuck-0', (one) => one.type === 'ordinal' && one.pod?.status === 'Running');
 await cluster.apply(set('stuck', ordered));
 await kubectl('set', 'image', 'statefulset/held', 'main=main:2');
-await row('stuck', (one) => one.kind === 'statefulset' && one.blocked?.by === 'outdated');
-await row('held-0', (one) => one.kind === 'ordinal' && one.pod?.updated === false);
+await row('stuck', (one) => one.type === 'statefulset' && one.blocked?.by === 'outdated');
+await row('held-0', (one) => one.type === 'ordinal' && one.pod?.updated === false);
 await kubectl('set', 'image', 'statefulset/rolled', 'main=main:2');
 await untilReady(cluster, namespace, 'rolled');
 const doomed = [

@@ -75,12 +75,12 @@ describe('rows start with the cause', () => {
     namespace: string,
   ): Promise<{ set: Row; members: readonly (OrdinalRow | NodeMemberRow)[] } | undefined> {
     const above = (await worker.children('sets')).find(
-      (row) => row.kind === 'namespace' && row.name === namespace,
+      (row) => row.type === 'namespace' && row.name === namespace,
     );
     const [set] = above ? await worker.children('sets', above.key) : [];
     if (!set) return undefined;
     const members = (await worker.children('sets', set.key)).filter(
-      (row) => row.kind === 'ordinal' || row.kind === 'nodeMember',
+      (row) => row.type === 'ordinal' || row.type === 'nodeMember',
     );
     return { set, members };
   }

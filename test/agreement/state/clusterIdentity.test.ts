@@ -86,14 +86,14 @@ describe('a context that now points to another server or user', { concurrency: f
     await worker.client.show('sets', true);
     const row = await eventually('db-0', async () =>
       (await worker.all('sets')).find(
-        (row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready',
+        (row): row is OrdinalRow => row.type === 'ordinal' && row.state === 'ready',
       ),
     );
     const start: StartForward = {
       identity: {
         context: row.set.context,
         namespace: space.name,
-        member: { kind: 'ordinal', set: 'db', ordinal: 0 },
+        member: { type: 'ordinal', set: 'db', ordinal: 0 },
         remotePort: 8080,
       },
       localPort: 0,
@@ -103,7 +103,7 @@ describe('a context that now points to another server or user', { concurrency: f
 
   async function forward(worker: TestWorker, start: StartForward): Promise<ForwardRow> {
     const row = await worker.forwards.start(start);
-    assert.ok(row.kind === 'forward');
+    assert.ok(row.type === 'forward');
     assert.equal(await ask(row.localPort, 'hello'), 'hello');
     return row;
   }
@@ -121,7 +121,7 @@ describe('a context that now points to another server or user', { concurrency: f
         await worker.client.request(stateRequests.refresh);
         await assert.rejects(ask(localPort, 'hello'), 'nothing listens on the old port');
         const row = (await worker.client.request(forwardRequests.forwards)).find((r) => r.id === id);
-        assert.deepEqual(row?.kind === 'forward' && row.state, {
+        assert.deepEqual(row?.type === 'forward' && row.state, {
           type: 'closed',
           why: 'Context kube-sets now points to another server or user. Start the forward again.',
         });

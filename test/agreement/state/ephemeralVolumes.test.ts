@@ -64,10 +64,10 @@ test('the claim has a row, is on the page, can be measured, and goes with its po
   await here.create('cache', withEphemeralVolume({ ...claimSpec, storageClassName: 'standard' }));
   const worker = await openView(t);
   const row = await untilRow(worker, 'cache-0-scratch', /^Bound/);
-  assert.ok(row.kind === 'claim' && row.mountedBy && row.member === undefined);
+  assert.ok(row.type === 'claim' && row.mountedBy && row.member === undefined);
 
   const member = await untilRow(worker, 'cache-0', /^/);
-  assert.ok(member.kind === 'ordinal');
+  assert.ok(member.type === 'ordinal');
   await new TestPage(worker, member.set, { selected: 'cache-0' }).until((page) => {
     assert.match(selectedText(page), /^Claim cache-0-scratch: Bound · .* · ephemeral$/m);
     assert.match(selectedText(page), /^IP addresses/m);
@@ -82,7 +82,7 @@ test('the claim has a row, is on the page, can be measured, and goes with its po
 
   await here.change('cache', { replicas: 0 });
   await eventually('the claim is gone', async () => {
-    const claims = (await worker.all('sets')).filter((one) => one.kind === 'claim');
+    const claims = (await worker.all('sets')).filter((one) => one.type === 'claim');
     assert.ok(claims.every(({ retained }) => retained === undefined));
     return claims.every(({ name }) => name !== row.name) && !(await here.get('pvc', row.name));
   });

@@ -65,7 +65,7 @@ test('the icons of sets show the severity that cli status reports', async () => 
   for (const label of ['Storage class "fast" not found', 'Node cordoned-1 is cordoned'])
     await incident(label);
   const shown = (await worker.all('sets'))
-    .filter(({ kind }) => kind === 'statefulset')
+    .filter(({ type }) => type === 'statefulset')
     .map((row) => present(row))
     .map(({ label, icon }) => `${label} ${/error|warning/.exec(icon)?.[0] ?? 'ok'}`);
   const reported = await statuses(cluster.kubeconfig, '-n', here.namespace);

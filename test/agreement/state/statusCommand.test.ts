@@ -47,7 +47,7 @@ test('sets never show a problem while they start, are updated, or a node joins',
       `all is ready on ${nodes} nodes`,
       async () => {
         const top = await worker.children('sets');
-        const sets = top[0]?.kind === 'namespace' ? await worker.children('sets', top[0].key) : top;
+        const sets = top[0]?.type === 'namespace' ? await worker.children('sets', top[0].key) : top;
         const members = await Promise.all(sets.map(({ key }) => worker.children('sets', key)));
         for (const row of [...sets, ...members.flat()])
           if (rowCause(row)) problems.add(present(row).description);

@@ -42,7 +42,7 @@ async function rows(): Promise<readonly Row[]> {
 test('shows neither usage nor errors if metrics-server is missing', async () => {
   const found = await eventually('all pods are ready', async () => {
     const all = await rows();
-    return all.filter((row) => row.kind === 'nodePod' && row.state === 'ready').length === 4 && all;
+    return all.filter((row) => row.type === 'nodePod' && row.state === 'ready').length === 4 && all;
   });
   await eventually('metrics were requested', () =>
     worker.log.some((line) => line.startsWith('debug Metrics: ')),
@@ -62,8 +62,8 @@ function assertCpu(row: Row | undefined, expected: number): void {
 
 test('shows the resource usage of pods, sets, and all DaemonSets of a node', async () => {
   await using _server = await startMetricsServer(cluster, log);
-  const find = async (kind: Row['kind'], label: string): Promise<Row | undefined> =>
-    (await rows()).find((row) => row.kind === kind && present(row).label === label && 'usage' in row);
+  const find = async (type: Row['type'], label: string): Promise<Row | undefined> =>
+    (await rows()).find((row) => row.type === type && present(row).label === label && 'usage' in row);
   const pod = await eventually('the usage of a pod', () => find('ordinal', 'db-0'), 120_000);
   assertCpu(pod, 120);
   const [cpu = '', memory] = present(pod).tooltip.slice(-2);
@@ -86,7 +86,7 @@ test('shows the resource usage of pods, sets, and all DaemonSets of a node', asy
   assert.match(present(node).description, / · DaemonSets \d% CPU$/);
   assert.ok(present(node).tooltip.includes('Memory of all DaemonSets: 128Mi of 32Gi (request 256Mi)'));
 
-  assert.ok(pod.kind === 'ordinal');
+  assert.ok(pod.type === 'ordinal');
   await new TestPage(worker, pod.set, { selected: pod.name }).until((page) => {
     assert.match(selectedText(page), /CPU \d+m \(request 100m, limit 500m\)/);
     const { text, percent, isHigh } = page.members[0]?.memory ?? {};

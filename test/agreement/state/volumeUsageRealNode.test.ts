@@ -128,7 +128,7 @@ describe('how full volumes are', { skip }, () => {
 
   async function fullnessOf(worker: TestWorker, set: string): Promise<Fullness> {
     const row = await rowOf(worker, `data-${set}-0`, (one) => 'fullness' in one);
-    assert.ok(row.kind === 'claim' && row.fullness);
+    assert.ok(row.type === 'claim' && row.fullness);
     return row.fullness;
   }
 
@@ -272,7 +272,7 @@ describe('how full volumes are', { skip }, () => {
       await assertWarns(worker);
       await assertAgreesWithDf(worker);
       const pod = await rowOf(worker, 'bytes-0');
-      assert.ok(pod.kind === 'ordinal');
+      assert.ok(pod.type === 'ordinal');
       await new TestPage(worker, pod.set, { selected: pod.name }).until((page) => {
         assert.match(
           selectedText(page),

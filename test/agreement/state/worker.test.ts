@@ -71,18 +71,18 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
     const sets = await worker.all('sets');
     const nodes = await worker.children('nodes');
     const pods = sets.flatMap((row) =>
-      (row.kind === 'ordinal' || row.kind === 'nodeMember') && row.pod ? [row.pod.ref] : [],
+      (row.type === 'ordinal' || row.type === 'nodeMember') && row.pod ? [row.pod.ref] : [],
     );
     return {
       pods: pods.map((ref) => `${ref.namespace}/${ref.name}/${ref.uid}`).sort(),
       claims: sets
         .flatMap((row) =>
-          row.kind === 'claim' && row.phase !== 'Missing'
+          row.type === 'claim' && row.phase !== 'Missing'
             ? [`${row.namespace}/${row.name}/${row.phase}`]
             : [],
         )
         .sort(),
-      nodes: nodes.flatMap((row) => (row.kind === 'node' ? [row.name] : [])).sort(),
+      nodes: nodes.flatMap((row) => (row.type === 'node' ? [row.name] : [])).sort(),
     };
   }
 
@@ -96,16 +96,16 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
         const rows = await worker.all('sets');
         const count = (is: (row: Row) => boolean): number => rows.filter(is).length;
         return (
-          count((row) => row.kind === 'statefulset' && row.ready === 2) === 2 &&
-          count((row) => row.kind === 'ordinal' && row.state === 'ready') === 4 &&
-          count((row) => row.kind === 'claim' && row.phase === 'Bound') === 4
+          count((row) => row.type === 'statefulset' && row.ready === 2) === 2 &&
+          count((row) => row.type === 'ordinal' && row.state === 'ready') === 4 &&
+          count((row) => row.type === 'claim' && row.phase === 'Bound') === 4
         );
       });
       const rows = await worker.all('sets');
       const web = rows.find(
-        (row): row is StatefulSetRow => row.kind === 'statefulset' && row.set.name === 'web',
+        (row): row is StatefulSetRow => row.type === 'statefulset' && row.set.name === 'web',
       );
-      const quiet = rows.filter((row) => row.kind !== 'namespace' && JSON.stringify(row).includes('quiet'));
+      const quiet = rows.filter((row) => row.type !== 'namespace' && JSON.stringify(row).includes('quiet'));
       const scale = async (replicas: number): Promise<void> => {
         const earlier = worker.changes.length;
         await cluster.patch('statefulset', 'web', namespace.name, { spec: { replicas } });
@@ -157,27 +157,27 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
         'the pods are ready, and nodes with a pod have a row',
         async () => {
           const rows = await worker.all('sets');
-          const ready = rows.filter((row) => row.kind === 'ordinal' && row.state === 'ready');
-          return ready.length === 2 && rows.some((row) => row.kind === 'nodeMember');
+          const ready = rows.filter((row) => row.type === 'ordinal' && row.state === 'ready');
+          return ready.length === 2 && rows.some((row) => row.type === 'nodeMember');
         },
         60_000,
       );
       const rows = await worker.all('sets');
       assert.ok(!JSON.stringify(rows).includes('hidden'));
       const nodes = await worker.children('nodes');
-      const problem = nodes.find((row) => row.kind === 'problem');
-      assert.equal(problem?.kind === 'problem' && problem.error.code, 'forbidden');
+      const problem = nodes.find((row) => row.type === 'problem');
+      assert.equal(problem?.type === 'problem' && problem.error.code, 'forbidden');
       assert.ok(
-        rows.some((row) => row.kind === 'problem' && row.what === 'persistentvolumeclaims'),
+        rows.some((row) => row.type === 'problem' && row.what === 'persistentvolumeclaims'),
         "a row explains that claims can't be listed",
       );
-      const row = rows.find((row): row is OrdinalRow => row.kind === 'ordinal');
+      const row = rows.find((row): row is OrdinalRow => row.type === 'ordinal');
       await assert.rejects(
         worker.client.request(forwardRequests.startForward, {
           identity: {
             context: row?.set.context ?? '',
             namespace: namespace.name,
-            member: { kind: 'ordinal', set: 'web', ordinal: 0 },
+            member: { type: 'ordinal', set: 'web', ordinal: 0 },
             remotePort: 8080,
           },
           localPort: 0,
@@ -197,7 +197,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       await live(worker);
       const ready = async (): Promise<OrdinalRow | undefined> =>
         (await worker.all('sets')).find(
-          (row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready',
+          (row): row is OrdinalRow => row.type === 'ordinal' && row.state === 'ready',
         );
       const before = await eventually('ready', ready);
       await cluster.must(['-n', namespace.name, 'delete', 'pod', 'web-0']);
@@ -230,14 +230,14 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       await live(worker);
       const row = await eventually('ready', async () =>
         (await worker.all('sets')).find(
-          (row): row is OrdinalRow => row.kind === 'ordinal' && row.state === 'ready',
+          (row): row is OrdinalRow => row.type === 'ordinal' && row.state === 'ready',
         ),
       );
       const start = {
         identity: {
           context: row.set.context,
           namespace: namespace.name,
-          member: { kind: 'ordinal', set: 'web', ordinal: 0 },
+          member: { type: 'ordinal', set: 'web', ordinal: 0 },
           remotePort: 8080,
         },
         localPort: 0,
@@ -250,7 +250,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
         await eventually('the forward', () => ask(localPort, 'again').catch(() => undefined)),
         'again',
       );
-      await eventually('rows', async () => (await worker.all('sets')).some((row) => row.kind === 'ordinal'));
+      await eventually('rows', async () => (await worker.all('sets')).some((row) => row.type === 'ordinal'));
     } finally {
       worker.dispose();
       await echo.close();
@@ -268,7 +268,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       await live(worker);
       const row = await eventually('web-0', async () =>
         (await worker.all('sets')).find(
-          (row): row is OrdinalRow => row.kind === 'ordinal' && row.name === 'web-0' && row.state === 'ready',
+          (row): row is OrdinalRow => row.type === 'ordinal' && row.name === 'web-0' && row.state === 'ready',
         ),
       );
       const { context, namespace: ns, name } = row.set;
@@ -276,7 +276,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
         identity: {
           context,
           namespace: ns,
-          member: { kind: 'ordinal', set: name, ordinal: 0 },
+          member: { type: 'ordinal', set: name, ordinal: 0 },
           remotePort: 8080,
         },
         localPort: 0,

@@ -137,7 +137,7 @@ export class Deployment implements AsyncDisposable {
   ): Promise<ForwardSetRow> {
     return eventually(`the forwards ${what}`, async () => {
       const row = (await this.worker.client.request(forwardRequests.forwards)).find((one) => one.id === id);
-      return row?.kind === 'forwardSet' && row.forwards.length > 0 && condition(row.forwards) && row;
+      return row?.type === 'forwardSet' && row.forwards.length > 0 && condition(row.forwards) && row;
     });
   }
 

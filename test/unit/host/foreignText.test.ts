@@ -17,7 +17,7 @@ beforeEach(() => fake.reset());
 test("the name of a Secret can't add a link to a warning", async () => {
   const worker = { request: () => Promise.resolve({ text: 'mongodb://localhost', warnings: [hostile] }) };
   const row = {
-    kind: 'forward',
+    type: 'forward',
     id: '1',
     address: '127.0.0.1',
     localPort: 27017,

@@ -43,7 +43,7 @@ test("doesn't ask if a command has its rows, or runs from the palette or a view'
 
 test('never takes the only remaining row for one that is gone', async () => {
   fake.reset();
-  const row = { kind: 'namespace', key: 'shop', name: 'shop', sets: 0, notReady: 0 };
+  const row = { type: 'namespace', key: 'shop', name: 'shop', sets: 0, notReady: 0 };
   const only = { node: { row, parent: undefined } as never, isSelected: true };
   await assert.rejects(askForRows([only], false), { code: 'cancelled' });
   await assert.rejects(askForRows([], false), /no longer exists/);

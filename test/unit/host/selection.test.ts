@@ -21,7 +21,7 @@ function ordinalRow(ordinal: number, withPod = true): { row: Row } {
   const pod = withPod ? { pod: { ref, ports: [port], containers: ['main'] } } : {};
   return {
     row: {
-      kind: 'ordinal',
+      type: 'ordinal',
       key: name,
       set,
       ordinal,
@@ -35,12 +35,12 @@ function ordinalRow(ordinal: number, withPod = true): { row: Row } {
 }
 
 function forward(id: string, localPort: number): { row: Row } {
-  const row = { kind: 'forward', id, key: id, address: '127.0.0.1', localPort, member: id, remotePort: 80 };
+  const row = { type: 'forward', id, key: id, address: '127.0.0.1', localPort, member: id, remotePort: 80 };
   return { row: { ...row, state: { type: 'listening' }, connections: 0 } as never };
 }
 
-const setRow = { row: { kind: 'statefulset', key: 'web', set } as never };
-const claim = { row: { kind: 'claim', key: 'data', name: 'data-web-0' } as never };
+const setRow = { row: { type: 'statefulset', key: 'web', set } as never };
+const claim = { row: { type: 'claim', key: 'data', name: 'data-web-0' } as never };
 
 /** A fake worker that records requests. `answer` returns the responses, and can throw. */
 function deps(answer: (params: never) => unknown = () => undefined) {

@@ -58,7 +58,7 @@ class FakeThread implements WorkerThread {
 }
 
 const forwardOn = (localPort: number): StartForward => ({
-  identity: { context: 'c', namespace: 'n', member: { kind: 'pod', name: 'p' }, remotePort: 1 },
+  identity: { context: 'c', namespace: 'n', member: { type: 'pod', name: 'p' }, remotePort: 1 },
   localPort,
 });
 

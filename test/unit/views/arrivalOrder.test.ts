@@ -19,8 +19,8 @@ import { clusters, SETS, type ClusterObjects } from './randomCluster.ts';
 
 const TREES: readonly TreeName[] = ['sets', 'nodes'];
 const RETAINED = [
-  formatKey({ kind: 'retained', context: 'ctx', name: 'shop' }),
-  formatKey({ kind: 'group', context: 'ctx', uid: SETS[0].meta.uid, group: 'retainedVolumes' }),
+  formatKey({ type: 'retained', context: 'ctx', name: 'shop' }),
+  formatKey({ type: 'group', context: 'ctx', uid: SETS[0].meta.uid, group: 'retainedVolumes' }),
 ];
 
 /** A window with all rows expanded and all maps open. Like the real one, it learns of changes only from the worker's messages. */

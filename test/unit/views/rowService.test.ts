@@ -93,10 +93,10 @@ class Screen {
 }
 
 function text(row: Row): string {
-  if (row.kind === 'nodePod')
+  if (row.type === 'nodePod')
     return `${row.pod.ref.namespace}/${row.pod.ref.name} ${row.state} ${row.set?.name ?? '-'}`;
-  if (row.kind === 'statefulset') return `${row.set.name} ${row.ready}/${row.replicas}`;
-  if (row.kind === 'claim') return `${row.name} ${row.phase}`;
+  if (row.type === 'statefulset') return `${row.set.name} ${row.ready}/${row.replicas}`;
+  if (row.type === 'claim') return `${row.name} ${row.phase}`;
   return row.key;
 }
 

@@ -82,7 +82,7 @@ export function offered(
   const hasClaims = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
   const strategy = stringAt(object.node, 'spec', 'updateStrategy', 'type');
   const subject = {
-    kind: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
+    type: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
     namespace: target.namespace ?? live?.namespace,
     updatesOnDelete: row ? row.updatesOnDelete : strategy === 'OnDelete',
     manager: row?.manager,

@@ -47,7 +47,7 @@ export function lensesOf(commands: Commands, set: SetInText, facts: SetFacts): r
   const { row, placementPreview } = facts;
   const all = entriesOf(commands);
   const sorted = all.toSorted(([, a], [, b]) => Number(!a.lens?.first) - Number(!b.lens?.first));
-  const nodes = row?.kind === 'daemonset' ? row.eligible : undefined;
+  const nodes = row?.type === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
   const isChanged =
     placementPreview &&

@@ -86,7 +86,7 @@ export function upgradeFindings(
 }
 
 function hasValue(node: YamlNode | undefined): boolean {
-  return node?.kind === 'scalar' && node.value !== null && node.value !== '';
+  return node?.type === 'scalar' && node.value !== null && node.value !== '';
 }
 
 /** The server repeats the value, which can be a whole pod template. */
@@ -101,15 +101,15 @@ function explain(object: KubeObject, change: ImmutableChange): Pick<UpgradeFindi
   const field = String(path.findLast((step) => typeof step === 'string'));
   const set = `${object.kind} ${object.name ?? ''}`;
   const problem =
-    before?.kind === 'scalar'
+    before?.type === 'scalar'
       ? l10n.t('The upgrade will fail: {0} has {1} "{2}", which can\'t be changed.', set, field, before.text)
       : l10n.t("The upgrade will fail: {0} of {1} can't be changed.", field, set);
   const template = stringAt(object.node, ...path.slice(0, 3), 'metadata', 'name');
   if (
     field === 'storage' &&
     template !== undefined &&
-    before?.kind === 'scalar' &&
-    after?.kind === 'scalar'
+    before?.type === 'scalar' &&
+    after?.type === 'scalar'
   ) {
     return (quantityOf(after) ?? 0n) > (quantityOf(before) ?? 0n)
       ? { message: `${problem} ${l10n.t('Run Grow Volumes first.')}`, growth: { template, size: after.text } }

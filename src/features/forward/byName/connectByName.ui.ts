@@ -48,7 +48,7 @@ async function explain(row: NamesRow): Promise<void> {
 /** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
 export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?: unknown): Promise<void> {
   const { worker } = deps;
-  const row = rowsOf(clicked, selected).find((one) => one.kind === 'names') ?? (await chooseProxy(deps));
+  const row = rowsOf(clicked, selected).find((one) => one.type === 'names') ?? (await chooseProxy(deps));
   const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
   const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
   const namespaces = row.namespaces.map(visible).join(', ');
@@ -88,7 +88,7 @@ async function chooseProxy(deps: Deps): Promise<NamesRow> {
   const { context } = await deps.worker.request(stateRequests.where);
   const rows = await deps.worker.request(forwardRequests.forwards);
   const open = rows
-    .filter((row) => row.kind === 'names')
+    .filter((row) => row.type === 'names')
     .filter((row) => row.context === context && row.state.type !== 'closed');
   const [only, ...others] = open;
   if (!only) return start(deps, []);
@@ -117,7 +117,7 @@ async function start({ worker, forwards, choices, views }: Deps, rows: readonly 
 }
 
 function locationOf(row: Row): readonly { readonly namespace: string; readonly target: ClusterRef }[] {
-  if (row.kind === 'namespace') return [{ namespace: row.name, target: { context: row.context } }];
+  if (row.type === 'namespace') return [{ namespace: row.name, target: { context: row.context } }];
   if (isSetRow(row)) return [{ namespace: row.set.namespace, target: row.set }];
   return [];
 }

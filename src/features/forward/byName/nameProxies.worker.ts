@@ -198,7 +198,7 @@ export class NameProxies implements Disposable {
 function toRow(id: string, { proxy, again }: Pick<Running, 'proxy' | 'again'>): NamesRow {
   const { lastError, rejected } = proxy;
   return {
-    kind: 'names',
+    type: 'names',
     key: id,
     expandable: false,
     id,

@@ -129,7 +129,7 @@ function* otherHosts(container: MapNode): Generator<Violation> {
 
 function added(context: MapNode | undefined) {
   const items = seqAt(context, 'capabilities', 'add')?.items ?? [];
-  return items.flatMap(({ value }) => (value.kind === 'scalar' && value.value !== null ? [value] : []));
+  return items.flatMap(({ value }) => (value.type === 'scalar' && value.value !== null ? [value] : []));
 }
 
 const restrictedVolumes =
@@ -167,7 +167,7 @@ export function* notDropped(podSpec: MapNode): Generator<Violation> {
       else yield { node: container, missing: ['securityContext', 'allowPrivilegeEscalation'], text };
     }
     const dropped = seqAt(context, 'capabilities', 'drop')?.items ?? [];
-    if (!dropped.some(({ value }) => value.kind === 'scalar' && value.value === 'ALL')) {
+    if (!dropped.some(({ value }) => value.type === 'scalar' && value.value === 'ALL')) {
       const path = ['securityContext', 'capabilities', 'drop'];
       yield { node: container, missing: path, text: 'capabilities.drop: ["ALL"]' };
     }
@@ -215,7 +215,7 @@ export function hardened(
     return [
       (text, root) => {
         const holder = at(root, ...path);
-        return holder?.kind === 'map' ? write(text, holder, missing, value) : [];
+        return holder?.type === 'map' ? write(text, holder, missing, value) : [];
       },
     ];
   });

@@ -49,7 +49,7 @@ export function startScriptRuns({ node }: ContainerView, server: RegExp): boolea
   const first = seqAt(node, 'args')?.items[0]?.value;
   return (
     first === undefined ||
-    (first.kind === 'scalar' && (first.text.startsWith('-') || server.test(first.text)))
+    (first.type === 'scalar' && (first.text.startsWith('-') || server.test(first.text)))
   );
 }
 
@@ -63,7 +63,7 @@ export function variable({ env }: ContainerView, ...names: readonly string[]): E
 /** Returns whether the manifest lists all of the container's variables. `envFrom` can add unlisted ones. */
 export function knowsVariables({ node }: ContainerView): boolean {
   const from = at(node, 'envFrom');
-  return from === undefined || (from.kind === 'seq' && from.items.length === 0);
+  return from === undefined || (from.type === 'seq' && from.items.length === 0);
 }
 
 export interface VariableSource {

@@ -41,7 +41,7 @@ export const claimDiffers: Rule = {
         range: tokenOf(after ?? within),
         path: formatPath([...stepsOf(spec), ...path]),
         message:
-          before?.kind === 'scalar'
+          before?.type === 'scalar'
             ? l10n.t(
                 'Differs from claim template "{0}" of StatefulSet "{1}", which specifies {2}.',
                 found.name,
@@ -55,7 +55,7 @@ export const claimDiffers: Rule = {
               ),
         related: [relatedAt(found.file, before ?? found.spec, l10n.t('The claim template'))],
         fixes: () =>
-          before?.kind === 'scalar' && after?.kind === 'scalar'
+          before?.type === 'scalar' && after?.type === 'scalar'
             ? [
                 {
                   title: l10n.t('Change to "{0}" as in the template', before.text),
@@ -184,7 +184,7 @@ function setFor({ name = '', namespace }: KubeObject, scope: Scope, uri: string)
 function* fixes({ manifest }: ManifestFile, object: KubeObject, example: string): Generator<Fix> {
   const list = object.node.parent;
   const remove =
-    list?.node.kind === 'seq' && typeof list.step === 'number'
+    list?.node.type === 'seq' && typeof list.step === 'number'
       ? removeItem(manifest.text, list.node, list.step)
       : removeDocument(object.document);
   yield { title: l10n.t('Remove the claim'), edits: remove };

@@ -98,10 +98,10 @@ function* undefinedInCommand({ file }: RuleContext, container: MapNode): Generat
   if (at(container, 'envFrom')) return;
   const lists = [seqAt(container, 'command'), seqAt(container, 'args')];
   const words = lists.flatMap((list) => (list?.items ?? []).map(({ value }) => value));
-  if (words.some((word) => word.kind === 'scalar' && /(?:^|\/)(?:ba|da|a|z|k)?sh$/.test(word.text))) return;
+  if (words.some((word) => word.type === 'scalar' && /(?:^|\/)(?:ba|da|a|z|k)?sh$/.test(word.text))) return;
   const defined = new Set(mapsAt(container, 'env').map(({ map }) => scalarAt(map, 'name')?.text ?? ''));
   for (const word of words) {
-    if (word.kind !== 'scalar') continue;
+    if (word.type !== 'scalar') continue;
     for (const name of namesIn(word)) {
       if (defined.has(name) || isServiceVariable(name)) continue;
       const message = l10n.t("Undefined variable {0}: $({0}) isn't expanded.", name);
@@ -274,7 +274,7 @@ function addToSecret(
   if (existing.document === document) return undefined;
   const current = at(existing.node, 'stringData', key) ?? at(existing.node, 'data', key);
   if (!current) return putIn(text, existing.node, ['stringData', key], value);
-  return current.kind === 'scalar' && current.value === value ? [] : undefined;
+  return current.type === 'scalar' && current.value === value ? [] : undefined;
 }
 
 export const commandOneWord: Rule = {

@@ -67,9 +67,9 @@ function* emptyItems(context: RuleContext): Generator<LintProblem> {
   for (const { type, node } of context.parts) {
     for (const [name, of] of listsOf(type)) {
       const value = node.byKey.get(name)?.value;
-      if (value?.kind !== 'seq') continue;
+      if (value?.type !== 'seq') continue;
       for (const [i, { value: item }] of value.items.entries()) {
-        if (item.kind !== 'scalar' || item.value !== null) continue;
+        if (item.type !== 'scalar' || item.value !== null) continue;
         const [first = ''] = requiredFields[of] ?? [];
         yield {
           range: tokenOf(item.range.end > item.range.start ? item : value),
@@ -109,9 +109,9 @@ function* withoutContainers(context: RuleContext): Generator<LintProblem> {
   const whole = [...path, 'containers'];
   for (const [i, step] of whole.entries()) {
     const above = at(object.node, ...whole.slice(0, i));
-    if (above?.kind !== 'map') return;
+    if (above?.type !== 'map') return;
     const value = given(above, step);
-    if (value && (i < whole.length - 1 || value.kind !== 'seq' || value.items.length > 0)) continue;
+    if (value && (i < whole.length - 1 || value.type !== 'seq' || value.items.length > 0)) continue;
     if (isMisspelled(object, above, String(step))) return;
     const message =
       i === whole.length - 1
@@ -273,7 +273,7 @@ function* fixesOfUnknownField(
     yield { title: l10n.t('Change to "{0}"', name), edits, preferred: true };
   }
   // *Fix all* doesn't remove maps and lists, because too much content could be lost.
-  yield without(text, typed.node, entry.key, !rename && entry.value.kind === 'scalar');
+  yield without(text, typed.node, entry.key, !rename && entry.value.type === 'scalar');
 }
 
 export const duplicateKey: Rule = {
@@ -283,7 +283,7 @@ export const duplicateKey: Rule = {
   kinds: 'any',
   *check(context) {
     for (const map of walk(context.object.node)) {
-      if (map.kind !== 'map' || map.duplicates.length === 0) continue;
+      if (map.type !== 'map' || map.duplicates.length === 0) continue;
       const byKey = Map.groupBy(map.entries, ({ key }) => key);
       const alike = new Map<string, boolean>();
       for (const entry of map.duplicates) {

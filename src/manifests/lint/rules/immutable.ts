@@ -58,7 +58,7 @@ function restore(text: string, change: ImmutableChange): Fix[] {
   const edits = restoreEdits(text, change);
   if (edits.length === 0) return [];
   const title =
-    change.before?.kind === 'scalar'
+    change.before?.type === 'scalar'
       ? l10n.t('Restore "{0}"', change.before.text)
       : l10n.t('Restore the previous value');
   return [{ title, edits }];
@@ -66,8 +66,8 @@ function restore(text: string, change: ImmutableChange): Fix[] {
 
 function restoreEdits(text: string, { before, after, within, path }: ImmutableChange): TextEdit[] {
   const key = path.at(-1);
-  if (before?.kind === 'scalar' && after?.kind === 'scalar') return setScalar(after, before.value);
-  if (within.kind !== 'map' || typeof key !== 'string') return [];
+  if (before?.type === 'scalar' && after?.type === 'scalar') return setScalar(after, before.value);
+  if (within.type !== 'map' || typeof key !== 'string') return [];
   if (!before) return removeKey(text, within, key);
   if (after) return [];
   return putIn(text, within satisfies MapNode, [key], toJs(before));

@@ -14,7 +14,7 @@ export const jobPolicyInvalid: Rule = {
   *check(context) {
     for (const { node } of context.typed('PodFailurePolicyOnExitCodesRequirement')) {
       const list = seqAt(node, 'values');
-      const codes = list?.items.map(({ value }) => (value.kind === 'scalar' ? value.value : undefined)) ?? [];
+      const codes = list?.items.map(({ value }) => (value.type === 'scalar' ? value.value : undefined)) ?? [];
       if (!list || !codes.every((code) => typeof code === 'number')) continue;
       const failures = textIn(node, 'operator') === 'In' ? codes.filter((code) => code !== 0) : codes;
       const valid = [...new Set(failures)].sort((a, b) => a - b);
@@ -76,7 +76,7 @@ function* manual(spec: MapNode, partial: boolean): Generator<LintProblem> {
   if (!selector) {
     const message = l10n.t('{0} requires {1}.', 'manualSelector', 'selector');
     yield problemWithout(spec, 'selector', message);
-  } else if (selector.kind === 'map' && !selects(selector, labelsIn(templateLabels(spec)))) {
+  } else if (selector.type === 'map' && !selects(selector, labelsIn(templateLabels(spec)))) {
     const message = l10n.t("The selector doesn't match the labels of the template.");
     yield { ...problemAt(selector, message), path: 'spec.template.metadata.labels' };
   }
@@ -95,7 +95,7 @@ function* generated(text: string, spec: MapNode, name: string | undefined): Gene
   if (!selector) return;
   // The API server accepts a selector that matches the generated labels.
   const isAccepted =
-    selector.kind === 'map' &&
+    selector.type === 'map' &&
     selects(selector, added) &&
     selects(selector, new Map([...labelsIn(labels), ...added]));
   if (!isAccepted) yield notGenerated(text, spec, selector);

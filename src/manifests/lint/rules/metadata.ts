@@ -18,7 +18,7 @@ export const annotationsTooLarge: Rule = {
   *check(context) {
     for (const { node } of context.typed('ObjectMeta').filter(isChecked)) {
       const annotations = given(node, 'annotations');
-      if (annotations?.kind !== 'map') continue;
+      if (annotations?.type !== 'map') continue;
       // Skip counting bytes if the annotations are too short to exceed the limit.
       const { start, end } = annotations.range;
       if (3 * (end - start) <= most) continue;
@@ -26,7 +26,7 @@ export const annotationsTooLarge: Rule = {
       let size = 0;
       for (const [key, { value }] of annotations.byKey) {
         size += encoder.encode(key).length;
-        if (value.kind === 'scalar' && typeof value.value === 'string')
+        if (value.type === 'scalar' && typeof value.value === 'string')
           size += encoder.encode(value.value).length;
       }
       if (size <= most) continue;
@@ -81,13 +81,13 @@ export const nameMissing: Rule = {
     if (textIn(node, 'metadata', 'name') !== '' || textIn(node, 'metadata', 'generateName') !== '') return;
     const metadata = given(node, 'metadata');
     if (isMisspelled(object, node, 'metadata')) return;
-    if (metadata?.kind === 'map' && isMisspelled(object, metadata, 'name')) return;
+    if (metadata?.type === 'map' && isMisspelled(object, metadata, 'name')) return;
     const message = l10n.t('{0} is required.', 'metadata.name');
     const name = at(node, 'metadata', 'name');
     if (name) yield problemAt(name, message);
-    else if (metadata?.kind === 'map' && metadata.entries.length > 0)
+    else if (metadata?.type === 'map' && metadata.entries.length > 0)
       yield problemWithout(metadata, 'name', message);
-    else if (metadata?.kind !== 'seq') {
+    else if (metadata?.type !== 'seq') {
       const range = tokenOf(metadata ?? at(node, 'kind') ?? node);
       yield { range, path: formatPath([...stepsOf(node), 'metadata', 'name']), message };
     }

@@ -43,12 +43,12 @@ function* texts(context: RuleContext): Generator<ScalarNode> {
   }
   for (const { node } of context.typed('Container')) {
     for (const key of ['command', 'args']) {
-      for (const { value } of seqAt(node, key)?.items ?? []) if (value.kind === 'scalar') yield value;
+      for (const { value } of seqAt(node, key)?.items ?? []) if (value.type === 'scalar') yield value;
     }
   }
   if (context.object.kind !== 'ConfigMap') return;
   for (const { value } of mapAt(context.object.node, 'data')?.byKey.values() ?? []) {
-    if (value.kind === 'scalar') yield value;
+    if (value.type === 'scalar') yield value;
   }
 }
 

@@ -145,7 +145,7 @@ function clientIn(
   client: RegExp,
 ): { readonly word: ScalarNode; readonly client: string } | undefined {
   const items = seqAt(probe, 'exec', 'command')?.items ?? [];
-  const words = items.flatMap(({ value, alias }) => (value.kind === 'scalar' && !alias ? [value] : []));
+  const words = items.flatMap(({ value, alias }) => (value.type === 'scalar' && !alias ? [value] : []));
   if (words.some(({ text }) => /(?:^|\s)(?:-h|--host|--protocol)/.test(text))) return undefined;
   const word = words.find(({ text }) => client.test(text));
   const name = word && client.exec(word.text)?.[0];
@@ -156,7 +156,7 @@ function withHost(text: string, word: ScalarNode, client: string): TextEdit[] {
   if (word.style === 'literal' || word.style === 'folded') return [];
   const list = word.parent?.node;
   // If the probe runs the client directly, add an argument. In a shell command, insert the option after the client's name.
-  if (list?.kind === 'seq' && word.parent?.step === 0) return insertItem(text, list, '-h127.0.0.1');
+  if (list?.type === 'seq' && word.parent?.step === 0) return insertItem(text, list, '-h127.0.0.1');
   return setScalar(word, word.text.replace(client, `${client} -h 127.0.0.1`));
 }
 
@@ -225,7 +225,7 @@ export const probeTimeoutShort: Rule = {
 
 function slowClientIn(probe: MapNode): string | undefined {
   for (const { value } of seqAt(probe, 'exec', 'command')?.items ?? []) {
-    const client = value.kind === 'scalar' ? slow.exec(value.text)?.[1] : undefined;
+    const client = value.type === 'scalar' ? slow.exec(value.text)?.[1] : undefined;
     if (client !== undefined) return client;
   }
   return undefined;

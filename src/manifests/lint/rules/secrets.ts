@@ -58,9 +58,9 @@ export const notBase64: Rule = {
   *check(context) {
     const field = context.object.kind === 'Secret' ? 'data' : 'binaryData';
     const data = given(context.object.node, field);
-    if (data?.kind !== 'map') return;
+    if (data?.type !== 'map') return;
     for (const [key, { value: node }] of data.byKey) {
-      if (node.kind !== 'scalar' || typeof node.value !== 'string') continue;
+      if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
       const { value } = node;
       const stop = base64Stop(value);
       if (stop === undefined) continue;
@@ -131,7 +131,7 @@ function asText(secret: MapNode, data: MapNode): readonly Fix[] {
   const entry = secret.entries.find(({ key }) => key === 'data');
   if (!entry || data.entries.length < 2 || secret.byKey.has('stringData')) return [];
   const texts = data.entries.every(
-    ({ value }) => value.kind === 'scalar' && typeof value.value === 'string' && !isEncodedText(value.value),
+    ({ value }) => value.type === 'scalar' && typeof value.value === 'string' && !isEncodedText(value.value),
   );
   if (!texts) return [];
   return [
@@ -168,10 +168,10 @@ export const secretEndsWithNewline: Rule = {
   kinds: ['Secret'],
   *check({ object }) {
     const data = given(object.node, 'data');
-    if (data?.kind !== 'map') return;
+    if (data?.type !== 'map') return;
     for (const [key, { value: node }] of data.byKey) {
       if (
-        node.kind !== 'scalar' ||
+        node.type !== 'scalar' ||
         typeof node.value !== 'string' ||
         !credentials.test(key) ||
         files.test(key)
@@ -199,7 +199,7 @@ export const secretKeyTwice: Rule = {
   *check({ object, file }) {
     const data = given(object.node, 'data');
     const plain = given(object.node, 'stringData');
-    if (data?.kind !== 'map' || plain?.kind !== 'map') return;
+    if (data?.type !== 'map' || plain?.type !== 'map') return;
     for (const [key, { keyRange }] of data.byKey) {
       const other = plain.byKey.get(key);
       if (!other) continue;
@@ -243,7 +243,7 @@ export const secretKeysMissing: Rule = {
     if (typeof type?.value !== 'string' || isPatch(context)) return;
     if (type.value === tokenType) {
       const name = given(node, 'metadata', 'annotations', account);
-      if (name && !(name.kind === 'scalar' && name.value === '')) return;
+      if (name && !(name.type === 'scalar' && name.value === '')) return;
       const message = l10n.t('This type requires the annotation {0}.', account);
       yield { ...problemAt(type, message), path: `metadata.annotations[${account}]` };
       return;
@@ -265,7 +265,7 @@ function has(node: MapNode, key: string, filled: boolean): boolean {
   return ['data', 'stringData'].some((field) => {
     const entry = mapAt(node, field)?.byKey.get(key);
     if (!entry) return false;
-    const empty = entry.value.kind === 'scalar' && (entry.value.value === null || entry.value.value === '');
+    const empty = entry.value.type === 'scalar' && (entry.value.value === null || entry.value.value === '');
     return !(filled && empty);
   });
 }
@@ -322,12 +322,12 @@ export const configTooLarge: Rule = {
     let most = 0;
     for (const field of dataFields[object.kind] ?? []) {
       const data = given(object.node, field);
-      if (data?.kind !== 'map') continue;
+      if (data?.type !== 'map') continue;
       // Skip counting bytes if the data is far below the limit, as it usually is.
       if (3 * (data.range.end - data.range.start) <= limit / 2) continue;
       const encoded = binary.has(`${object.kind}/${field}`);
       for (const { value } of data.byKey.values()) {
-        if (value.kind !== 'scalar' || typeof value.value !== 'string') continue;
+        if (value.type !== 'scalar' || typeof value.value !== 'string') continue;
         const own = encoded ? decodedSize(value.value) : bytesOf(value.value);
         size += own;
         if (own > most) [most, largest] = [own, value];

@@ -101,7 +101,7 @@ function* privilegesOf(text: string, podSpec: MapNode): Generator<Privilege> {
   for (const list of ['containers', 'initContainers']) {
     for (const { map } of mapsAt(podSpec, list)) {
       const context = map.byKey.get('securityContext')?.value;
-      if (context?.kind !== 'map') continue;
+      if (context?.type !== 'map') continue;
       // Bidirectional mounts require a privileged container.
       const required = mapsAt(map, 'volumeMounts').some(
         (mount) => scalarAt(mount.map, 'mountPropagation')?.value === 'Bidirectional',
@@ -109,7 +109,7 @@ function* privilegesOf(text: string, podSpec: MapNode): Generator<Privilege> {
       for (const privilege of flag(text, context, 'privileged')) yield { ...privilege, required };
       const added = seqAt(context, 'capabilities', 'add');
       for (const [i, { value }] of (added?.items ?? []).entries()) {
-        if (!added || value.kind !== 'scalar' || !/^(?:CAP_)?(?:SYS_ADMIN|ALL)$/.test(value.text)) continue;
+        if (!added || value.type !== 'scalar' || !/^(?:CAP_)?(?:SYS_ADMIN|ALL)$/.test(value.text)) continue;
         yield { node: value, text: value.text, remove: () => removeItem(text, added, i) };
       }
     }
@@ -180,7 +180,7 @@ function fixes({ file, object }: RuleContext, set: SetView, container: Container
       .filter(([key]) => !given(set.podSpec, 'securityContext', key))
       .map(([key, value]) => (text, root) => {
         const podSpec = at(root, ...spec);
-        return podSpec?.kind === 'map' ? putIn(text, podSpec, ['securityContext', key], value, position) : [];
+        return podSpec?.type === 'map' ? putIn(text, podSpec, ['securityContext', key], value, position) : [];
       }),
   );
   const title =
@@ -318,7 +318,7 @@ function problemOf(
         missing ? [] : [{ uri: file.uri, range: problemAt(node, '').range, message: text }],
       ),
   ];
-  if (!first.missing || first.node.kind !== 'map') return problemAt(first.node, message, { related, fixes });
+  if (!first.missing || first.node.type !== 'map') return problemAt(first.node, message, { related, fixes });
   const holder = mapAt(first.node, 'securityContext') ?? first.node;
   const rest = holder === first.node ? first.missing : first.missing.slice(1);
   return problemWithout(holder, rest.join('.'), message, { related, fixes });
@@ -340,7 +340,7 @@ export const privilegesNotDropped: Rule = {
     }
     const found = [...byContainer.values()].flat();
     const [first] = byContainer.keys();
-    if (first?.kind !== 'map') return;
+    if (first?.type !== 'map') return;
     const texts = [...new Set(found.map((one) => one.text))].join(', ');
     const message =
       byContainer.size > 1

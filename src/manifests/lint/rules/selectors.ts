@@ -110,7 +110,7 @@ export const selectorMissing: Rule = {
           // For a DaemonSet, the API server reports the mismatch at the template's labels.
           const path = type === 'DaemonSetSpec' ? `${pathOf(node)}.template.metadata.labels` : found.path;
           yield { ...found, path };
-        } else if (selector.kind === 'map' && isEmpty(selector)) {
+        } else if (selector.type === 'map' && isEmpty(selector)) {
           yield problemAt(selector, l10n.t('Empty selector: it would match all pods.'), { fixes });
         }
       }
@@ -122,8 +122,8 @@ export const selectorMissing: Rule = {
 function isEmpty(selector: MapNode): boolean {
   return [...selector.byKey].every(([key, { value }]) => {
     if (key !== 'matchLabels' && key !== 'matchExpressions') return false;
-    if (value.kind === 'scalar') return value.value === null;
-    return value.kind === 'map' ? value.byKey.size === 0 : value.items.length === 0;
+    if (value.type === 'scalar') return value.value === null;
+    return value.type === 'map' ? value.byKey.size === 0 : value.items.length === 0;
   });
 }
 
@@ -294,13 +294,13 @@ function looksOwn(selector: YamlNode, { labels }: Workload): boolean {
     return own.includes(value) || (near !== undefined && nearest(value, [near]) !== undefined);
   };
   for (const [key, { value }] of mapAt(selector, 'matchLabels')?.byKey ?? []) {
-    if (value.kind === 'scalar' && isOwn(key, value.text)) return true;
+    if (value.type === 'scalar' && isOwn(key, value.text)) return true;
   }
   for (const { map } of mapsAt(selector, 'matchExpressions')) {
     const key = scalarAt(map, 'key')?.text ?? '';
     if (scalarAt(map, 'operator')?.text !== 'In') continue;
     for (const { value } of seqAt(map, 'values')?.items ?? []) {
-      if (value.kind === 'scalar' && isOwn(key, value.text)) return true;
+      if (value.type === 'scalar' && isOwn(key, value.text)) return true;
     }
   }
   return false;

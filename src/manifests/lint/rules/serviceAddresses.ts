@@ -125,7 +125,7 @@ function* duplicateFamilies(text: string, spec: MapNode): Generator<LintProblem>
 
 function isEmpty(spec: MapNode, key: string): boolean {
   const found = given(spec, key);
-  return found?.kind !== 'map' || found.byKey.size === 0;
+  return found?.type !== 'map' || found.byKey.size === 0;
 }
 
 export const sessionAffinityIgnored: Rule = {
@@ -141,7 +141,7 @@ export const sessionAffinityIgnored: Rule = {
       if (written && affinity === 'ClientIP' && textIn(node, 'clusterIP') === 'None') {
         yield problemAt(written, l10n.t('A headless Service ignores sessionAffinity.'));
       }
-      if (config?.kind === 'map' && config.byKey.size > 0 && (affinity === '' || affinity === 'None')) {
+      if (config?.type === 'map' && config.byKey.size > 0 && (affinity === '' || affinity === 'None')) {
         yield problemAt(config, l10n.t('sessionAffinityConfig requires sessionAffinity: ClientIP.'));
       }
     }
@@ -179,7 +179,7 @@ function fixes({ file, object, document }: RuleContext, spec: MapNode): readonly
   const drop = (key: string) => removing(['spec'], key);
   const dropNodePort = (index: number) => removing(['spec', 'ports', index], 'nodePort');
   const count = spec.byKey.get('ports')?.value;
-  const ports = count?.kind === 'seq' ? count.items.map((_, i) => dropNodePort(i)) : [];
+  const ports = count?.type === 'seq' ? count.items.map((_, i) => dropNodePort(i)) : [];
   const headless = inSteps(text, object, [...notHeadless.map(drop), ...ports]);
   const own = inSteps(text, object, ['clusterIP', 'clusterIPs'].map(drop));
   const client = clientService(object.node, spec);

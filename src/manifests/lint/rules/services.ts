@@ -40,7 +40,7 @@ export const serviceNameMissing: Rule = {
     if (
       !set ||
       !spec ||
-      (written && !(written.kind === 'scalar' && (written.value === '' || written.value === null)))
+      (written && !(written.type === 'scalar' && (written.value === '' || written.value === null)))
     )
       return;
     yield {

@@ -247,7 +247,7 @@ export const surgeBlocked: Rule = {
         related: [{ uri: file.uri, range: surge.range, message: l10n.t('maxSurge is set here.') }],
         fixes: () => {
           const { text } = file.manifest;
-          if (terms?.kind !== 'seq') return [];
+          if (terms?.type !== 'seq') return [];
           return [
             {
               title: l10n.t('Remove the anti-affinity'),
@@ -264,9 +264,9 @@ export const surgeBlocked: Rule = {
 /** Returns whether an affinity term selects pods in other namespaces. */
 function isForOthers(term: Parameters<typeof mapAt>[0], own: string | undefined): boolean {
   if (mapAt(term, 'namespaceSelector')) return true;
-  const items = term?.kind === 'map' ? term.byKey.get('namespaces')?.value : undefined;
-  if (items?.kind !== 'seq' || items.items.length === 0) return false;
-  return !items.items.some(({ value }) => value.kind === 'scalar' && value.text === own);
+  const items = term?.type === 'map' ? term.byKey.get('namespaces')?.value : undefined;
+  if (items?.type !== 'seq' || items.items.length === 0) return false;
+  return !items.items.some(({ value }) => value.type === 'scalar' && value.text === own);
 }
 
 export const agentUpdatePace: Rule = {

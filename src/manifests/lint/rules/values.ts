@@ -18,7 +18,7 @@ export const valueQuoted: Rule = {
   kinds: 'any',
   *check({ object }) {
     for (const { node, expected } of decodedOf(object).mismatches) {
-      if (node.kind !== 'scalar' || typeof node.value !== 'string') continue;
+      if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
       if (!isQuotedFor(node.value, node.style, expected)) continue;
       const message =
         expected === 'bool'
@@ -58,8 +58,8 @@ export const valueUnknown: Rule = {
     for (const { type, node } of context.parts) {
       for (const [name, choice] of Object.entries(enums[type] ?? {})) {
         const value = node.byKey.get(name)?.value;
-        const nodes = value?.kind === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
-        for (const one of nodes) if (one.kind === 'scalar') yield* unknown(one, choice);
+        const nodes = value?.type === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
+        for (const one of nodes) if (one.type === 'scalar') yield* unknown(one, choice);
       }
     }
   },
@@ -111,7 +111,7 @@ export const valueUnquoted: Rule = {
   kinds: 'any',
   *check({ object }) {
     for (const { node, expected, field } of decodedOf(object).mismatches) {
-      if (expected !== 'text' || node.kind !== 'scalar') continue;
+      if (expected !== 'text' || node.type !== 'scalar') continue;
       // `.nan` and `.inf` are reported by `yaml-syntax`.
       if (typeof node.value === 'number' && !Number.isFinite(node.value)) continue;
       const message =
@@ -154,7 +154,7 @@ export const wrongType: Rule = {
 
 /** Returns whether `wrong-type` reports the value. Other rules check quoting, quantities, times and number ranges. */
 function isWrongType({ node, expected }: Mismatch): boolean {
-  if (node.kind !== 'scalar' || expected === 'list' || expected === 'map') return true;
+  if (node.type !== 'scalar' || expected === 'list' || expected === 'map') return true;
   if (expected === 'quantity' || expected === 'time' || expected === 'text') return false;
   if (typeof node.value === 'string') return !isQuotedFor(node.value, node.style, expected);
   return typeof node.value === 'boolean' || (expected !== 'integer' && expected !== 'intOrString');
@@ -191,8 +191,8 @@ function expectedText(expected: Expected): string {
 }
 
 function actualText(node: YamlNode): string {
-  if (node.kind === 'seq') return l10n.t('a list');
-  if (node.kind === 'map') return l10n.t('a map');
+  if (node.type === 'seq') return l10n.t('a list');
+  if (node.type === 'map') return l10n.t('a map');
   if (typeof node.value === 'boolean') return String(node.value);
   return typeof node.value === 'number' ? node.text : l10n.t('the string "{0}"', shortened(node.text));
 }
@@ -209,7 +209,7 @@ export const quantityInvalid: Rule = {
   kinds: 'any',
   *check({ object }) {
     for (const { node, expected } of decodedOf(object).mismatches) {
-      if (expected !== 'quantity' || node.kind !== 'scalar') continue;
+      if (expected !== 'quantity' || node.type !== 'scalar') continue;
       const meant = meantQuantity(node.text);
       const message =
         meant === undefined
@@ -228,7 +228,7 @@ export const timeInvalid: Rule = {
   *check(context) {
     const { object } = context;
     for (const { node, expected, typed, field } of decodedOf(object).mismatches) {
-      if (expected !== 'time' || node.kind !== 'scalar') continue;
+      if (expected !== 'time' || node.type !== 'scalar') continue;
       const message = l10n.t('Invalid time {0}. Use a format such as 2026-01-31T12:00:00Z.', node.text);
       const own = typed.node === mapAt(object.node, 'metadata');
       yield problemAt(node, message, {
@@ -258,7 +258,7 @@ export const numberOutOfRange: Rule = {
 function* undecodable({ object }: RuleContext): Generator<LintProblem> {
   for (const mismatch of decodedOf(object).mismatches) {
     const { node, expected } = mismatch;
-    if (node.kind !== 'scalar' || typeof node.value !== 'number') continue;
+    if (node.type !== 'scalar' || typeof node.value !== 'number') continue;
     if (expected !== 'integer' && expected !== 'intOrString') continue;
     const bounds = boundsOf(mismatch);
     const message = bounds
@@ -277,9 +277,9 @@ function* outOfRange({ parts }: RuleContext): Generator<LintProblem> {
 
 /** Reports out-of-range numbers. `value` can be a single number or a list. */
 function* problemsOf(value: YamlNode | undefined, range: NumberRange): Generator<LintProblem> {
-  const nodes = value?.kind === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
+  const nodes = value?.type === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
   for (const node of nodes) {
-    if (node.kind !== 'scalar') continue;
+    if (node.type !== 'scalar') continue;
     const { since, earlier } = range;
     if (isOutside(node, range)) yield { ...problemOf(node, range), ...(since !== undefined && { since }) };
     else if (earlier && isOutside(node, earlier)) yield { ...problemOf(node, earlier), until: earlier.until };

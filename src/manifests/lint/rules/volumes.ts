@@ -73,9 +73,9 @@ export const volumeCapacityInvalid: Rule = {
     const { text } = context.file.manifest;
     for (const { node } of context.typed('PersistentVolumeSpec')) {
       const capacity = given(node, 'capacity');
-      if (capacity?.kind !== 'map') continue; // reported as a missing field
+      if (capacity?.type !== 'map') continue; // reported as a missing field
       for (const [key, { value, keyRange: range }] of capacity.byKey) {
-        const amount = value.kind === 'scalar' ? quantityOf(value) : undefined;
+        const amount = value.type === 'scalar' ? quantityOf(value) : undefined;
         if (key !== 'storage') {
           const rename = !capacity.byKey.has('storage') && !capacity.flow;
           yield {
@@ -92,7 +92,7 @@ export const volumeCapacityInvalid: Rule = {
                   ]
                 : [without(text, capacity, key, true)],
           };
-        } else if (amount !== undefined && amount <= 0n && value.kind === 'scalar') {
+        } else if (amount !== undefined && amount <= 0n && value.type === 'scalar') {
           yield problemAt(value, l10n.t('Must be greater than 0.'), {
             fixes: () => (value.text.startsWith('-') ? [changeTo(value, value.text.slice(1))] : []),
           });

@@ -180,13 +180,13 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
     .map(({ value }) => value);
   const all = (): ReadonlySet<string> =>
     textsUnder(
-      items.filter((item) => item.kind === 'map'),
+      items.filter((item) => item.type === 'map'),
       uniqueBy[0] ?? '',
     );
   for (const item of items) {
     const keys = uniqueBy.length === 0 ? [item] : uniqueBy.map((key) => scalarAt(item, key));
     const values = keys.map((key, i) => {
-      if (key && key.kind !== 'scalar') return unordered(toJs(key));
+      if (key && key.type !== 'scalar') return unordered(toJs(key));
       return key?.value ?? defaultOf(type, uniqueBy[i] ?? '');
     });
     if (values.some((value) => !value)) continue;
@@ -197,7 +197,7 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
       const message = l10n.t('Duplicate {0} "{1}".', uniqueBy.join(', ') || [list].flat().join(', '), id);
       yield problemAt(keys.length > 1 && reports !== 'field' ? item : key, message, {
         fixes: () => [
-          ...(rename === undefined || key.kind !== 'scalar'
+          ...(rename === undefined || key.type !== 'scalar'
             ? []
             : [changeTo(key, freeName(id, all(), rename))]),
           ...withoutItem(text, item, rename === undefined),
@@ -210,7 +210,7 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
 
 export const maxItems: Checker<MaxItems> = function* ({ list, maxItems: most, maxCharacters }, { node }) {
   const items = given(node, list);
-  const count = items?.kind === 'seq' ? items.items.length : items?.kind === 'map' ? items.byKey.size : 0;
+  const count = items?.type === 'seq' ? items.items.length : items?.type === 'map' ? items.byKey.size : 0;
   if (items && count > most)
     yield problemAt(
       items,
@@ -265,13 +265,13 @@ function resolve(part: Typed, text: string): Other | undefined {
   const unset = defaultOf(owner.type, name);
   const written = given(owner.node, ...path);
   // An empty string also gets the default.
-  const isEmpty = unset !== undefined && written?.kind === 'scalar' && written.value === '';
+  const isEmpty = unset !== undefined && written?.type === 'scalar' && written.value === '';
   return { node: owner.node, path, name, value: isEmpty ? undefined : written, unset };
 }
 
 /** Returns the number in a field. For a missing field, returns the default, unless the object is partial. */
 function numberAt({ value, unset }: Other, partial: boolean): number | undefined {
-  if (value) return value.kind === 'scalar' && typeof value.value === 'number' ? value.value : undefined;
+  if (value) return value.type === 'scalar' && typeof value.value === 'number' ? value.value : undefined;
   return !partial && typeof unset === 'number' ? unset : undefined;
 }
 
@@ -289,7 +289,7 @@ function isSet(node: MapNode, field: string): boolean {
 }
 
 function isFilled(node: YamlNode): boolean {
-  return node.kind === 'seq' ? node.items.length > 0 : !(node.kind === 'scalar' && node.value === '');
+  return node.type === 'seq' ? node.items.length > 0 : !(node.type === 'scalar' && node.value === '');
 }
 
 function conflicts({ value, unset }: Other, values: true | FieldValues): boolean {
@@ -308,7 +308,7 @@ function current({ value, unset }: Other, values: FieldValues): FieldValues {
  */
 function satisfies(node: YamlNode | undefined, wanted: true | FieldValues): boolean {
   if (wanted !== true) return hasOne(node, wanted);
-  return node !== undefined && (node.kind !== 'seq' || node.items.length > 0);
+  return node !== undefined && (node.type !== 'seq' || node.items.length > 0);
 }
 
 /**
@@ -317,8 +317,8 @@ function satisfies(node: YamlNode | undefined, wanted: true | FieldValues): bool
  */
 function hasOne(node: YamlNode | undefined, values: FieldValues): boolean {
   if (!node) return values.includes('');
-  if (node.kind === 'seq') return node.items.some(({ value }) => hasOne(value, values));
-  return node.kind !== 'scalar' || node.value === null || values.includes(node.value);
+  if (node.type === 'seq') return node.items.some(({ value }) => hasOne(value, values));
+  return node.type !== 'scalar' || node.value === null || values.includes(node.value);
 }
 
 function described(field: string, values: FieldValues | undefined): string {

@@ -59,7 +59,7 @@ function decode(all: readonly Typed[]): Decoded {
 /** A fast path that accepts most valid values. */
 function isValidScalar(field: Field, value: YamlNode): boolean {
   if (field.holds !== 'one') return false;
-  if (value.kind !== 'scalar') return value.kind === 'map' && !scalars[field.type];
+  if (value.type !== 'scalar') return value.type === 'map' && !scalars[field.type];
   return value.value === null || (scalars[field.type]?.fits(value) ?? false);
 }
 
@@ -75,7 +75,7 @@ function* mismatchesOf(field: Field, value: YamlNode): Generator<readonly [YamlN
     if (expected) yield [value, expected];
   } else if (field.holds === 'list') {
     yield* mismatchedItems(field.type, value);
-  } else if (value.kind !== 'map') {
+  } else if (value.type !== 'map') {
     yield [value, 'map'];
   } else {
     yield* mismatchedValues(field, value);
@@ -83,7 +83,7 @@ function* mismatchesOf(field: Field, value: YamlNode): Generator<readonly [YamlN
 }
 
 function* mismatchedItems(type: string, value: YamlNode): Generator<readonly [YamlNode, Expected]> {
-  if (value.kind !== 'seq') {
+  if (value.type !== 'seq') {
     yield [value, 'list'];
     return;
   }
@@ -108,10 +108,10 @@ function* mismatchedValues(field: Field, map: MapNode): Generator<readonly [Yaml
 /** Returns the expected type, or undefined if the value is valid. */
 function expectedOf(type: string, node: YamlNode): Expected | undefined {
   const check = scalars[type];
-  if (!check) return fieldsOf(type) && node.kind !== 'map' ? 'map' : undefined;
+  if (!check) return fieldsOf(type) && node.type !== 'map' ? 'map' : undefined;
   // Bytes can also be a list of numbers.
-  if (type === 'bytes' && node.kind === 'seq') return undefined;
-  return node.kind === 'scalar' && check.fits(node) ? undefined : check.expected;
+  if (type === 'bytes' && node.type === 'seq') return undefined;
+  return node.type === 'scalar' && check.fits(node) ? undefined : check.expected;
 }
 
 interface ScalarCheck {
@@ -151,7 +151,7 @@ function isTime(value: string): boolean {
 /** For an out-of-range integer, returns the minimum and maximum that its type allows. */
 export function boundsOf({ node, expected, field }: Mismatch): readonly [string, string] | undefined {
   if (expected !== 'integer' && expected !== 'intOrString') return undefined;
-  if (node.kind !== 'scalar' || typeof node.value !== 'number' || !Number.isInteger(node.value))
+  if (node.type !== 'scalar' || typeof node.value !== 'number' || !Number.isInteger(node.value))
     return undefined;
   return field.type === 'int64'
     ? ['-9223372036854775808', '9223372036854775807']

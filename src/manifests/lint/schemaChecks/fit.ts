@@ -39,9 +39,9 @@ const mainFields: Readonly<Record<string, string>> = {
 /** Returns fixes that convert a value to the expected type, if the author's intent is clear. */
 export function fitFixes(text: string, mismatch: Mismatch): readonly Fix[] {
   const { node, expected } = mismatch;
-  if (node.kind === 'scalar') return scalarFixes(text, node, mismatch);
-  if (expected === 'list' && node.kind === 'map') return mapToList(text, node, mismatch);
-  if (expected === 'map' && node.kind === 'seq') return listToMap(text, node, mismatch);
+  if (node.type === 'scalar') return scalarFixes(text, node, mismatch);
+  if (expected === 'list' && node.type === 'map') return mapToList(text, node, mismatch);
+  if (expected === 'map' && node.type === 'seq') return listToMap(text, node, mismatch);
   return [];
 }
 
@@ -70,7 +70,7 @@ function namedFix(text: string, node: ScalarNode, name: string | undefined, owne
   if (name === undefined || node.value === null || node.text === '') return [];
   const title = l10n.t('Change to {0}: {1}', name, node.text);
   const { parent } = node;
-  if (parent?.node.kind === 'seq' && !inFlow(node)) {
+  if (parent?.node.type === 'seq' && !inFlow(node)) {
     const { start } = node.range;
     return [{ title, edits: [{ range: { start, end: start }, text: `${name}: ` }], preferred: true }];
   }
@@ -94,7 +94,7 @@ function mapToList(text: string, map: MapNode, { field, typed }: Mismatch): read
   if (field.type !== 'EnvVar' || hasComment(text, map)) return [];
   const items: JsonValue[] = [];
   for (const [name, { value }] of map.byKey) {
-    if (value.kind !== 'scalar') return [];
+    if (value.type !== 'scalar') return [];
     items.push(value.value === null ? { name } : { name, value: value.text });
   }
   const edits = putIn(text, typed.node, [field.name], items);
@@ -139,7 +139,7 @@ function listToMap(text: string, seq: SeqNode, { field, typed }: Mismatch): read
   if (field.holds === 'list' || hasComment(text, seq)) return [];
   const whole: Record<string, JsonValue> = {};
   for (const { value, alias } of seq.items) {
-    if (value.kind !== 'map' || alias) return [];
+    if (value.type !== 'map' || alias) return [];
     for (const [key, entry] of value.byKey) {
       if (Object.hasOwn(whole, key)) return [];
       whole[key] = toJs(entry.value);

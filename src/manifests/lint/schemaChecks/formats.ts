@@ -51,7 +51,7 @@ function* invalidValues(
         const fixes = changeMaybe(node, nearestValid(text, part, constraint));
         if (fixes.length > 0) return fixes;
         if (!parent || isOwn) return removal(manifest, part, field);
-        return parent.node.kind === 'seq'
+        return parent.node.type === 'seq'
           ? withoutItem(manifest, node)
           : [without(manifest, parent.node, String(parent.step))];
       },
@@ -98,7 +98,7 @@ function textsOf({ type, node }: Typed, path: string): readonly { node: ScalarNo
       ? 'number'
       : '';
   return (key.length > 0 ? [value] : held(field, value)).flatMap((one) =>
-    one.kind === 'scalar' &&
+    one.type === 'scalar' &&
     (typeof one.value === 'string' || typeof one.value === 'number') &&
     typeof one.value !== wrong
       ? [{ node: one, text: jsonNumber(one.value) }]

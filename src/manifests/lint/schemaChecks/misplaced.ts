@@ -178,7 +178,7 @@ function candidateOf(
   field: Field,
   value: YamlNode | undefined,
 ): Candidate {
-  const maps = value ? held(field, value).filter((one) => one.kind === 'map') : [];
+  const maps = value ? held(field, value).filter((one) => one.type === 'map') : [];
   const [only] = maps;
   const at = `${path === '' ? '' : `${path}.`}${name}`;
   if (field.holds === 'one')

@@ -21,17 +21,17 @@ export function moveKey(
   if (!map.entries.includes(entry) || entry.alias || !isPlainData(text, entry)) return [];
   const value = toJs(entry.value);
   const there = given(object.node, ...to);
-  if (there && (there.kind !== 'map' || there.byKey.has(entry.key))) return [];
+  if (there && (there.type !== 'map' || there.byKey.has(entry.key))) return [];
   return inSteps(text, object, [
     (now, root) => {
       const holder = at(root, ...from);
-      return holder?.kind === 'map' ? removeKey(now, holder, entry.key) : [];
+      return holder?.type === 'map' ? removeKey(now, holder, entry.key) : [];
     },
     (now, root) => {
       const depth = deepest(root, to);
       const holder = at(root, ...to.slice(0, depth));
       const rest = to.slice(depth);
-      if (holder?.kind !== 'map' || rest.some((step) => typeof step === 'number')) return [];
+      if (holder?.type !== 'map' || rest.some((step) => typeof step === 'number')) return [];
       return putIn(now, holder, [...rest.map(String), entry.key], value);
     },
   ]);
@@ -42,7 +42,7 @@ function deepest(root: MapNode, path: Path): number {
   let depth = path.length;
   while (depth > 0) {
     const node = at(root, ...path.slice(0, depth));
-    if (node && node.kind !== 'scalar') return depth;
+    if (node && node.type !== 'scalar') return depth;
     depth--;
   }
   return 0;
@@ -50,11 +50,11 @@ function deepest(root: MapNode, path: Path): number {
 
 function isPlainData(text: string, entry: MapEntry): boolean {
   const { start, end } = entry.value.range;
-  if (entry.value.kind !== 'scalar' && /[#&*!]/.test(text.slice(start, end))) return false;
+  if (entry.value.type !== 'scalar' && /[#&*!]/.test(text.slice(start, end))) return false;
   for (const node of walk(entry.value)) {
     // Moving `0644` would change it to 420.
     if (
-      node.kind === 'scalar' &&
+      node.type === 'scalar' &&
       typeof node.value === 'number' &&
       scalarText(node.value, false) !== node.text
     )

@@ -39,8 +39,8 @@ export function* missingRequired(
 }
 
 function isEmpty(value: YamlNode): boolean {
-  if (value.kind === 'scalar') return value.value === '';
-  return value.kind === 'seq' ? value.items.length === 0 : value.byKey.size === 0;
+  if (value.type === 'scalar') return value.value === '';
+  return value.type === 'seq' ? value.items.length === 0 : value.byKey.size === 0;
 }
 
 function suggested(

@@ -42,7 +42,7 @@ const isCpu = ({ node }: Typed): boolean => textIn(node, 'resource')?.endsWith('
 /** Returns whether `lifecycle` contains only a stop signal. API servers that don't support stop signals drop it. */
 const isStopSignal = ({ node }: Typed): boolean => {
   const lifecycle = given(node, 'lifecycle');
-  const fields = lifecycle?.kind === 'map' ? [...lifecycle.byKey.keys()] : [];
+  const fields = lifecycle?.type === 'map' ? [...lifecycle.byKey.keys()] : [];
   return (
     given(lifecycle, 'stopSignal') !== undefined &&
     fields.every((field) => field === 'stopSignal' || !given(lifecycle, field))

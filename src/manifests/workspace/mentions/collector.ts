@@ -38,7 +38,7 @@ export class Collector {
   }
 
   item({ value, alias }: SeqItem, meaning: Meaning): void {
-    if (value.kind !== 'scalar' || typeof value.value !== 'string' || value.value === '') return;
+    if (value.type !== 'scalar' || typeof value.value !== 'string' || value.value === '') return;
     this.#add(value, value.value, this.#inner(value.range, value.value), alias, meaning);
   }
 

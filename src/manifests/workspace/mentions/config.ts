@@ -66,7 +66,7 @@ function collectLiterals(into: Collector, generator: MapNode, meaning: Meaning):
   if (of === undefined) return;
   for (const list of ['literals', 'files']) {
     for (const { value, alias } of seqAt(generator, list)?.items ?? []) {
-      if (value.kind !== 'scalar') continue;
+      if (value.type !== 'scalar') continue;
       const [, quote = '', key] =
         /^(["']?)([-\w.]+)=/.exec(into.text.slice(value.range.start, value.range.end)) ?? [];
       if (key !== undefined)

@@ -33,7 +33,7 @@ export function collectHosts(into: Collector): void {
 }
 
 function wholeText(into: Collector, { value, alias }: SeqItem): void {
-  if (value.kind !== 'scalar' || !/^[a-z](?:[-a-z0-9]*[a-z0-9])?$/.test(value.text)) return;
+  if (value.type !== 'scalar' || !/^[a-z](?:[-a-z0-9]*[a-z0-9])?$/.test(value.text)) return;
   const start = into.text.indexOf(value.text, value.range.start);
   if (start >= 0 && start + value.text.length <= value.range.end)
     service(into, value, alias, { text: value.text, start }, { port: undefined });
@@ -41,7 +41,7 @@ function wholeText(into: Collector, { value, alias }: SeqItem): void {
 
 /** Finds host names in a string. If `allowShort` is true, a single label also counts when it has a port or is part of a URL. */
 function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean): void {
-  if (value.kind !== 'scalar' || typeof value.value !== 'string') return;
+  if (value.type !== 'scalar' || typeof value.value !== 'string') return;
   const { start, end } = value.range;
   const written = into.text.slice(start, end);
   // Blank out escapes such as `\n`, so that the `n` isn't read as part of the next word.

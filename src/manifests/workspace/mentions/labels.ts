@@ -62,7 +62,7 @@ function pair(
 
 /** Treats a pod name such as `mongodb-0` as a reference to the StatefulSet `mongodb`. */
 function setOfPod(into: Collector, { value, alias }: MapEntry): void {
-  if (value.kind !== 'scalar') return;
+  if (value.type !== 'scalar') return;
   const raw = into.text.slice(value.range.start, value.range.end);
   const [, quote = '', set] = /^(["']?)([-.a-z0-9]+)-\d+\1$/.exec(raw) ?? [];
   if (set === undefined) return;
@@ -113,7 +113,7 @@ function namespacesOf(into: Collector, owner: Typed): Selecting['namespaces'] | 
     case 'PodAffinityTerm': {
       if (owner.node.byKey.has('namespaceSelector')) return undefined;
       const named = (seqAt(owner.node, 'namespaces')?.items ?? []).map(({ value }) =>
-        value.kind === 'scalar' ? value.text : '',
+        value.type === 'scalar' ? value.text : '',
       );
       return named.length > 0 ? named : here;
     }

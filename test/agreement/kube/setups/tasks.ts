@@ -103,7 +103,7 @@ async function withWorker(env: Env, work: (worker: TestWorker) => Promise<Outcom
 }
 
 async function shows(worker: TestWorker, name: string): Promise<boolean> {
-  return (await worker.all('sets')).some((row) => row.kind === 'statefulset' && row.set.name === name);
+  return (await worker.all('sets')).some((row) => row.type === 'statefulset' && row.set.name === name);
 }
 
 /** Lists the StatefulSets, and finds `web`. Kube Sets shows them in its view. */
@@ -180,7 +180,7 @@ export const forwardPort: Task = {
         name: 'web',
       });
       const { context, clusterId = '' } = set;
-      const member = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
+      const member = { type: 'ordinal', set: 'web', ordinal: 0 } as const;
       const identity = { context, clusterId, namespace, member, remotePort: PORT };
       return echoed((await forwards.start({ identity, localPort: 0 })).localPort);
     }),

@@ -105,7 +105,7 @@ async function copied({ worker }: World): Promise<CopiedString> {
     identity: {
       context: 'c',
       namespace: 'default',
-      member: { kind: 'pod', name: 'db-0' },
+      member: { type: 'pod', name: 'db-0' },
       remotePort: 5432,
     },
     localPort: 0,

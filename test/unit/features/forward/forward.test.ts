@@ -15,7 +15,7 @@ import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSoc
 const identity: ForwardIdentity = {
   context: 'kind',
   namespace: 'ns',
-  member: { kind: 'ordinal', set: 'mongodb', ordinal: 0 },
+  member: { type: 'ordinal', set: 'mongodb', ordinal: 0 },
   remotePort: 27017,
 };
 

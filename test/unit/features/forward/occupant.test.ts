@@ -25,8 +25,8 @@ function at(
   return occupantAt(session, identity, NOW);
 }
 
-const ordinal = { kind: 'ordinal', set: 'web', ordinal: 0 } as const;
-const node = { kind: 'node', set: 'web', node: 'n1' } as const;
+const ordinal = { type: 'ordinal', set: 'web', ordinal: 0 } as const;
+const node = { type: 'node', set: 'web', node: 'n1' } as const;
 
 test('keeps the connections of a terminating pod, even if its set was deleted', () => {
   const set = statefulSet();

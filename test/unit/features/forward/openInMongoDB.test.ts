@@ -7,7 +7,7 @@ const { openInMongoDB } = await import('../../../../src/features/forward/openInM
 afterEach(() => fake.reset());
 
 const row = {
-  kind: 'forward',
+  type: 'forward',
   id: 'id',
   address: '127.0.0.1',
   localPort: 27018,

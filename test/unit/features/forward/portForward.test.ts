@@ -37,7 +37,7 @@ const known = {
     clusterId: 'me',
     namespace: 'shop',
     remotePort: 80,
-    member: { kind: 'set', setKind: 'StatefulSet', set: 'web' },
+    member: { type: 'set', setKind: 'StatefulSet', set: 'web' },
   },
   localPort: 8080,
 } as const;
@@ -62,7 +62,7 @@ function deps(
     started: running,
     start: (forward: StartForward) => {
       started.push(forward);
-      return Promise.resolve({ kind: 'forwardSet', forwards: [], key: 'key', id: 'id' });
+      return Promise.resolve({ type: 'forwardSet', forwards: [], key: 'key', id: 'id' });
     },
     stop: (id: string) => Promise.resolve(stopped.push(id)),
     restore: (saved: unknown) => {
@@ -111,8 +111,8 @@ test('from the palette, Port Forward asks for a set, and then for its pod or nod
   const agent = { ...set, kind: 'DaemonSet', name: 'agent' };
   const common = { state: 'ready', reasons: [], ports: declared(80) };
   const members = {
-    web: [0, 1].map((ordinal) => ({ ...common, kind: 'ordinal', set, ordinal, name: `web-${ordinal}` })),
-    agent: ['n1', 'n2'].map((node) => ({ ...common, kind: 'nodeMember', set: agent, node })),
+    web: [0, 1].map((ordinal) => ({ ...common, type: 'ordinal', set, ordinal, name: `web-${ordinal}` })),
+    agent: ['n1', 'n2'].map((node) => ({ ...common, type: 'nodeMember', set: agent, node })),
   };
   const request = (type: unknown, params?: { name: keyof typeof members }) => {
     if (type === stateRequests.sets) return Promise.resolve([set, agent]);
@@ -131,15 +131,15 @@ test('from the palette, Port Forward asks for a set, and then for its pod or nod
   assert.deepEqual(
     started.map(({ identity }) => identity.member),
     [
-      { kind: 'ordinal', set: 'web', ordinal: 1 },
-      { kind: 'node', set: 'agent', node: 'n2' },
+      { type: 'ordinal', set: 'web', ordinal: 1 },
+      { type: 'node', set: 'agent', node: 'n2' },
     ],
   );
 });
 
 test('reports a taken port in the status bar, and the warning of a forward in a notification', async () => {
   const row = {
-    kind: 'ordinal',
+    type: 'ordinal',
     set,
     ordinal: 0,
     name: 'web-0',
@@ -148,7 +148,7 @@ test('reports a taken port in the status bar, and the warning of a forward in a 
     ports: declared(80),
   };
   const moved = {
-    kind: 'forward',
+    type: 'forward',
     state: { type: 'listening' },
     localPort: 8081,
     wantedPort: 8080,
@@ -165,7 +165,7 @@ test('reports a taken port in the status bar, and the warning of a forward in a 
 
 test('Port Forward All starts a forward for the whole set', async () => {
   const { all, started } = deps();
-  await portForwardAll(all, { row: { kind: 'statefulset', set } });
+  await portForwardAll(all, { row: { type: 'statefulset', set } });
   assert.deepEqual(started, [known]);
   assert.deepEqual(fake.shown, []);
 });
@@ -173,7 +173,7 @@ test('Port Forward All starts a forward for the whole set', async () => {
 test('Change Ports replaces a port forward', async () => {
   const { all, started, stopped } = deps(new Map([['old', known]]));
   fake.reset('9000:5005');
-  await changeForwardPorts(all, { row: { kind: 'forwardSet', id: 'old' } });
+  await changeForwardPorts(all, { row: { type: 'forwardSet', id: 'old' } });
   assert.deepEqual(stopped, ['old']);
   assert.deepEqual(started, [{ identity: { ...known.identity, remotePort: 5005 }, localPort: 9000 }]);
 });
@@ -181,9 +181,9 @@ test('Change Ports replaces a port forward', async () => {
 test('stops all port forwards of a set if the set and one of its forwards are selected', async () => {
   const { all, stopped } = deps();
   const rows = [
-    { kind: 'forwardSet', id: 'set', forwards: [] },
-    { kind: 'forward', id: 'member', memberOf: 'set' },
-    { kind: 'forward', id: 'other' },
+    { type: 'forwardSet', id: 'set', forwards: [] },
+    { type: 'forward', id: 'member', memberOf: 'set' },
+    { type: 'forward', id: 'other' },
   ].map((row) => ({ row }));
   await stopForward(all, rows[0], rows);
   assert.deepEqual(stopped, ['set', 'other']);
@@ -202,7 +202,7 @@ test('saves port forwards with the workspace, and restores them only on request'
 
 test('Port Forward asks for a pod only if the set has several', async () => {
   const ordinals = [0, 1].map((ordinal) => ({
-    kind: 'ordinal',
+    type: 'ordinal',
     set,
     ordinal,
     name: `web-${ordinal}`,
@@ -210,16 +210,16 @@ test('Port Forward asks for a pod only if the set has several', async () => {
     reasons: [],
     ports: declared(80),
   }));
-  const clicked = { row: { kind: 'statefulset', set } };
+  const clicked = { row: { type: 'statefulset', set } };
   const one = deps(new Map(), ordinals.slice(0, 1));
   await portForward(one.all, clicked);
-  assert.deepEqual(one.started[0]?.identity.member, { kind: 'ordinal', set: 'web', ordinal: 0 });
+  assert.deepEqual(one.started[0]?.identity.member, { type: 'ordinal', set: 'web', ordinal: 0 });
   await assert.rejects(portForward(deps(new Map(), ordinals).all, clicked), { code: 'cancelled' });
 });
 
 test('Port Forward uses exactly the local port that a pod advertises, unless another port is selected', async () => {
   const row = {
-    kind: 'ordinal',
+    type: 'ordinal',
     set,
     ordinal: 1,
     name: 'web-1',
@@ -243,24 +243,24 @@ test('Port Forward uses exactly the local port that a pod advertises, unless ano
 });
 
 test("forwards to a pod by its name if the pod's set can't be listed", async () => {
-  const member = { kind: 'node', set: 'agent', node: 'n1' };
+  const member = { type: 'node', set: 'agent', node: 'n1' };
   const pod = { ref: { ...set, name: 'agent-x' }, ports: declared(80) };
-  const row = { kind: 'nodePod', member, state: 'ready', reasons: [], pod };
+  const row = { type: 'nodePod', member, state: 'ready', reasons: [], pod };
   const { all, started } = deps();
   await portForward(all, { row: { ...row, set } });
   await portForward(all, { row });
   assert.deepEqual(
     started.map(({ identity }) => identity.member),
-    [member, { kind: 'pod', name: 'agent-x' }],
+    [member, { type: 'pod', name: 'agent-x' }],
   );
 });
 
 test('stops the forward that has the port only if its workload is still gone when the user agrees', async () => {
-  const forward = { kind: 'forward', namespace: 'shop', member: 'db-0', state: { type: 'listening' } };
+  const forward = { type: 'forward', namespace: 'shop', member: 'db-0', state: { type: 'listening' } };
   const moved = { ...forward, id: 'new', localPort: 8081, wantedPort: 8080, conflict: { with: 'program' } };
   const gone = { ...forward, id: 'old', localPort: 8080, state: { type: 'waiting', why: '', isGone: true } };
   const row = {
-    kind: 'ordinal',
+    type: 'ordinal',
     set,
     ordinal: 0,
     name: 'web-0',

@@ -11,7 +11,7 @@ import { FakeClock } from '../../fakeClock.ts';
 import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSockets.ts';
 
 function forwardTo(ordinal: number): ForwardIdentity {
-  const member = { kind: 'ordinal', set: 'mongodb', ordinal } as const;
+  const member = { type: 'ordinal', set: 'mongodb', ordinal } as const;
   return { context: 'kind', namespace: 'ns', member, remotePort: 27017 };
 }
 
@@ -69,7 +69,7 @@ test('reports each change of a row, and its removal', async () => {
   const id = await started(forwardTo(0));
   const row = forwards.list()[0];
   assert.deepEqual(row, {
-    kind: 'forward',
+    type: 'forward',
     key: `forward:${id}`,
     expandable: false,
     id,

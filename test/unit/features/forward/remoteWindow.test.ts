@@ -14,7 +14,7 @@ afterEach(() => {
 });
 
 const REMOTE = "On the remote machine, such as in this window's terminal";
-const row = { kind: 'forward', id: 'id', key: 'id', address: '127.0.0.1', localPort: 27017, member: 'db-0' };
+const row = { type: 'forward', id: 'id', key: 'id', address: '127.0.0.1', localPort: 27017, member: 'db-0' };
 const worker = {
   request: (_: unknown, { address }: { address: string }) =>
     Promise.resolve({ text: `mongodb://${address}`, warnings: [] }),

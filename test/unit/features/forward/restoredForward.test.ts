@@ -12,7 +12,7 @@ import { FakeApiServer } from '../../kube/support.ts';
 import { until } from '../../waiting.ts';
 
 const byName = { context: 'c', namespaces: ['default'], namespace: 'default' };
-const member = { kind: 'pod', name: 'db-0' } as const;
+const member = { type: 'pod', name: 'db-0' } as const;
 const forward = { identity: { context: 'c', namespace: 'default', member, remotePort: 5432 }, localPort: 0 };
 
 test('restores port forwards while the API server is unavailable, unless permission is missing', async () => {

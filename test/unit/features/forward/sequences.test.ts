@@ -121,7 +121,7 @@ test('keeps its port, never uses a deleted pod, and leaves nothing open after ra
       const identity = {
         context: 'c',
         namespace: 'n',
-        member: { kind: 'ordinal', set: 'mongodb', ordinal: 0 },
+        member: { type: 'ordinal', set: 'mongodb', ordinal: 0 },
         remotePort: 27017,
       } as const;
       const forward = new Forward({ identity, localPort: 0, member, connector: kubelet, clock });

@@ -31,7 +31,7 @@ function warning(ports: string, env: Env): string | undefined {
   const [localPort = 0, remotePort = 0] = ports.split(':').map(Number);
   const served = serverAt([withPorts('apache/kafka', [9092], env)], remotePort);
   assert.ok(served);
-  return redirectText({} as never, { member: { kind: 'pod', name: 'kafka' } } as never, served, localPort);
+  return redirectText({} as never, { member: { type: 'pod', name: 'kafka' } } as never, served, localPort);
 }
 
 test("says why Kafka's clients can't use a forward", () => {

@@ -22,7 +22,7 @@ function forwardAll(set: { readonly kind: string }, nodes: readonly object[] = [
     log: () => undefined,
   };
   const sets = new SetForwards(deps as never);
-  const member = { kind: 'set', setKind: set.kind as 'StatefulSet', set: 'web' } as const;
+  const member = { type: 'set', setKind: set.kind as 'StatefulSet', set: 'web' } as const;
   const identity = { context: 'c', namespace: 'shop', member, remotePort: 80 };
   const start = () => sets.start(session as never, { identity, localPort: 8080 }, false);
   return { forwards, sets, start };
@@ -58,7 +58,7 @@ test('starts the forwards of a set again after they have ended', async () => {
 test('rejects a huge set without listing its ordinals', async () => {
   const set = { kind: 'StatefulSet', meta: { uid: 'web' }, replicas: 2_000_000_000, start: 0 };
   const session = { listed: () => true, store: { setNamed: () => set, podsOf: () => [] } };
-  const member = { kind: 'set', setKind: 'StatefulSet', set: 'web' } as const;
+  const member = { type: 'set', setKind: 'StatefulSet', set: 'web' } as const;
   const identity = { context: 'c', namespace: 'shop', member, remotePort: 80 };
   await assert.rejects(
     new SetForwards({} as never).start(session as never, { identity, localPort: 0 }, false),

@@ -21,7 +21,7 @@ function pod(ordinal: number, containers: readonly string[] = ['main']): Row {
     created: 0,
     ports: [],
   };
-  return { kind: 'ordinal', key: name, name, set, ordinal, state: 'ready', pod: facts } as never;
+  return { type: 'ordinal', key: name, name, set, ordinal, state: 'ready', pod: facts } as never;
 }
 
 /** The keys of the logs from the last call of `opened`. */
@@ -54,7 +54,7 @@ test('opens the log of one pod, and merges the logs of several', async () => {
 });
 
 test('opens the log of a whole set, and asks only once which containers to show', async () => {
-  const row = { kind: 'statefulset', set } as never;
+  const row = { type: 'statefulset', set } as never;
   assert.deepEqual(await opened([row], 'All containers'), [
     { name: 'web.pods.log', pods: 'web', containers: ['main', 'agent'] },
   ]);
@@ -77,13 +77,13 @@ test('opens a separate log for other containers of the same pods', async () => {
 });
 
 test("offers the template's containers if a set has no pods", async () => {
-  const [log] = await opened([{ kind: 'statefulset', set: { ...set, name: 'empty' } } as never], 'backup');
+  const [log] = await opened([{ type: 'statefulset', set: { ...set, name: 'empty' } } as never], 'backup');
   assert.deepEqual(log?.containers, ['backup']);
 });
 
 test("opens the current or previous log of a container's row without asking", async () => {
   const ref = { context: 'c', namespace: 'shop', name: 'web-0', uid: 'uid-0' };
-  const row = { kind: 'container', pod: ref, name: 'agent', restarts: 1 };
+  const row = { type: 'container', pod: ref, name: 'agent', restarts: 1 };
   assert.deepEqual(await opened([row as never]), [
     { name: 'web-0.agent.log', pods: ['web-0'], containers: ['agent'] },
   ]);

@@ -150,7 +150,7 @@ test('marks the page and its Markdown as outdated after the worker has crashed',
 test('Uncordon is the remedy only for a node that is ready', async (t) => {
   const { state, push } = await open(t);
   const isRemedy = (ready: boolean): boolean | undefined => {
-    push({ kind: 'node', ready, unschedulable: true });
+    push({ type: 'node', ready, unschedulable: true });
     return state.posted.at(-1)?.buttons?.[0]?.[1].find(({ command }) => command === 'uncordon')?.isRemedy;
   };
   assert.deepEqual([isRemedy(true), isRemedy(false)], [true, false]);

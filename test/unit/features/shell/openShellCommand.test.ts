@@ -15,7 +15,7 @@ test("opens a shell in the container of a container's row without asking", async
   fake.reset();
   await openShell(
     { worker: { request, on: never, onDidDie: never } as never },
-    { row: { kind: 'container', pod, name: 'agent' } },
+    { row: { type: 'container', pod, name: 'agent' } },
   );
   assert.partialDeepStrictEqual(requests, [{ pod, container: 'agent' }]);
   assert.deepEqual(fake.shown, []);

@@ -14,9 +14,9 @@ import { claim, daemonSet, managedBy, node, pod, rowSources, statefulSet } from 
 const offers = (command: keyof typeof commands, row: Row, access: Access = {}): boolean =>
   contextValueOf(commands, row, access).split(' ').includes(command);
 
-function setRow(kind: 'statefulset' | 'daemonset', spec: object = {}, metadata: object = {}): Row {
+function setRow(type: 'statefulset' | 'daemonset', spec: object = {}, metadata: object = {}): Row {
   const objects =
-    kind === 'statefulset'
+    type === 'statefulset'
       ? { statefulsets: [statefulSet({ spec, metadata })] }
       : { daemonsets: [daemonSet({ spec, metadata })] };
   return childRows('namespace/ctx/shop', rowSources(objects))[0] ?? assert.fail();
@@ -83,8 +83,8 @@ test('Run Failover Drill is not offered in protected contexts', () => {
 
 test('Delete, Grow Volumes, Cordon and Uncordon are hidden without permission', () => {
   const [nodeRow] = rootRows('nodes', rowSources({ nodes: [node('a')] }), undefined);
-  assert.equal(nodeRow?.kind, 'node');
-  const retained = { kind: 'claim', namespace: 'shop', retained: 'uid' } as Row;
+  assert.equal(nodeRow?.type, 'node');
+  const retained = { type: 'claim', namespace: 'shop', retained: 'uid' } as Row;
   for (const [command, row, namespace, permission] of [
     ['delete', withClaims, 'shop', 'delete statefulsets.apps'],
     ['delete', setRow('daemonset'), 'shop', 'delete daemonsets.apps'],
@@ -115,10 +115,10 @@ test("a set with an operator doesn't offer commands that the operator would undo
     volumeClaimTemplates: [{ metadata: { name: 'data' } }],
     updateStrategy: { rollingUpdate: { partition: 1 } },
   };
-  const hidden = (kind: 'statefulset' | 'daemonset', metadata: object): readonly string[] =>
+  const hidden = (type: 'statefulset' | 'daemonset', metadata: object): readonly string[] =>
     entriesOf(commands)
       .map(([name]) => name)
-      .filter((name) => offers(name, setRow(kind, spec)) && !offers(name, setRow(kind, spec, metadata)));
+      .filter((name) => offers(name, setRow(type, spec)) && !offers(name, setRow(type, spec, metadata)));
   assert.deepEqual(hidden('statefulset', managedBy.operator), [
     'continueRollout',
     'scaleSet',
@@ -132,10 +132,10 @@ test("a set with an operator doesn't offer commands that the operator would undo
 });
 
 test('Show Managing Resource is offered only for sets with an operator', () => {
-  for (const kind of ['statefulset', 'daemonset'] as const) {
-    assert.equal(offers('showManager', setRow(kind, {}, managedBy.operator), { readOnly: true }), true);
-    assert.equal(offers('showManager', setRow(kind, {}, managedBy.helm)), false);
-    assert.equal(offers('showManager', setRow(kind)), false);
+  for (const type of ['statefulset', 'daemonset'] as const) {
+    assert.equal(offers('showManager', setRow(type, {}, managedBy.operator), { readOnly: true }), true);
+    assert.equal(offers('showManager', setRow(type, {}, managedBy.helm)), false);
+    assert.equal(offers('showManager', setRow(type)), false);
   }
 });
 
@@ -154,7 +154,7 @@ test("a claim doesn't offer Grow Volumes if an operator would undo it", () => {
 });
 
 test('a container offers its logs, a debug container and, while it runs, a shell', () => {
-  const row = { kind: 'container', pod: { namespace: 'shop' }, status: 'NotReady', restarts: 0 };
+  const row = { type: 'container', pod: { namespace: 'shop' }, status: 'NotReady', restarts: 0 };
   const offered = (changes: object, access: Access = {}) =>
     contextValueOf(commands, { ...row, ...changes } as Row, access);
   assert.equal(offered({}), 'showLogs openShell openDebugContainer');
@@ -182,10 +182,10 @@ const podFields = {
   set: [{ kind: 'StatefulSet' }],
   pod: [undefined, { claims: ['data'] }],
 };
-const mongoDB = { kind: 'forward', system: 'mongodb', state: { type: 'listening' } };
+const mongoDB = { type: 'forward', system: 'mongodb', state: { type: 'listening' } };
 
 /** The fields that decide which commands each kind of row offers. */
-const variants: Readonly<Record<Row['kind'], Parameters<typeof combinations>[0]>> = {
+const variants: Readonly<Record<Row['type'], Parameters<typeof combinations>[0]>> = {
   statefulset: { replicas: [1], hasClaims: [true], held: [true, false], blocked: [undefined, {}], manager },
   daemonset: { desired: [1], manager },
   ordinal: podFields,
@@ -272,7 +272,7 @@ test('a pod has buttons for its log and a port forward, but only one for logs af
     entriesFor('view/item/context', contextValueOf(commands, row, {}, cause as Cause))
       .filter(({ group }) => group.startsWith('inline'))
       .map(nameOf);
-  const row = { kind: 'ordinal', state: 'ready', pod: {} } as Row;
+  const row = { type: 'ordinal', state: 'ready', pod: {} } as Row;
   assert.deepEqual(buttons(row), ['showLogs', 'portForward']);
   assert.deepEqual(buttons(row, { command: 'showPreviousLog' }), ['showPreviousLog', 'portForward']);
   assert.deepEqual(buttons(withClaims), ['portForward']);

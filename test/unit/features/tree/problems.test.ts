@@ -11,7 +11,7 @@ function shown(...rows: readonly object[]): readonly string[] {
 
 test("shows only pods that aren't ready, with the worst first", () => {
   const states = ['ready', 'notReady', 'waiting', 'failing', 'excluded', 'missing'];
-  assert.deepEqual(shown(...states.map((state) => ({ kind: 'ordinal', key: state, state, reasons: [] }))), [
+  assert.deepEqual(shown(...states.map((state) => ({ type: 'ordinal', key: state, state, reasons: [] }))), [
     'failing',
     'missing',
     'notReady',
@@ -19,18 +19,18 @@ test("shows only pods that aren't ready, with the worst first", () => {
 });
 
 test("shows only workloads and namespaces with pods that aren't ready", () => {
-  const set = { kind: 'statefulset', ready: 3, replicas: 3 };
+  const set = { type: 'statefulset', ready: 3, replicas: 3 };
   const unready = { state: 'starting' };
   assert.deepEqual(
     shown(
       { ...set, key: 'healthy' },
       { ...set, key: 'starting', ready: 2, unready },
       { ...set, key: 'failing', ready: 2, unready: { state: 'failing' } },
-      { kind: 'daemonset', key: 'agent', ready: 4, desired: 5, eligible: 4 },
+      { type: 'daemonset', key: 'agent', ready: 4, desired: 5, eligible: 4 },
     ),
     ['failing', 'starting'],
   );
-  const namespace = { kind: 'namespace', sets: 2 };
+  const namespace = { type: 'namespace', sets: 2 };
   const namespaces = ['a', 'b', 'c'].map((key, notReady) => ({ ...namespace, key, notReady }));
   assert.deepEqual(shown(...namespaces), ['c', 'b']);
 });

@@ -13,7 +13,7 @@ const { RowTree } = await import('../../../../src/features/tree/rowTree.ui.ts');
 
 const setIn = (namespace: string): Row => {
   const set = { kind: 'StatefulSet', context: 'test', namespace, name: 'web', uid: namespace };
-  return { kind: 'statefulset', key: namespace, expandable: true, set } as never;
+  return { type: 'statefulset', key: namespace, expandable: true, set } as never;
 };
 
 test('finds a set by its context, namespace and kind, not by its name alone', async () => {
@@ -63,7 +63,7 @@ test('sends updates at least 200 ms apart, because VS Code delays updates that f
 
 test('reports the current number of problems when the root is loaded', async () => {
   const never = () => ({ dispose: () => undefined });
-  const lists = [[{ kind: 'namespace', key: 'shop', notReady: 2 }], []];
+  const lists = [[{ type: 'namespace', key: 'shop', notReady: 2 }], []];
   const worker = {
     running: true,
     request: () => Promise.resolve(lists.shift()),
@@ -83,12 +83,12 @@ test('lists problems first, but keeps workloads in place while their pods start'
   t.mock.method(systemClock, 'now', () => clock.now());
   t.mock.method(systemClock, 'after', (ms: number, run: () => void) => clock.after(ms, run));
   const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
-  const namespace = (key: string, notReady: number) => ({ kind: 'namespace', key, notReady });
-  const set = (key: string, isProblem = false) => ({ kind: 'daemonset', key, unready: { isProblem } });
+  const namespace = (key: string, notReady: number) => ({ type: 'namespace', key, notReady });
+  const set = (key: string, isProblem = false) => ({ type: 'daemonset', key, unready: { isProblem } });
   const pods = (kind: string) =>
     ['ready', 'failing'].map((state) => ({ kind, key: `${kind} ${state}`, state, reasons: [] }));
   const rows: Record<string, readonly object[]> = {
-    '': [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', 1)],
+    '': [{ type: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', 1)],
     b: [set('db'), set('web')],
     db: pods('ordinal'),
     web: pods('nodeMember'),
@@ -115,7 +115,7 @@ test('lists problems first, but keeps workloads in place while their pods start'
   assert.equal(await shown(''), 'denied,b,a', "expanding a namespace doesn't move it");
 
   for (const notReady of [0, 1]) {
-    rows[''] = [{ kind: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', notReady)];
+    rows[''] = [{ type: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', notReady)];
     assert.equal(await shown(''), 'denied,a,b');
   }
 
@@ -193,7 +193,7 @@ test("runs a command and keeps updating if an expansion can't be restored", asyn
 
 async function treeWithNamespace(onFailure = (error: unknown): unknown => assert.fail(String(error))) {
   const never = () => ({ dispose: () => undefined });
-  const namespace = { kind: 'namespace', key: 'shop', name: 'shop', expandable: true, sets: 0, notReady: 0 };
+  const namespace = { type: 'namespace', key: 'shop', name: 'shop', expandable: true, sets: 0, notReady: 0 };
   const request = (_: unknown, { key }: { key: string }) => Promise.resolve(key === '' ? [namespace] : []);
   const worker = { running: true, request, notify: () => undefined, on: never, onDidDie: never };
   const tree = new RowTree('sets', worker as never, commands, onFailure);

@@ -14,8 +14,8 @@ import { answerStatus, FakeApiServer } from '../../kube/support.ts';
 import { managedBy } from '../../state/support.ts';
 import { FakeClock } from '../../fakeClock.ts';
 
-const NODE = { key: formatKey({ kind: 'node', context: 'c', name: 'n1' }) };
-const POD = { key: formatKey({ kind: 'ordinal', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
+const NODE = { key: formatKey({ type: 'node', context: 'c', name: 'n1' }) };
+const POD = { key: formatKey({ type: 'ordinal', context: 'c', uid: 's', ordinal: 0 }), namespace: 'shop' };
 
 const spec = { nodeName: 'n1', containers: [{ name: 'main' }], volumes: [{ name: 'v', futureSource: {} }] };
 const ownerReferences = [

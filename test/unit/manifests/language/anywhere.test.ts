@@ -146,7 +146,7 @@ test('offers only enum values that the linter accepts', async () => {
     for (const object of manifest.documents.flatMap(({ objects }) => objects)) {
       for (const { type, node } of typedOf(object).all) {
         for (const [key, { value }] of node.byKey) {
-          if (!enums[type]?.[key] || value.kind !== 'scalar') continue;
+          if (!enums[type]?.[key] || value.type !== 'scalar') continue;
           const found = await completeAt(text, value.range.end);
           const words = found.filter(({ kind }) => kind === 'enum');
           assert.ok(

@@ -17,7 +17,7 @@ import { rounds } from '../../../support/seed.ts';
 
 function root(text: string): MapNode {
   const node = parse(text).documents[0]?.root;
-  assert.equal(node?.kind, 'map');
+  assert.equal(node?.type, 'map');
   return node;
 }
 

@@ -112,7 +112,7 @@ test('reports valid YAML that Kubernetes rejects', () => {
 test('uses the last duplicate of a key, and reports the others', () => {
   const root = parse('a: 1\nb: 2\na: 3\n').documents[0]?.root;
   assert.equal(toJs(at(root, 'a') as never), 3);
-  assert.equal(root?.kind === 'map' ? root.duplicates.length : 0, 1);
+  assert.equal(root?.type === 'map' ? root.duplicates.length : 0, 1);
 });
 
 test('returns the items of a List as objects', () => {

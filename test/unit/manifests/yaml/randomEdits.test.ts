@@ -48,8 +48,8 @@ function inside({ range, lead, error, problems, root }: ManifestDocument): void 
   for (const problem of problems) within(problem.range, problem.code);
   if (!root) return;
   for (const node of walk(root)) {
-    within(node.range, node.kind);
-    if (node.kind === 'map') for (const entry of node.entries) within(entry.keyRange, `key ${entry.key}`);
+    within(node.range, node.type);
+    if (node.type === 'map') for (const entry of node.entries) within(entry.keyRange, `key ${entry.key}`);
   }
 }
 
@@ -79,17 +79,17 @@ function sameNode(a: YamlNode, b: YamlNode, pairs: Map<YamlNode, YamlNode>): voi
   if (pair) return assert.ok(pair === b, 'another node is shared');
   pairs.set(a, b);
   sameRange(a.range, b.range);
-  assert.ok(a.kind === b.kind && a.height === b.height, 'another kind or height');
+  assert.ok(a.type === b.type && a.height === b.height, 'another kind or height');
   assert.equal(a.parent?.step, b.parent?.step);
   assert.equal(a.parent === undefined, b.parent === undefined);
   if (a.parent && b.parent) sameNode(a.parent.node, b.parent.node, pairs);
-  if (a.kind === 'scalar') {
-    assert.ok(b.kind === 'scalar' && Object.is(a.value, b.value) && a.text === b.text && a.style === b.style);
-  } else if (a.kind === 'seq') {
-    assert.ok(b.kind === 'seq' && a.flow === b.flow && a.items.length === b.items.length);
+  if (a.type === 'scalar') {
+    assert.ok(b.type === 'scalar' && Object.is(a.value, b.value) && a.text === b.text && a.style === b.style);
+  } else if (a.type === 'seq') {
+    assert.ok(b.type === 'seq' && a.flow === b.flow && a.items.length === b.items.length);
     a.items.forEach((item, i) => sameHeld(item, b.items[i] as typeof item, pairs));
   } else {
-    assert.ok(b.kind === 'map' && a.flow === b.flow && a.entries.length === b.entries.length);
+    assert.ok(b.type === 'map' && a.flow === b.flow && a.entries.length === b.entries.length);
     const entries = (map: typeof a): number[] =>
       [...map.duplicates, ...map.byKey.values()].map((entry) => map.entries.indexOf(entry));
     assert.deepEqual(entries(a), entries(b));

@@ -15,7 +15,7 @@ for (const vector of vectors) {
   test(`resolves ${token || '(empty)'} to ${expected}`, () => {
     const document = parse(`value: ${token}\n`).documents[0];
     const node = at(document?.root, 'value');
-    assert.equal(node?.kind, 'scalar');
+    assert.equal(node?.type, 'scalar');
     if (expected === 'refused') {
       assert.deepEqual(
         document?.problems.map((problem) => problem.code),
@@ -43,6 +43,6 @@ for (const [token, expected] of [
 ] as const) {
   test(`resolves ${token}`, () => {
     const node = at(parse(`value: ${token}\n`).documents[0]?.root, 'value');
-    assert.equal(node?.kind === 'scalar' ? node.value : node?.kind, expected);
+    assert.equal(node?.type === 'scalar' ? node.value : node?.type, expected);
   });
 }

@@ -20,7 +20,7 @@ async function run(keeping: Partial<Plan>, ...answers: readonly string[]): Promi
       ),
   });
   fake.reset(...answers);
-  await deleteRows(deps, { row: { kind: 'statefulset', set } });
+  await deleteRows(deps, { row: { type: 'statefulset', set } });
   return runs.map(({ operation }) => 'keep' in operation && operation.keep);
 }
 

@@ -7,7 +7,7 @@ const { uncordonNode } = await import('../../../../src/operations/nodes/cordon.u
 
 test('Uncordon changes all selected nodes, or asks for a cordoned node', async () => {
   const nodes = ['n1', 'n2', 'n3'].map((name, i) => ({
-    kind: 'node',
+    type: 'node',
     context: 'ctx',
     name,
     unschedulable: i > 0,

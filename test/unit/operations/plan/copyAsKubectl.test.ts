@@ -15,7 +15,7 @@ const ports = [
 
 function pod(ordinal: number, containers: readonly string[] = ['main']): { row: Row } {
   const ref = { context: 'my cluster', namespace: 'shop', name: `web-${ordinal}`, uid: `uid-${ordinal}` };
-  return { row: { kind: 'ordinal', set, ordinal, pod: { ref, ports, containers } } as never };
+  return { row: { type: 'ordinal', set, ordinal, pod: { ref, ports, containers } } as never };
 }
 
 async function copied(label: string, ...rows: readonly { row: Row }[]): Promise<string> {
@@ -42,7 +42,7 @@ test('copies one line for each selected row', async () => {
 });
 
 test('offers no port forward for a workload without ports', async () => {
-  const row = { row: { kind: 'statefulset', set, ports: [] } as never };
+  const row = { row: { type: 'statefulset', set, ports: [] } as never };
   assert.match(await copied('kubectl describe', row), /describe statefulset\/web$/);
   const [offered = ''] = fake.texts('pick');
   assert.match(offered, /kubectl delete/);

@@ -10,18 +10,18 @@ const { restartSet } = await import('../../../../src/operations/rollout/restart.
 
 const ref = (cluster: object, name: string): object => ({ ...cluster, namespace: 'shop', name, uid: name });
 const set = (cluster: object, name: string): object => ({
-  kind: 'statefulset',
+  type: 'statefulset',
   set: { ...ref(cluster, name), kind: 'StatefulSet' },
 });
 const pod = (cluster: object, name: string): object => ({
   ...set(cluster, name),
-  kind: 'ordinal',
+  type: 'ordinal',
   pod: { ref: ref(cluster, `${name}-0`) },
 });
-const node = (cluster: object, name: string): object => ({ ...ref(cluster, name), kind: 'node' });
+const node = (cluster: object, name: string): object => ({ ...ref(cluster, name), type: 'node' });
 const claim = (cluster: object, name: string): object => ({
   ...ref(cluster, name),
-  kind: 'claim',
+  type: 'claim',
   retained: name,
 });
 

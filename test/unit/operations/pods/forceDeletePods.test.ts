@@ -10,7 +10,7 @@ const pods = ['db-0', 'db-1'].map((name) => ({ context: 'ctx', namespace: 'shop'
 /** Runs *Force Delete Pod* with a plan that has this risk. Returns the operations that ran. */
 async function run(code: string, ...answers: readonly string[]): Promise<readonly unknown[]> {
   const { deps, runs } = fakePlanner({ plan: () => planWith({ risks: [risk('data', code)] }) });
-  const rows = pods.map((ref) => ({ row: { kind: 'ordinal', name: ref.name, pod: { ref } } }));
+  const rows = pods.map((ref) => ({ row: { type: 'ordinal', name: ref.name, pod: { ref } } }));
   fake.reset(...answers);
   await forceDeletePod(deps, rows[0], rows);
   return runs.map(({ operation }) => operation);

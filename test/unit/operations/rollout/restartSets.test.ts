@@ -12,7 +12,7 @@ test('restarts all selected workloads after one confirmation', async () => {
     kind: 'StatefulSet',
     name,
   }));
-  const rows = sets.map((set) => ({ row: { kind: 'statefulset', set } }));
+  const rows = sets.map((set) => ({ row: { type: 'statefulset', set } }));
   const { deps, runs } = fakePlanner();
   fake.reset('Restart');
   await restartSet(deps, rows[1], rows);

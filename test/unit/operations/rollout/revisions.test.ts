@@ -24,7 +24,7 @@ test('Show Revisions lists the revisions, and compares two selected revisions', 
     }));
     const worker = { request: () => Promise.resolve(revisions) };
     fake.reset(...answers);
-    return showRevisions({ worker, differences } as never, { row: { kind: 'statefulset', set } });
+    return showRevisions({ worker, differences } as never, { row: { type: 'statefulset', set } });
   };
   await run([3, 2, 1], 'Revision 3', 'Revision 1');
   assert.match(fake.texts('pick')[0] ?? '', /Revision 3\nRevision 2\nRevision 1/);

@@ -13,7 +13,7 @@ test("Grow Volumes on a claim's row grows the volumes of its set", async () => {
   const { services, planned } = fakePlanner({
     other: () => ({ metadata: set, spec: { volumeClaimTemplates } }),
   });
-  const row = { kind: 'claim', name: 'data-db-0', member: { set, ordinal: 0 } };
+  const row = { type: 'claim', name: 'data-db-0', member: { set, ordinal: 0 } };
   fake.reset('2Mi');
   await assert.rejects(growVolumes({ ...services, savedSets: { unfinished: [] } } as never, { row }), {
     code: 'cancelled',

@@ -5,12 +5,12 @@ import type { Reason } from '../../../../src/state/causes/reason.ts';
 
 // Messages of Kubernetes 1.36 and containerd. The agreement tests use a real control plane.
 
-const event = (reason: string, message: string): Reason => ({ code: 'event', reason, message });
+const event = (reason: string, message: string): Reason => ({ type: 'event', reason, message });
 const created = (error: string): Reason =>
   event('FailedCreate', `create Pod web-0 in StatefulSet web failed error: ${error}`);
-const unschedulable = (message: string): Reason => ({ code: 'unschedulable', message });
+const unschedulable = (message: string): Reason => ({ type: 'unschedulable', message });
 const container = (reason: string, message: string, more: object = {}): Reason => ({
-  code: 'container',
+  type: 'container',
   name: 'main',
   reason,
   message,
@@ -135,16 +135,16 @@ const CASES: readonly (readonly [expected: string, reason: Reason])[] = [
   [
     'Evicted: node low on memory',
     {
-      code: 'failed',
+      type: 'failed',
       reason: 'Evicted',
       message: 'The node was low on resource: memory. Threshold quantity: 100Mi',
     },
   ],
-  ['Volume lost: data-web-0', { code: 'claim', name: 'data-web-0', phase: 'Lost', deleting: false }],
+  ['Volume lost: data-web-0', { type: 'claim', name: 'data-web-0', phase: 'Lost', deleting: false }],
   [
     'Storage class "fast" not found',
     {
-      code: 'claim',
+      type: 'claim',
       name: 'data-web-0',
       phase: 'Pending',
       deleting: false,

@@ -59,10 +59,10 @@ describe('the members of a DaemonSet', () => {
     ]);
     assert.equal(found.eligible, 5);
     assert.equal(found.counts.excluded, 1);
-    const taint = [{ code: 'taint', key: 'k', value: 'v', effect: 'NoSchedule' }];
+    const taint = [{ type: 'taint', key: 'k', value: 'v', effect: 'NoSchedule' }];
     assert.deepEqual(found.members[5]?.reasons, taint);
     assert.deepEqual(found.members[6]?.reasons, taint);
-    assert.deepEqual(found.members[2]?.reasons, [{ code: 'unschedulable', message: 'Insufficient cpu' }]);
+    assert.deepEqual(found.members[2]?.reasons, [{ type: 'unschedulable', message: 'Insufficient cpu' }]);
   });
 
   test("shows the controller's error for a node as the reason for its missing pod", () => {
@@ -76,7 +76,7 @@ describe('the members of a DaemonSet', () => {
     );
     const found = read(set, [node('n1'), node('n10')], [], [forbidden, killed]);
     assert.deepEqual(
-      found.members.map((p) => p.reasons.map((r) => ('reason' in r ? r.reason : r.code))),
+      found.members.map((p) => p.reasons.map((r) => ('reason' in r ? r.reason : r.type))),
       [['FailedDaemonPod'], ['FailedCreate']],
     );
   });
@@ -92,7 +92,7 @@ describe('the members of a DaemonSet', () => {
     const set = daemonSet();
     const found = read(set, [], [pod('a', set, { node: 'n1' })]);
     assert.deepEqual(brief(found), ['n1 misscheduled']);
-    assert.deepEqual(found.members[0]?.reasons, [{ code: 'nodeGone' }]);
+    assert.deepEqual(found.members[0]?.reasons, [{ type: 'nodeGone' }]);
   });
 
   test("prefers the pod that isn't being deleted", () => {

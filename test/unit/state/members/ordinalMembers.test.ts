@@ -48,7 +48,7 @@ describe('the members of a StatefulSet', () => {
     const found = read(set, [pod('web-6', set, { ready: false }), pod('web-5', set)]);
     assert.deepEqual(brief(found), ['web-5 ready', 'web-6 notReady', 'web-7 waiting', 'web-8 waiting']);
     assert.deepEqual(found.ordinals[3]?.reasons, [
-      { code: 'waitsForOrdinal', pod: 'web-6', state: 'notReady' },
+      { type: 'waitsForOrdinal', pod: 'web-6', state: 'notReady' },
     ]);
   });
 
@@ -94,7 +94,7 @@ describe('the members of a StatefulSet', () => {
       ordinal: 0,
       name: 'web-0',
       state: 'missing',
-      reasons: [{ code: 'event', reason: 'FailedCreate', message: quota }],
+      reasons: [{ type: 'event', reason: 'FailedCreate', message: quota }],
     });
     const again = read(set, [], { warnings: [warning(uid, 'FailedCreate', quota, old)] });
     assert.equal(again.ordinals[0]?.reasons.length, 1, 'until the event expires');
@@ -114,13 +114,13 @@ describe('the members of a StatefulSet', () => {
     const set = statefulSet({ spec: { replicas: 1, ...TEMPLATES } });
     const claims = [claim('data-web-0', { deleting: true })];
     assert.deepEqual(read(set, [], { claims }).ordinals[0]?.reasons, [
-      { code: 'claim', name: 'data-web-0', phase: 'Bound', deleting: true },
+      { type: 'claim', name: 'data-web-0', phase: 'Bound', deleting: true },
     ]);
     const going = statefulSet({ deleting: true, spec: { replicas: 2 } });
     const facts = read(going, []).ordinals.map((s) => s.reasons);
-    assert.deepEqual(facts, [[{ code: 'setDeleting' }], [{ code: 'setDeleting' }]]);
+    assert.deepEqual(facts, [[{ type: 'setDeleting' }], [{ type: 'setDeleting' }]]);
     const ahead = statefulSet({ generation: 2, spec: { replicas: 1 } });
-    assert.deepEqual(read(ahead, []).ordinals[0]?.reasons, [{ code: 'notObserved' }]);
+    assert.deepEqual(read(ahead, []).ordinals[0]?.reasons, [{ type: 'notObserved' }]);
   });
 
   test("for a pending pod, shows the state of its claim before the scheduler's message", () => {
@@ -128,11 +128,11 @@ describe('the members of a StatefulSet', () => {
     const message = '0/5 nodes are available: pod has unbound immediate PersistentVolumeClaims.';
     const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
     const waiting = pod('web-0', set, { node: '', claims: ['data-web-0'], status: { conditions } });
-    const scheduler = { code: 'unschedulable', message } as const;
+    const scheduler = { type: 'unschedulable', message } as const;
     const data = claim('data-web-0', { phase: 'Pending' });
     const found = read(set, [waiting], { claims: [data] });
     assert.equal(found.ordinals[0]?.state, 'pending');
-    const unbound = { code: 'claim', name: 'data-web-0', phase: 'Pending', deleting: false } as const;
+    const unbound = { type: 'claim', name: 'data-web-0', phase: 'Pending', deleting: false } as const;
     assert.deepEqual(
       found.ordinals[0].reasons.map((reason) => causeOf(reason).code),
       ['claim-unbound', 'unschedulable'],
@@ -149,23 +149,23 @@ describe('the members of a StatefulSet', () => {
     const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
     const waiting = pod('web-0', set, { node: '', claims: ['data-web-0'], status: { conditions } });
     const found = read(set, [waiting], { claims: [claim('data-web-0', { phase: 'Pending' })] });
-    assert.deepEqual(found.ordinals[0]?.reasons, [{ code: 'unschedulable', message }]);
+    assert.deepEqual(found.ordinals[0]?.reasons, [{ type: 'unschedulable', message }]);
   });
 
   test("reports first that a node was deleted or isn't ready", () => {
     const set = statefulSet({ spec: { replicas: 1 } });
     const going = pod('web-0', set, { deleting: true });
     assert.deepEqual(read(set, [going], { lost: false }).ordinals[0]?.reasons, [
-      { code: 'nodeNotReady', node: 'n1' },
+      { type: 'nodeNotReady', node: 'n1' },
     ]);
-    assert.deepEqual(read(set, [going], { lost: true }).ordinals[0]?.reasons, [{ code: 'nodeGone' }]);
+    assert.deepEqual(read(set, [going], { lost: true }).ordinals[0]?.reasons, [{ type: 'nodeGone' }]);
   });
 
   test('reports a pod as ready only after minReadySeconds', () => {
     const set = statefulSet({ spec: { replicas: 2, minReadySeconds: 40 } });
     const found = read(set, [pod('web-0', set, { readyFor: 30 })]);
     assert.deepEqual(brief(found), ['web-0 notReady', 'web-1 waiting']);
-    assert.deepEqual(found.ordinals[0]?.reasons, [{ code: 'settling', until: NOW + 10_000 }]);
+    assert.deepEqual(found.ordinals[0]?.reasons, [{ type: 'settling', until: NOW + 10_000 }]);
     assert.deepEqual(brief(read(set, [pod('web-0', set, { readyFor: 40 })])), [
       'web-0 ready',
       'web-1 missing',
@@ -187,11 +187,11 @@ describe('the members of a StatefulSet', () => {
       ],
     });
     assert.deepEqual(found.ordinals[0]?.reasons, [
-      { code: 'container', name: 'main', reason: 'CrashLoopBackOff', message: 'back-off 5m0s' },
+      { type: 'container', name: 'main', reason: 'CrashLoopBackOff', message: 'back-off 5m0s' },
     ]);
     assert.equal(found.ordinals[1]?.state, 'starting');
     assert.deepEqual(found.ordinals[1].reasons, [
-      { code: 'event', reason: 'FailedMount', message: 'MountVolume.SetUp failed' },
+      { type: 'event', reason: 'FailedMount', message: 'MountVolume.SetUp failed' },
     ]);
   });
 
@@ -266,7 +266,7 @@ describe('the members of a StatefulSet', () => {
             else if (policy === 'Parallel' || member === lowest) assert.equal(member.state, 'missing');
             else assert.equal(member.state, 'waiting');
             const [reason] = member.reasons;
-            if (reason?.code !== 'waitsForOrdinal') continue;
+            if (reason?.type !== 'waitsForOrdinal') continue;
             assert.equal(reason.pod, lowest?.name);
             assert.ok(member.ordinal > (lowest?.ordinal ?? Infinity));
           }

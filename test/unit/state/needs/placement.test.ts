@@ -122,12 +122,12 @@ describe('placement', () => {
     };
     const on = node('n1', { ...dSsd, taints: [taint('dedicated', 'NoExecute', 'db')] });
     assert.deepEqual(placementOn(placementSpec(template), on).reasons, [
-      { code: 'nodeName', want: 'other' },
-      { code: 'nodeSelector', key: 'd', want: 'hdd', have: 'ssd' },
-      { code: 'nodeSelector', key: 'gpu', want: 'yes' },
-      { code: 'nodeAffinity', expression: 'zone In [a, b]', invalid: false },
-      { code: 'nodeAffinity', expression: 'd In', invalid: true },
-      { code: 'taint', key: 'dedicated', value: 'db', effect: 'NoExecute' },
+      { type: 'nodeName', want: 'other' },
+      { type: 'nodeSelector', key: 'd', want: 'hdd', have: 'ssd' },
+      { type: 'nodeSelector', key: 'gpu', want: 'yes' },
+      { type: 'nodeAffinity', expression: 'zone In [a, b]', invalid: false },
+      { type: 'nodeAffinity', expression: 'd In', invalid: true },
+      { type: 'taint', key: 'dedicated', value: 'db', effect: 'NoExecute' },
     ]);
   });
 });

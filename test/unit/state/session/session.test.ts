@@ -49,11 +49,11 @@ class Bench implements AsyncDisposable {
   }
 
   pods(): readonly Row[] {
-    return this.rows.children('sets', formatKey({ kind: 'set', context: 'ctx', uid: 's' }));
+    return this.rows.children('sets', formatKey({ type: 'set', context: 'ctx', uid: 's' }));
   }
 
   states(): readonly string[] {
-    return this.pods().map((row) => (row.kind === 'ordinal' ? row.state : row.kind));
+    return this.pods().map((row) => (row.type === 'ordinal' ? row.state : row.type));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -76,7 +76,7 @@ test('shows pods as loading, not as missing, until the pod list is complete', as
   const [namespace] = bench.rows.children('sets', '');
   const [row] = bench.rows.children('sets', namespace?.key ?? '');
   assert.ok(
-    row?.kind === 'statefulset' && row.ready === 1 && !row.unready,
+    row?.type === 'statefulset' && row.ready === 1 && !row.unready,
     'uses the count of the controller',
   );
   const changed: string[] = [];
@@ -111,7 +111,7 @@ test('checks the pods of ready sets only after all pods have loaded', async (t) 
   await bench.start();
   const podsOf = t.mock.method(bench.session.store, 'podsOf');
   const rows = (): readonly Row[] =>
-    bench.rows.children('sets', formatKey({ kind: 'namespace', context: 'ctx', name: 'shop' }));
+    bench.rows.children('sets', formatKey({ type: 'namespace', context: 'ctx', name: 'shop' }));
   await until('the sets are there', () => rows().length === 2 && pods !== undefined);
   assert.ok(rows().every((row) => 'ready' in row && row.ready === 2 && row.expandable));
   assert.equal(podsOf.mock.callCount(), 0);

@@ -118,7 +118,7 @@ test('adds up the usage of all DaemonSets on a node', async () => {
   });
   const usage = daemonSetUsage(measured, n1, pods) ?? assert.fail();
   const row: NodeRow = {
-    kind: 'node',
+    type: 'node',
     key: '',
     expandable: true,
     context: 'ctx',

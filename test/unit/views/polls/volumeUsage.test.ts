@@ -147,7 +147,7 @@ test('pushes the warning, and removes it when the numbers are old', async () => 
   const { kubelets, rows, set, wait } = setUp(1);
   const pushed: (string | undefined)[] = [];
   rows.onDidChange(({ changes }) => {
-    for (const { row } of changes) if (row?.kind === 'statefulset') pushed.push(rowCause(row)?.code);
+    for (const { row } of changes) if (row?.type === 'statefulset') pushed.push(rowCause(row)?.code);
   });
   set();
   await wait(3);

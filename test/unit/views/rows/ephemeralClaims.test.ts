@@ -44,7 +44,7 @@ test("a re-created pod has no problem while its predecessor's claim is being del
 test("the claim of a deleted pod isn't retained, even if its name ends like an ordinal", () => {
   const rows = allRows([], ownedBy('old', claim('web-0-disk-1')));
   assert.deepEqual(
-    rows.filter(({ kind }) => kind === 'claim'),
+    rows.filter(({ type }) => type === 'claim'),
     [],
   );
 });

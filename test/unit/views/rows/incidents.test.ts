@@ -10,7 +10,7 @@ import { daemonSet, node, pod, rowSources, statefulSet } from '../../state/suppo
 
 function incidents(sources: RowSources): readonly string[] {
   return rootRows('sets', sources, undefined)
-    .filter(({ kind }) => kind === 'incident')
+    .filter(({ type }) => type === 'incident')
     .map((row) => {
       const sets = childRows(row.key, sources).map((child) => present(child).label);
       return `${present(row).label} | ${present(row).description} | ${sets.join()}`;
@@ -126,7 +126,7 @@ test("a failed node's incident comes first, counts as a problem, and passes the 
   assert.equal(present(row).label, 'Node n0 is not ready');
   assert.ok(comesFirst(row));
   assert.deepEqual(onlyProblems([{ row }]), [{ row }]);
-  assert.partialDeepStrictEqual(commandRow(row), { kind: 'node', name: 'n0' });
+  assert.partialDeepStrictEqual(commandRow(row), { type: 'node', name: 'n0' });
   assert.match(present(childRows(row.key, outage(1))[1] ?? assert.fail()).description, /^59\/60 · shop/);
 });
 

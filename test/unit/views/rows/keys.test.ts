@@ -8,27 +8,27 @@ const text = fc.oneof(fc.string(), fc.constantFrom('a/b', '', '%2F', 'kind@clust
 
 const anyKey: Arbitrary<RowKey> = fc.oneof(
   fc.record({
-    kind: fc.constantFrom('namespace' as const, 'retained' as const, 'node' as const),
+    type: fc.constantFrom('namespace' as const, 'retained' as const, 'node' as const),
     context: text,
     name: text,
   }),
-  fc.record({ kind: fc.constantFrom('set' as const, 'nodePod' as const), context: text, uid: text }),
-  fc.record({ kind: fc.constant('ordinal' as const), context: text, uid: text, ordinal: fc.nat() }),
-  fc.record({ kind: fc.constant('nodeMember' as const), context: text, uid: text, node: text }),
+  fc.record({ type: fc.constantFrom('set' as const, 'nodePod' as const), context: text, uid: text }),
+  fc.record({ type: fc.constant('ordinal' as const), context: text, uid: text, ordinal: fc.nat() }),
+  fc.record({ type: fc.constant('nodeMember' as const), context: text, uid: text, node: text }),
   fc.record({
-    kind: fc.constant('fold' as const),
+    type: fc.constant('fold' as const),
     context: text,
     uid: text,
     of: fc.constantFrom(...WORST_FIRST),
   }),
   fc.record({
-    kind: fc.constant('group' as const),
+    type: fc.constant('group' as const),
     context: text,
     uid: text,
     group: fc.constantFrom('retainedVolumes' as const, 'leftoverPods' as const),
   }),
   fc.record({
-    kind: fc.constantFrom('claim' as const, 'container' as const, 'warning' as const, 'problem' as const),
+    type: fc.constantFrom('claim' as const, 'container' as const, 'warning' as const, 'problem' as const),
     parent: text,
     id: text,
   }),

@@ -59,7 +59,7 @@ test("names the plugin's pod in the rows of the node, its pods and their sets, a
   assert.deepEqual(rows.map(causeOf), [BLAMED, BLAMED, BLAMED]);
   assert.deepEqual(nodePodRows('n1', sources).map(causeOf), [BLAMED, 'no BPF (exit code 1)', BLAMED]);
   assert.match(present(setRow(web, sources)).tooltip.join(), /plugin pod shop\/net-x is failing on n1: main/);
-  assert.equal(nodeTile(down, '', sources).reason?.code, 'network');
+  assert.equal(nodeTile(down, '', sources).reason?.type, 'network');
 });
 
 test('explains why a DaemonSet has no pod on the node', () => {

@@ -33,7 +33,7 @@ describe('retained volumes', () => {
     assert.deepEqual(more, []);
     assert.equal(present(shop).description, '2 retained volumes');
     const [group, ...others] = childRows(shop.key, from);
-    assert.ok(group?.kind === 'group');
+    assert.ok(group?.type === 'group');
     assert.deepEqual(others, []);
     assert.equal(present(group).label, 'Retained volumes');
     const claims = childRows(group.key, from);

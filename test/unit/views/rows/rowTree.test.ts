@@ -9,7 +9,7 @@ import { claim, daemonSet, node, pod, rowSources, statefulSet, warning } from '.
 
 const words = (rows: readonly Row[]): string[] =>
   rows.map((row) => {
-    switch (row.kind) {
+    switch (row.type) {
       case 'ordinal':
         return `${row.name} ${row.state}`;
       case 'nodeMember':
@@ -104,7 +104,7 @@ describe('rows', () => {
   test('shows namespaces, sets, pods and their details', () => {
     const [shop] = rootRows('sets', from, undefined);
     assert.deepEqual(shop, {
-      kind: 'namespace',
+      type: 'namespace',
       key: 'namespace/ctx/shop',
       expandable: true,
       context: 'ctx',
@@ -140,14 +140,14 @@ describe('rows', () => {
 
   test('counts the ready pods of a set, and mentions the first unready one', () => {
     const [daemons, set] = childRows('namespace/ctx/shop', from);
-    assert.ok(set?.kind === 'statefulset' && daemons?.kind === 'daemonset');
+    assert.ok(set?.type === 'statefulset' && daemons?.type === 'daemonset');
     assert.deepEqual([set.ready, set.replicas, set.rolling], [1, 3, false]);
     assert.deepEqual(set.unready, {
       member: 'mongodb-1',
       isProblem: true,
       podUid: 'm1',
       state: 'failing',
-      reason: { code: 'container', name: 'main', reason: 'CrashLoopBackOff' },
+      reason: { type: 'container', name: 'main', reason: 'CrashLoopBackOff' },
     });
     assert.deepEqual([daemons.ready, daemons.eligible, daemons.excluded], [1, 2, 1]);
     assert.deepEqual(daemons.unready, { member: 'n10', isProblem: false, state: 'missing' });
@@ -157,12 +157,12 @@ describe('rows', () => {
     const set = statefulSet({ spec: { replicas: 3, podManagementPolicy: 'Parallel' } });
     const pods = [pod('web-0', set, { phase: 'Pending' }), pod('web-1', set, { phase: 'Failed' })];
     const [row] = childRows('namespace/ctx/shop', rowSources({ statefulsets: [set], pods }));
-    assert.equal(row?.kind === 'statefulset' && row.unready?.member, 'web-1');
+    assert.equal(row?.type === 'statefulset' && row.unready?.member, 'web-1');
   });
 
   test('includes the pod and ports that commands need', () => {
     const row = rowOf('sets', `ordinal/ctx/${mongo.meta.uid}/1`, from, undefined);
-    assert.ok(row?.kind === 'ordinal');
+    assert.ok(row?.type === 'ordinal');
     assert.deepEqual(row.pod?.ref, { context: 'ctx', namespace: 'shop', name: 'mongodb-1', uid: 'm1' });
     const { status, ready, total, restarts, node: on, updated } = row.pod;
     assert.deepEqual(
@@ -175,7 +175,7 @@ describe('rows', () => {
   test('sorts nodes by name, and shows the pods of DaemonSets first', () => {
     const nodes = rootRows('nodes', from, undefined);
     assert.deepEqual(words(nodes), ['n2', 'n3', 'n10']);
-    assert.ok(nodes[0]?.kind === 'node' && nodes[1]?.kind === 'node');
+    assert.ok(nodes[0]?.type === 'node' && nodes[1]?.type === 'node');
     assert.equal(nodes[0].pods, 3);
     assert.deepEqual(nodes[1].taints, ['k:NoSchedule']);
     assert.deepEqual(words(childRows(nodes[0].key, from)), [
@@ -230,7 +230,7 @@ describe('rows', () => {
       { ...from, recreatedIn: (k) => (k === key ? 2500 : undefined) },
       undefined,
     );
-    assert.equal(row?.kind === 'ordinal' && row.recreatedIn, 2500);
+    assert.equal(row?.type === 'ordinal' && row.recreatedIn, 2500);
   });
 
   test('recognizes updated pods of a DaemonSet by their template generation', () => {
@@ -281,6 +281,6 @@ test("a ready pod that has only resolved warnings isn't expandable", () => {
   const over = warning('w0', 'FailedScheduling', '0/1 nodes are available', 600);
   const objects = { statefulsets: [web], pods: [pod('web-0', web, { uid: 'w0' })] };
   const from = rowSources({ ...objects, statefulsetWarnings: [over] });
-  const [ordinalRow] = walk('sets', from).filter((row) => row.kind === 'ordinal');
+  const [ordinalRow] = walk('sets', from).filter((row) => row.type === 'ordinal');
   assert.equal(ordinalRow?.expandable, false);
 });

@@ -249,7 +249,7 @@ test('severity follows impact, and never shows only in color', () => {
 
 describe('port forwards of a set', () => {
   const forward = (localPort: number, more: object = {}): object => ({
-    kind: 'forward',
+    type: 'forward',
     address: '127.0.0.1',
     exposed: false,
     connections: 1,
@@ -260,7 +260,7 @@ describe('port forwards of a set', () => {
   const waiting = (localPort: number): object =>
     forward(localPort, { state: { type: 'waiting', why: "pod web-1 isn't ready" }, connections: 0 });
   const text = (...forwards: object[]): string => {
-    const row = { kind: 'forwardSet', member: 'web', remotePort: 80, localPort: 8080, forwards };
+    const row = { type: 'forwardSet', member: 'web', remotePort: 80, localPort: 8080, forwards };
     const { label, description } = present(row as never);
     return `${label} ${description}`;
   };

@@ -80,8 +80,8 @@ function* missingLogs(
 }
 
 function pathNode(volume: YamlNode): YamlNode | undefined {
-  const source = volume.kind === 'map' ? volume.byKey.get('hostPath')?.value : undefined;
-  return source?.kind === 'map' ? source.byKey.get('path')?.value : undefined;
+  const source = volume.type === 'map' ? volume.byKey.get('hostPath')?.value : undefined;
+  return source?.type === 'map' ? source.byKey.get('path')?.value : undefined;
 }
 
 function mountLogs({ file, object }: RuleContext, set: SetView, container: ContainerView): Fix {

@@ -208,7 +208,7 @@ export const databaseVolumeShared: Rule = {
       const title = name === undefined ? undefined : mounted.get(name);
       if (title === undefined) continue;
       for (const { value: mode } of seqAt(node, 'spec', 'accessModes')?.items ?? []) {
-        if (mode.kind !== 'scalar' || !/^Read(?:Write|Only)Many$/.test(mode.text)) continue;
+        if (mode.type !== 'scalar' || !/^Read(?:Write|Only)Many$/.test(mode.text)) continue;
         const alone = seqAt(node, 'spec', 'accessModes')?.items.length === 1;
         yield problemAt(mode, l10n.t("{0} isn't suitable for {1}. Use ReadWriteOnce.", mode.text, title), {
           fixes: () => (alone ? [changeTo(mode, 'ReadWriteOnce')] : []),
@@ -291,7 +291,7 @@ function kept({ object, file }: RuleContext, set: SetView, { container }: Databa
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } },
   };
   const used = container.mounts.some(
-    ({ node }) => at(node, 'mountPath')?.kind === 'scalar' && covers(node, folder),
+    ({ node }) => at(node, 'mountPath')?.type === 'scalar' && covers(node, folder),
   );
   const steps: EditStep[] = [
     (text, root) => {
@@ -312,6 +312,6 @@ function kept({ object, file }: RuleContext, set: SetView, { container }: Databa
 
 function covers(mount: MapNode, folder: string): boolean {
   const path = at(mount, 'mountPath');
-  const text = path?.kind === 'scalar' ? trimEnd(path.text, '/') : '';
+  const text = path?.type === 'scalar' ? trimEnd(path.text, '/') : '';
   return folder === text || folder.startsWith(`${text}/`);
 }

@@ -166,7 +166,7 @@ export const commandSkipsStartScript: Rule = {
     for (const { container, facts } of known(context, ...Object.keys(servers))) {
       const command = seqAt(container.node, 'command');
       const first = command?.items[0]?.value;
-      if (!command || first?.kind !== 'scalar' || !servers[facts.system]?.test(first.text)) continue;
+      if (!command || first?.type !== 'scalar' || !servers[facts.system]?.test(first.text)) continue;
       const ignored = container.env.find(
         ({ name }) => name !== undefined && facts.initEnv.includes(name.replace(/_FILE$/, '')),
       );

@@ -86,7 +86,7 @@ export const redisMaxmemoryMissing: Rule = {
       const first = seqAt(node, 'command')?.items[0]?.value;
       const server = /^(?:redis|valkey)-server$/;
       const runsServer =
-        startScriptRuns(container, server) || (first?.kind === 'scalar' && server.test(first.text));
+        startScriptRuns(container, server) || (first?.type === 'scalar' && server.test(first.text));
       const maxmemory = runsServer ? maxmemoryOf(serverIn(one)) : undefined;
       if (!limit || maxmemory === undefined || maxmemory <= limit.mebibytes * (1 - BESIDE_HEAP)) continue;
       if (maxmemory < Infinity) {

@@ -12,8 +12,8 @@ test('lists excluded nodes with their reasons, then eligible nodes', () => {
       items: [
         {
           reasons: [
-            { code: 'taint', key: 'dedicated', value: 'db', effect: 'NoSchedule' },
-            { code: 'nodeSelector', key: 'disk', want: 'ssd' },
+            { type: 'taint', key: 'dedicated', value: 'db', effect: 'NoSchedule' },
+            { type: 'nodeSelector', key: 'disk', want: 'ssd' },
           ],
           nodes: { items: ['a', 'd\u202e'], complete: true },
           count: 2,
@@ -37,7 +37,7 @@ test('lists excluded nodes with their reasons, then eligible nodes', () => {
 
 test('lists failed nodes apart from excluded nodes', () => {
   const group = (key: string, name: string) => ({
-    reasons: [{ code: 'taint' as const, key, value: '', effect: 'NoSchedule' }],
+    reasons: [{ type: 'taint' as const, key, value: '', effect: 'NoSchedule' }],
     nodes: { items: [name], complete: true },
     count: 1,
   });

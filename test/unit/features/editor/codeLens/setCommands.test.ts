@@ -128,7 +128,7 @@ describe('setCommandsAt', () => {
       }).some(({ command }) => command === 'kubesets.restartSet');
     assert.equal(offers('patch statefulsets.apps'), true);
     assert.equal(offers('delete pods'), false);
-    assert.equal(offers('delete pods', { kind: 'statefulset' }), true, 'the strategy in the cluster counts');
+    assert.equal(offers('delete pods', { type: 'statefulset' }), true, 'the strategy in the cluster counts');
   });
 
   it('offers to forward the port at the cursor', () => {

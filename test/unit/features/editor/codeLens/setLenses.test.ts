@@ -32,7 +32,7 @@ items:
 `;
 
 const row: StatefulSetRow = {
-  kind: 'statefulset',
+  type: 'statefulset',
   key: 'k',
   expandable: true,
   set: { kind: 'StatefulSet', context: 'test', namespace: 'db', name: 'mongodb', uid: 'u' },
@@ -46,7 +46,7 @@ const row: StatefulSetRow = {
     member: 'mongodb-2',
     isProblem: true,
     state: 'pending',
-    reason: { code: 'unschedulable', message: '0/6 nodes are available: 6 Insufficient cpu.' },
+    reason: { type: 'unschedulable', message: '0/6 nodes are available: 6 Insufficient cpu.' },
   },
   ports: [],
 };
@@ -203,7 +203,7 @@ describe('lensesOf', () => {
     const { replicas, ...common } = row;
     const daemonSet: DaemonSetRow = {
       ...common,
-      kind: 'daemonset',
+      type: 'daemonset',
       set: { ...row.set, kind: 'DaemonSet', name: 'fluentd' },
       ready: 5,
       eligible: 5,

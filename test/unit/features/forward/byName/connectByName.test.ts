@@ -14,7 +14,7 @@ interface Terminal {
 }
 
 const proxy = (context: string, localPort: number): object => ({
-  kind: 'names',
+  type: 'names',
   context,
   localPort,
   namespaces: ['shop'],

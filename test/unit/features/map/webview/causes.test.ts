@@ -5,7 +5,7 @@ import { Tiles } from '../../../../../src/features/map/webview/tiles.ts';
 import type { Tile } from '../../../../../src/features/map/map.ts';
 
 const message = 'The disk of the container runtime is full or read-only';
-const reason = { code: 'event', reason: 'KubeletNotReady', message } as const;
+const reason = { type: 'event', reason: 'KubeletNotReady', message } as const;
 
 /** Returns how often a map draws the whole message. */
 function countCauses(tiles: readonly Tile[]): number {

@@ -9,7 +9,7 @@ const HOUR = 3_600_000;
 const node = (name: string, state: Tile['state'], since?: number, message = 'Kubelet stopped'): Tile => ({
   name,
   state,
-  ...(since === undefined ? {} : { since, reason: { code: 'event', reason: 'NotReady', message } }),
+  ...(since === undefined ? {} : { since, reason: { type: 'event', reason: 'NotReady', message } }),
 });
 
 test("shows the start time and the cause of a group's most frequent problem", () => {

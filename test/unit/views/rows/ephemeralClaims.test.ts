@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Claim, Pod } from '../../../../src/state/objects/objects.ts';
+import type { Claim, Pod, Warning } from '../../../../src/state/objects/objects.ts';
 import { rowCause } from '../../../../src/views/rows/rowCause.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
-import { claim, pod, rowSources, statefulSet } from '../../state/support.ts';
+import { claim, pod, rowSources, statefulSet, warning } from '../../state/support.ts';
 
 const web = statefulSet({ spec: { replicas: 1 }, status: { readyReplicas: 1 } });
 
@@ -12,8 +12,9 @@ function ownedBy(uid: string, object: Claim): Claim {
   return { ...object, meta: { ...object.meta, owner: { kind: 'Pod', name: 'web-0', uid } } };
 }
 
-function allRows(pods: readonly Pod[], scratch: Claim): readonly Row[] {
-  const sources = rowSources({ statefulsets: [web], pods, persistentvolumeclaims: [scratch] });
+function allRows(pods: readonly Pod[], scratch?: Claim, events: readonly Warning[] = []): readonly Row[] {
+  const persistentvolumeclaims = scratch ? [scratch] : [];
+  const sources = rowSources({ statefulsets: [web], pods, persistentvolumeclaims, events });
   const withChildren = (row: Row): readonly Row[] => [
     row,
     ...childRows(row.key, sources).flatMap(withChildren),
@@ -39,6 +40,19 @@ test("a re-created pod has no problem while its predecessor's claim is being del
   const successor = pod('web-0', web, { uid: 'new', node: '', created: 1, ephemeral: ['scratch'] });
   const deleted = ownedBy('old', claim('web-0-scratch', { deleting: true }));
   assert.deepEqual(causesOf(allRows([successor], deleted)), []);
+});
+
+test("a predecessor's claim that stays is the cause", () => {
+  const successor = pod('web-0', web, { uid: 'new', node: '', created: 600, ephemeral: ['scratch'] });
+  const held = ownedBy('old', claim('web-0-scratch', { deleting: true }));
+  assert.ok(causesOf(allRows([successor], held)).includes('claim-terminating'));
+});
+
+test("an unknown error in creating an ephemeral claim isn't blamed on the provisioner", () => {
+  const pending = pod('web-0', web, { uid: 'new', node: '', ephemeral: ['scratch'] });
+  const message = 'ephemeral volume scratch: create PVC web-0-scratch: etcdserver: request timed out';
+  const rows = allRows([pending], undefined, [warning('new', 'FailedBinding', message)]);
+  assert.deepEqual([...new Set(causesOf(rows))], ['unknown']);
 });
 
 test("the claim of a deleted pod isn't retained, even if its name ends like an ordinal", () => {

@@ -122,7 +122,7 @@ function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRe
   if (code !== 'managed' || !set)
     throw new UserError({ code: code === 'forbidden' ? code : 'invalid', reason: code, message });
   const open = vscode.l10n.t('Show Managing Resource');
-  const row = { kind: set.kind.toLowerCase(), set: { ...set, ...clusterRef(cluster) } };
+  const row = { type: set.kind.toLowerCase(), set: { ...set, ...clusterRef(cluster) } };
   void notify('warning', message, open).then(
     (answer) => answer === open && vscode.commands.executeCommand('kubesets.showManager', { row }),
   );

@@ -433,7 +433,7 @@ function* localVolumes({ model }: Prediction): Iterable<Risk> {
           node,
         )
       : l10n.t(
-          "{0} may not start again while node {1} is cordoned or not ready. Couldn't check whether another node can reach its volumes.",
+          "{0} might not start again while node {1} is cordoned or not ready. Couldn't check whether another node can reach its volumes.",
           objectsText(all),
           node,
         );

@@ -4,6 +4,7 @@ import type { Findings } from '../objects/findings.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
 import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
+import { innermost } from './messages.ts';
 import type { Reason } from './reason.ts';
 import { latestReason, newestWarnings, sinceText, type PodSources } from './sources.ts';
 import { schedulingReason } from './scheduling.ts';
@@ -45,9 +46,10 @@ function rejectedClaimReason(name: string, pod: Pod, sources: PodSources): reado
     .filter(({ reason, message }) => reason === 'FailedBinding' && message.includes(`create PVC ${name}:`));
   const [failure] = newestWarnings(failures, 1);
   if (!failure) return [];
-  const { reason, message } = failure;
+  const { message } = failure;
   const match = matchMessage('admission', message);
-  return [match ? found(match.cause, match.values, message) : { type: 'event', reason, message }];
+  if (match) return [found(match.cause, match.values, message)];
+  return [found('unknown', [innermost(message)], message)];
 }
 
 /** A pod uses an ephemeral claim only if it owns it (`VolumeIsForPod` in k8s.io/component-helpers/storage/ephemeral). */

@@ -232,9 +232,7 @@ const claims = {
   'claim-name-taken': {
     summary: (name = '') => l10n.t('Claim name is taken: {0}', name),
     remedy: () =>
-      l10n.t(
-        'Rename the ephemeral volume. If the other claim and its data are no longer needed, delete it instead.',
-      ),
+      l10n.t('Rename the ephemeral volume, or delete the existing claim if you no longer need its data.'),
   },
   'claim-terminating': {
     messages: from('scheduler', /persistentvolumeclaim "([^"]+)" is being deleted/),

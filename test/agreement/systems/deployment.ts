@@ -121,7 +121,7 @@ export class Deployment implements AsyncDisposable {
     fake.reset(String(port));
     const log = { error: console.error } as never;
     const deps = { worker: client, forwards, log, views: { reveal: () => Promise.resolve() } };
-    const started = await portForwardAll(deps, { row: { kind: set.kind.toLowerCase(), set } });
+    const started = await portForwardAll(deps, { row: { type: set.kind.toLowerCase(), set } });
     const [question] = fake.texts('pick');
     if (question !== undefined && isFirst) assert.equal(question.split('\n')[1], String(port));
     return this.forward(started?.id ?? '', 'to listen', (rows) =>

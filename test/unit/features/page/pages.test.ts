@@ -89,7 +89,7 @@ test('a webview can run only the commands of its buttons, on the rows that the e
     await send({ type: 'run', command, member: 'web-0' });
   await send({ type: 'run', command: 'openShell', member: 'web-1' });
   assert.deepEqual(state.ran, []);
-  await send({ type: 'run', command: 'openShell', member: 'web-0', row: { kind: 'forged' } });
+  await send({ type: 'run', command: 'openShell', member: 'web-0', row: { type: 'forged' } });
   assert.deepEqual(state.ran.splice(0), [['kubesets.openShell', { row }]]);
 
   connect({ watch: { type: 'live' }, readOnly: true });

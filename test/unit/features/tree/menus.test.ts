@@ -231,8 +231,8 @@ test('every menu has at most ten entries and three buttons, and reaches all comm
     remedy ? [{ command } as Cause] : [],
   );
   const offered = new Set<string>();
-  for (const [kind, fields] of Object.entries(variants)) {
-    const values = combinations({ kind: [kind], ...fields }).flatMap((row) =>
+  for (const [type, fields] of Object.entries(variants)) {
+    const values = combinations({ type: [type], ...fields }).flatMap((row) =>
       [undefined, ...remedies].map((cause) => contextValueOf(commands, row as Row, {}, cause)),
     );
     const longest = { menu: 0, submenu: 0, buttons: 0 };
@@ -260,7 +260,7 @@ test('every menu has at most ten entries and three buttons, and reaches all comm
       longest.submenu = Math.max(longest.submenu, more.length);
       longest.buttons = Math.max(longest.buttons, buttons.length);
     }
-    t.diagnostic(`${kind}: ${JSON.stringify(longest)}`);
+    t.diagnostic(`${type}: ${JSON.stringify(longest)}`);
   }
   // Fails if `variants` lacks the rows of a command.
   for (const [name, { rows, remedy }] of entriesOf(commands))

@@ -85,8 +85,8 @@ test('lists problems first, but keeps workloads in place while their pods start'
   const changed = new Emitter<{ view: ViewName; changes: readonly RowChange[] }>();
   const namespace = (key: string, notReady: number) => ({ type: 'namespace', key, notReady });
   const set = (key: string, isProblem = false) => ({ type: 'daemonset', key, unready: { isProblem } });
-  const pods = (kind: string) =>
-    ['ready', 'failing'].map((state) => ({ kind, key: `${kind} ${state}`, state, reasons: [] }));
+  const pods = (type: string) =>
+    ['ready', 'failing'].map((state) => ({ type, key: `${type} ${state}`, state, reasons: [] }));
   const rows: Record<string, readonly object[]> = {
     '': [{ type: 'problem', key: 'denied' }, namespace('a', 0), namespace('b', 1)],
     b: [set('db'), set('web')],

@@ -79,7 +79,7 @@ function sameNode(a: YamlNode, b: YamlNode, pairs: Map<YamlNode, YamlNode>): voi
   if (pair) return assert.ok(pair === b, 'another node is shared');
   pairs.set(a, b);
   sameRange(a.range, b.range);
-  assert.ok(a.type === b.type && a.height === b.height, 'another kind or height');
+  assert.ok(a.type === b.type && a.height === b.height, 'another type or height');
   assert.equal(a.parent?.step, b.parent?.step);
   assert.equal(a.parent === undefined, b.parent === undefined);
   if (a.parent && b.parent) sameNode(a.parent.node, b.parent.node, pairs);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { rowOf } from '../../../../src/host/selection.ts';
 import type { Effect } from '../../../../src/operations/model/consequences.ts';
-import { fake } from '../../../support/fakeVscode.ts';
+import { commands, fake } from '../../../support/fakeVscode.ts';
 import type { Question } from '../../../../src/operations/plan/confirm.ui.ts';
 import type { Failure, Plan } from '../../../../src/operations/plan/protocol.ts';
 import { fakePlanner, planWith, podObject, risk } from '../support.ts';
@@ -121,11 +122,14 @@ test('reports a refusal without a dialog, even if it comes with a changed plan',
   assert.equal(runs.length, 1);
 });
 
-test('refuses to fight an operator with a warning instead of an error', async () => {
+test('refuses to fight an operator with a warning instead of an error', async (t) => {
+  const executed = t.mock.method(commands, 'executeCommand');
   const risks = [{ ...risk('refusal', 'managed', 'Managed.'), objects: [{ ...pod, kind: 'StatefulSet' }] }];
   const { result, runs } = confirm(['Show Managing Resource'], { plan: () => planWith({ risks }) });
   await assert.rejects(result, canceled);
   assert.deepEqual([runs, fake.texts('warning'), fake.answers], [[], ['Managed.'], []]);
+  const [command, argument] = executed.mock.calls[0]?.arguments ?? [];
+  assert.deepEqual([command, rowOf(argument)?.type], ['kubesets.showManager', 'statefulset']);
 });
 
 test("doesn't ask if the plan has no steps", async () => {

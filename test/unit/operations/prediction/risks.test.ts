@@ -142,7 +142,7 @@ test('a volume is local if no other node can reach it, whatever its label is cal
     const volume = item('Volume', 'pv-db-0', {}, { spec });
     const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes });
     const warning = plan.risks.find(({ code }) => code === 'local-volume');
-    if (warning) assert.match(warning.message, hasAllNodes ? /can't start again/ : /may not start again/);
+    if (warning) assert.match(warning.message, hasAllNodes ? /can't start again/ : /might not start again/);
     return warning !== undefined;
   };
   assert.equal(warnsWith('example.com/disk', 'one'), true);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Claim, Pod, Warning } from '../../../../src/state/objects/objects.ts';
+import type { Store } from '../../../../src/state/store/store.ts';
 import { rowCause } from '../../../../src/views/rows/rowCause.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
@@ -12,9 +13,10 @@ function ownedBy(uid: string, object: Claim): Claim {
   return { ...object, meta: { ...object.meta, owner: { kind: 'Pod', name: 'web-0', uid } } };
 }
 
-function allRows(pods: readonly Pod[], scratch?: Claim, events: readonly Warning[] = []): readonly Row[] {
+function allRows(pods: readonly Pod[], scratch?: Claim, warnings: readonly Warning[] = []): readonly Row[] {
   const persistentvolumeclaims = scratch ? [scratch] : [];
-  const sources = rowSources({ statefulsets: [web], pods, persistentvolumeclaims, events });
+  const sources = rowSources({ statefulsets: [web], pods, persistentvolumeclaims });
+  (sources.view as Store).setWarnings('new', warnings);
   const withChildren = (row: Row): readonly Row[] => [
     row,
     ...childRows(row.key, sources).flatMap(withChildren),
@@ -53,6 +55,7 @@ test("an unknown error in creating an ephemeral claim isn't blamed on the provis
   const message = 'ephemeral volume scratch: create PVC web-0-scratch: etcdserver: request timed out';
   const rows = allRows([pending], undefined, [warning('new', 'FailedBinding', message)]);
   assert.deepEqual([...new Set(causesOf(rows))], ['unknown']);
+  assert.match(rows.map(rowCause).find(Boolean)?.summary ?? '', /^(etcdserver: )?request timed out/);
 });
 
 test("the claim of a deleted pod isn't retained, even if its name ends like an ordinal", () => {

@@ -176,7 +176,7 @@ const claims = {
     summary: (name = '') => l10n.t('Storage class "{0}" not found', name),
     remedy: () =>
       l10n.t(
-        'Create the storage class. To use another one, re-create the StatefulSet and its pending claims.',
+        'Create the storage class, or name another one and delete the pending claim and its pod. To change volumeClaimTemplates, re-create the StatefulSet.',
       ),
   },
   'provisioning-denied': {

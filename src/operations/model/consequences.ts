@@ -16,6 +16,15 @@ export interface Effect extends ObjectRef {
   readonly node?: string;
   /** The changed fields. For a pod, those of its template. */
   readonly changes?: readonly FieldChange[];
+  /** For a deleted pod, why its successor won't start. For a created pod, why it won't start itself. */
+  readonly obstacle?: Obstacle;
+}
+
+/** The cause that keeps a new pod from starting. With the code `waiting`, the pod follows when other pods are ready. */
+export interface Obstacle {
+  /** docs/causes.md lists the codes. */
+  readonly code: string;
+  readonly summary: string;
 }
 
 export type DeletionCause =
@@ -34,6 +43,8 @@ export interface Risk {
   readonly code: string;
   readonly level: (typeof riskLevels)[number];
   readonly message: string;
+  /** The consequence as a short sentence, for the title of the dialog. Only dangerous risks have one, and Enter never confirms them. */
+  readonly headline?: string;
   /** The objects that a remedy applies to. */
   readonly objects?: readonly ObjectRef[];
 }

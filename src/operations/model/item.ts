@@ -1,4 +1,4 @@
-import type { V1DaemonSet, V1LabelSelector, V1Pod, V1StatefulSet } from '@kubernetes/client-node';
+import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
@@ -9,6 +9,9 @@ import type { ObjectRef, StepObject } from './refs.ts';
 export interface OwnerRef {
   readonly uid: string;
   readonly kind: string;
+  /** Missing if a simulation has added the owner. */
+  readonly apiVersion?: string | undefined;
+  readonly name?: string | undefined;
   readonly controller: boolean;
 }
 
@@ -27,6 +30,8 @@ export interface Item<Raw = RawObject> extends ObjectRef {
 }
 
 export interface PodItem extends Item {
+  /** Lists have only the fields in podMessage.ts. */
+  readonly spec: Json<V1PodSpec>;
   /** The node that the pod runs on, or that its DaemonSet has selected. */
   readonly node: string | undefined;
   /** The names of its claims, including those of `ephemeralClaims`. */
@@ -109,9 +114,11 @@ const BUILT_IN_FINALIZER =
 /** Keeps only the metadata of an object. */
 export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = {} }: RawObject): Item {
   const { namespace, name = '', uid = '', labels = {}, finalizers = [], ownerReferences = [] } = metadata;
-  const owners = ownerReferences.map(({ uid = '', kind = '', controller = false }) => ({
+  const owners = ownerReferences.map(({ uid = '', apiVersion, kind = '', name, controller = false }) => ({
     uid,
+    apiVersion,
     kind,
+    name,
     controller,
   }));
   // The token controller deletes a token with its ServiceAccount, as if that were its owner.
@@ -143,6 +150,7 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
   return {
     ...item,
+    spec,
     node: targetNode(spec),
     claims: claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),

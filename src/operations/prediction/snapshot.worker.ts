@@ -3,64 +3,19 @@ import { memo } from '../../base/memo.ts';
 import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
 import { listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
-import type { Message } from '../../kube/api/protobuf.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { trimNode } from '../../state/objects/trim.ts';
-import { NODE, nodeSelector, VOLUME } from '../../state/store/protobufMessages.ts';
+import { NODE } from '../../state/store/protobufMessages.ts';
 import { hasType, isPod, itemOf, metadataItem, nameKey, types } from '../model/item.ts';
 import type { Item, PodItem, SetItem, Type } from '../model/item.ts';
 import { missingError } from '../model/missingError.ts';
 import type { ClusterState, Unchecked } from '../model/model.ts';
+import { POD } from '../model/podMessage.ts';
 import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';
-
-/** The fields that `itemOf` reads. Field numbers: k8s.io/api/core/v1/generated.proto */
-const POD: Message = {
-  1: [
-    'metadata',
-    {
-      1: ['name', 'string'],
-      3: ['namespace', 'string'],
-      5: ['uid', 'string'],
-      9: ['deletionTimestamp', 'time'],
-      10: ['deletionGracePeriodSeconds', 'number'],
-      11: ['labels', 'strings'],
-      13: [
-        'ownerReferences',
-        { 1: ['kind', 'string'], 4: ['uid', 'string'], 6: ['controller', 'boolean'] },
-        'repeated',
-      ],
-      14: ['finalizers', 'string', 'repeated'],
-    },
-  ],
-  2: [
-    'spec',
-    {
-      1: ['volumes', VOLUME, 'repeated'],
-      4: ['terminationGracePeriodSeconds', 'number'],
-      10: ['nodeName', 'string'],
-      11: ['hostNetwork', 'boolean'],
-      18: [
-        'affinity',
-        { 1: ['nodeAffinity', { 1: ['requiredDuringSchedulingIgnoredDuringExecution', nodeSelector] }] },
-      ],
-    },
-  ],
-  3: [
-    'status',
-    {
-      1: ['phase', 'string'],
-      2: [
-        'conditions',
-        { 1: ['type', 'string'], 2: ['status', 'string'], 4: ['lastTransitionTime', 'time'] },
-        'repeated',
-      ],
-    },
-  ],
-};
 
 /** The kinds whose spec or status affects a prediction. Of all others, only the metadata is read. */
 const NAMESPACED = [

@@ -19,7 +19,7 @@ const metadata: Message = {
   ],
 };
 
-const condition: Message = {
+export const condition: Message = {
   1: ['type', 'string'],
   2: ['status', 'string'],
   4: ['lastTransitionTime', 'time'],
@@ -43,7 +43,7 @@ const containerState: Message = {
   ],
 };
 
-const containerStatus: Message = {
+export const containerStatus: Message = {
   1: ['name', 'string'],
   2: ['state', containerState],
   3: ['lastState', containerState],

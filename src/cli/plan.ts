@@ -57,16 +57,19 @@ function parseOperation({ paths, replicas, format }: Options): (namespace: strin
 
 function toJson({ effects, risks }: Plan): object {
   return {
-    effects: effects.map(({ action, kind, namespace = '', name, losesData, revision, node, isDelayed }) => ({
-      action,
-      kind,
-      namespace,
-      name,
-      losesData,
-      revision,
-      node,
-      delayed: isDelayed,
-    })),
+    effects: effects.map(
+      ({ action, kind, namespace = '', name, losesData, revision, node, isDelayed, obstacle }) => ({
+        action,
+        kind,
+        namespace,
+        name,
+        losesData,
+        revision,
+        node,
+        delayed: isDelayed,
+        obstacle,
+      }),
+    ),
     risks: risks.map(({ code, message, level }) => ({
       code,
       message,

@@ -43,8 +43,8 @@ export interface Api {
   request<T>(request: ApiRequest): Promise<ApiResponse<T>>;
 }
 
-/** Returns a client that sends every change as a dry run. */
-export function dryRun(api: Api): Api {
+/** Returns a client that sends every change as a dry run. `onWarning` gets the server's warnings about them. */
+export function dryRun(api: Api, onWarning?: (warning: string) => void): Api {
   const dry = (request: ApiRequest): ApiRequest => {
     if (!changes(request)) return request;
     const { method, query, body } = request;
@@ -53,11 +53,16 @@ export function dryRun(api: Api): Api {
     const options = method === 'DELETE' ? { body: { ...(body as object), dryRun: ['All'] } } : {};
     return { ...request, ...options, query: { ...query, dryRun: 'All' } };
   };
+  const send = async <T>(request: ApiRequest): Promise<ApiResponse<T>> => {
+    const response = await api.request<T>(dry(request));
+    if (changes(request)) for (const warning of response.warnings) onWarning?.(warning);
+    return response;
+  };
   return {
     server: api.server,
     clock: api.clock,
-    json: (request) => api.json(dry(request)),
-    request: (request) => api.request(dry(request)),
+    json: async <T>(request: ApiRequest) => (await send<T>(request)).body,
+    request: send,
   };
 }
 

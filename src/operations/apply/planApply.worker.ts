@@ -63,17 +63,13 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const steps: Step[] = [];
   for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind }))))
     steps.push(...(await stepsOf(snapshot, planned, namespace, provided)));
-  const warnings = new Set(outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : [])));
+  const warnings = outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : []));
+  for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
     ...(await ownerRisks(snapshot, steps)),
     ...all.flatMap(conflictRisks),
     ...problems.map((message): Risk => ({ code: 'lint', level: 'availability', message })),
     ...all.flatMap(({ recreation }) => (recreation ? recreationRisk(recreation) : [])),
-    ...[...warnings].map((one): Risk => ({
-      code: 'warning',
-      level: 'other',
-      message: l10n.t('Warning from the server: {0}', one),
-    })),
   ];
   return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps, all) };
 }

@@ -50,9 +50,9 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     const affected = new Set([...model.fates.keys()].map(({ uid }) => uid));
     const isRelevant = (item: Item): boolean =>
       affected.has(item.uid) || isPod(item) || 'metadata' in item.raw;
-    const { nodes, hasAllNodes, unchecked, minorVersion, date } = snapshot;
+    const { nodes, hasAllNodes, unchecked, verdicts, minorVersion, date } = snapshot;
     const items = new Map([...snapshot.items].filter(([, item]) => isRelevant(item)));
-    const state = { items, nodes, hasAllNodes, unchecked, minorVersion, date };
+    const state = { items, nodes, hasAllNodes, unchecked, verdicts, minorVersion, date };
     return {
       ...keepingData(
         state,

@@ -1,9 +1,11 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
 import type { Json, RawObject } from '../../kube/api/types.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import { containerFailure } from '../../state/members/podState.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
-import { targetNode } from '../../state/objects/trim.ts';
+import { targetNode, trimPod } from '../../state/objects/trim.ts';
 import type { ObjectRef, StepObject } from './refs.ts';
 
 export interface OwnerRef {
@@ -46,6 +48,8 @@ export interface PodItem extends Item {
   isReady: boolean;
   /** When the condition Ready last changed, in ms since 1970. */
   readonly readySince: number;
+  /** Why the pod can't be scheduled, or its containers can't run. */
+  readonly failures: readonly Reason[];
 }
 
 /** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
@@ -65,6 +69,9 @@ export const types = {
   Node: type('v1', 'Node'),
   Namespace: type('v1', 'Namespace'),
   Service: type('v1', 'Service'),
+  Secret: type('v1', 'Secret'),
+  ConfigMap: type('v1', 'ConfigMap'),
+  Quota: type('v1', 'ResourceQuota'),
   Endpoints: type('v1', 'Endpoints', 'endpoints'),
   Claim: type('v1', 'PersistentVolumeClaim'),
   Volume: type('v1', 'PersistentVolume'),
@@ -74,6 +81,8 @@ export const types = {
   Revision: type('apps/v1', 'ControllerRevision'),
   Budget: type('policy/v1', 'PodDisruptionBudget'),
   Autoscaler: type('autoscaling/v2', 'HorizontalPodAutoscaler'),
+  StorageClass: type('storage.k8s.io/v1', 'StorageClass', 'storageclasses'),
+  VolumeSnapshot: type('snapshot.storage.k8s.io/v1', 'VolumeSnapshot'),
   Definition: type('apiextensions.k8s.io/v1', 'CustomResourceDefinition'),
 };
 
@@ -161,7 +170,15 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     isScheduled: Boolean(nodeName),
     isReady: status.phase === 'Running' && ready?.status === 'True',
     readySince: new Date(ready?.lastTransitionTime ?? 0).getTime(),
+    failures: ready?.status === 'True' ? [] : failuresOf({ spec, status }),
   };
+}
+
+function failuresOf(raw: Json<V1Pod>): readonly Reason[] {
+  if (!raw.status?.phase) return [];
+  const { conditions, containers } = trimPod(raw);
+  const message = conditions.find(({ reason }) => reason === 'Unschedulable')?.message;
+  return message ? [{ type: 'unschedulable', message }] : containers.flatMap(containerFailure);
 }
 
 export function controllerOf({ owners }: Item): OwnerRef | undefined {

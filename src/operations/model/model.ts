@@ -3,13 +3,15 @@ import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
-import { canReach, volumeTermsOf, type VolumeTerms, guessLocation } from '../../state/needs/volumeNodes.ts';
+import { volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.ts';
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { DeletionCause } from './consequences.ts';
 import type { FieldChange } from './explainChange.ts';
+import type { Blockage, Inquiry, Verdict } from './inquiries.ts';
 import { controllerOf, groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
+import { Quotas } from './quotas.ts';
 import type { ObjectRef } from './refs.ts';
 
 /** A kind of object that couldn't be read completely. */
@@ -28,6 +30,8 @@ export interface ClusterState {
   readonly nodes: ReadonlyMap<string, Node | undefined>;
   readonly hasAllNodes: boolean;
   readonly unchecked: readonly Unchecked[];
+  /** By the key of their inquiry. */
+  readonly verdicts: ReadonlyMap<string, Verdict>;
   /** The minor version of Kubernetes, or 0 if it wasn't read. */
   readonly minorVersion: number;
   /** When the objects were read, in ms since 1970. */
@@ -47,6 +51,10 @@ export interface Fate {
   isDelayed?: true;
   cause?: DeletionCause | undefined;
   changes?: readonly FieldChange[];
+  /** Those of the changes that the server adds to a step. */
+  mutations?: readonly FieldChange[];
+  /** The resources of a quota that the object has exceeded when it was created or changed. */
+  exceeded?: readonly string[];
   /** For a new pod: identifies its ordinal or node, and its revision. */
   member?: string;
   revision?: string;
@@ -74,8 +82,11 @@ export class Model {
   readonly blockers = new Map<string, Blocker>();
   /** The nodes that a drain closes to new pods. */
   readonly drained = new Set<string | undefined>();
-  /** The deleted pods with a local volume on a node that takes no new pods, by the claim of that volume. */
-  readonly stranded = new Map<Item, PodItem>();
+  /** The new pods that can't start. */
+  readonly blockages = new Map<PodItem, Blockage>();
+  /** What the simulation has asked, by key. */
+  readonly inquiries = new Map<string, Inquiry>();
+  readonly quotas: Quotas;
   /** True once unready pods and failed nodes are assumed to have recovered, and finalizers to have been removed. */
   isRecovered = false;
   /** Increases with each change. */
@@ -89,14 +100,24 @@ export class Model {
   readonly #released = new Set<string>();
   readonly #starting = new Set<PodItem>();
   readonly #serving = new Set<PodItem>();
+  readonly #prepare: (pod: PodItem) => Blockage | undefined;
 
-  constructor(state: ClusterState) {
+  /** `prepare` does what the cluster does before a new pod runs, and returns what stands in its way. */
+  constructor(state: ClusterState, prepare: (pod: PodItem) => Blockage | undefined = () => undefined) {
     this.state = state;
+    this.#prepare = prepare;
     for (const item of state.items.values()) this.#index({ ...item });
+    this.quotas = new Quotas(state.items, this.items.values());
     for (const pod of [...this.items.values()].filter(isPod)) {
       if (this.wasServing(pod)) this.#serving.add(pod);
       if (isUnchecked(state, types.Claim, pod.namespace)) this.#assumeClaims(pod);
     }
+  }
+
+  /** Returns the server's verdict, or undefined if there is none yet. `predict` then gets it, and simulates again. */
+  ask(inquiry: Inquiry, key = JSON.stringify(inquiry)): Verdict | undefined {
+    if (!this.inquiries.has(key)) this.inquiries.set(key, inquiry);
+    return this.state.verdicts.get(key);
   }
 
   /** Returns the object with this UID, unless it is gone. */
@@ -170,6 +191,7 @@ export class Model {
     const item = itemOf(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
     this.#index(item);
     this.note(item, { ...more, isCreated: true });
+    this.#charge(item);
     if (isSet(item)) this.active.add(item);
     if (isPod(item)) this.#starting.add(item);
     return item;
@@ -179,6 +201,7 @@ export class Model {
     item.raw = raw;
     const earlier = this.fates.get(item)?.changes ?? [];
     this.note(item, { changes: [...earlier, ...changes] });
+    this.#charge(item);
     if (isSet(item)) this.active.add(item);
     // A new reclaim policy also applies to a volume that was released earlier.
     if ((item.raw as Json<V1PersistentVolume>).status?.phase === 'Released') this.#reclaim(item, undefined);
@@ -237,12 +260,15 @@ export class Model {
     return this.#starting.has(pod);
   }
 
-  /** Makes the new pods ready, unless one of their claims is missing or stranded. */
+  /** Makes the new pods ready, unless something stands in their way. */
   startPods(only?: readonly PodItem[]): void {
     for (const pod of only ?? [...this.#starting]) {
-      for (const name of pod.ephemeralClaims) this.#createEphemeralClaim(pod, name);
-      if (this.unusableClaims(pod).length > 0) continue;
-      if (!this.isRecovered && this.claimsOf(pod).some((claim) => this.stranded.has(claim))) continue;
+      const blockage = this.#prepare(pod);
+      if (blockage) {
+        this.blockages.set(pod, blockage);
+        continue;
+      }
+      this.blockages.delete(pod);
       this.#starting.delete(pod);
       this.#makeReady(pod);
     }
@@ -278,10 +304,10 @@ export class Model {
     }
   }
 
-  #createEphemeralClaim(pod: PodItem, name: string): void {
-    if (this.named(types.Claim, pod.namespace, name)) return;
-    const ownerReferences = [{ ...pod, controller: true }];
-    this.create(types.Claim, { metadata: { namespace: pod.namespace, name, ownerReferences } });
+  #charge(item: Item): void {
+    const exceeded = this.quotas.exceededBy(item);
+    if (exceeded.length > 0) this.note(item, { exceeded });
+    this.quotas.charge(item);
   }
 
   #makeReady(pod: PodItem): void {
@@ -294,23 +320,10 @@ export class Model {
   #stop(pod: PodItem): void {
     this.#starting.delete(pod);
     if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
-    if (controllerOf(pod)?.kind === 'StatefulSet' && this.isClosed(pod.node)) {
-      for (const claim of this.claimsOf(pod))
-        if (this.#isReachableOnlyFrom(pod.node, claim)) this.stranded.set(claim, pod);
-    }
     for (const { uid } of pod.owners) {
       const owner = this.items.get(uid);
       if (owner && isSet(owner)) this.active.add(owner);
     }
-  }
-
-  /** Returns whether no other node can reach a claim's volume. Without a list of all nodes, this is a guess. */
-  #isReachableOnlyFrom(nodeName: string | undefined, claim: Item): boolean {
-    const { nodes, hasAllNodes } = this.state;
-    const terms = this.volumeTermsOf(claim);
-    if (!terms) return false;
-    if (!hasAllNodes) return guessLocation(terms).type === 'node';
-    return ![...nodes].some(([name, node]) => node && name !== nodeName && canReach(node, terms));
   }
 
   /** Deletes the dependents that have no other owner. An owner that wasn't read is assumed to stay. */
@@ -370,6 +383,7 @@ export class Model {
 
   #remove(item: Item): void {
     this.note(item, this.fates.get(item)?.isDeleted ? { isGone: true } : TERMINATED);
+    this.quotas.release(item);
     this.#terminating.delete(item);
     this.items.delete(item.uid);
     this.#byName.delete(nameKey(item));

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Permission } from '../../kube/api/types.ts';
+import { maskCredentials } from '../../base/mask.ts';
 import type { Client } from '../../kube/client.ts';
 import { workloadsUsing } from '../../state/session/claimUsers.ts';
 import { planApply } from '../apply/planApply.worker.ts';
@@ -13,7 +13,7 @@ import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts'
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../model/item.ts';
 import { predict } from '../prediction/predict.worker.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
-import { inParallel, Snapshot } from '../prediction/snapshot.worker.ts';
+import { Snapshot } from '../prediction/snapshot.worker.ts';
 import {
   planContinue,
   planHold,
@@ -26,9 +26,10 @@ import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 import { type Step, handlerOf } from '../steps/table.worker.ts';
 import { planReplaceVolume } from '../volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
-import { isAllowed, type Draft } from './draft.worker.ts';
-import { emptiedNamespaces, isDerived, permissionText } from './planText.ts';
+import { combined, type Draft } from './draft.worker.ts';
+import { emptiedNamespaces, isDerived } from './planText.ts';
 import type { Confirmed, Plan, PlannedStep } from './protocol.ts';
+import { permissionsOf, trySteps } from './trySteps.worker.ts';
 
 /**
  * Predicts what an operation will do, from the objects as they are now. Changes nothing.
@@ -42,18 +43,17 @@ export async function makePlan(
 ): Promise<Plan> {
   const snapshot = new Snapshot(client, signal, readSecrets);
   const draft = await draftOf(snapshot, operation);
-  const steps = [
-    ...(operation.retainVolumes ? await retainSteps(snapshot, draft.steps) : []),
-    ...draft.steps,
-  ];
+  const tried = await trySteps(snapshot, draft.steps);
+  const retaining = operation.retainVolumes ? await retainSteps(snapshot, tried.steps) : [];
+  const { steps, risks: stepRisks = [] } = combined([await trySteps(snapshot, retaining), tried]);
   const prediction = await assess(snapshot, operation, steps);
   const { effects } = prediction;
   // A hold takes no pod away, but the rollout does until it is confirmed.
   const availability = operation.type === 'hold' ? [] : prediction.availability;
-  const checked = steps.filter((step) => !handlerOf(step).skipsAccessReview);
   const risks = risksOf(prediction, [
     ...(draft.risks ?? []),
-    ...(await denied(snapshot, permissionsOf(checked))),
+    ...stepRisks,
+    ...[...snapshot.warnings].map(warningRisk),
   ]);
   const kept = [...(draft.kept ?? []), ...keptClaims(prediction)].map(refOf);
   return {
@@ -121,7 +121,11 @@ export async function assess(
   steps: readonly Step[],
   options?: Parameters<typeof predict>[2],
 ): Promise<Prediction> {
-  const outcome = await predict(snapshot, steps, options);
+  let outcome = await predict(snapshot, steps, options);
+  if (!options?.skipsDependents && operation.type !== 'drain') {
+    await snapshot.reloadPodsAndClaims();
+    outcome = await predict(snapshot, steps, options);
+  }
   const { model, rollouts } = outcome;
   const effects = effectsOf(outcome);
   const claims = effects.filter(
@@ -147,21 +151,12 @@ async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<
     .map(([volume]) => ({ type: 'patch', object: stepObject(volume), patch }));
 }
 
-function permissionsOf(steps: readonly Step[]): readonly Permission[] {
-  const all = steps.flatMap((step) => handlerOf(step).permissions(step));
-  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
-}
-
-async function denied(snapshot: Snapshot, permissions: readonly Permission[]): Promise<readonly Risk[]> {
-  const missing = new Set<Permission>();
-  await inParallel(permissions, async (one) => (await isAllowed(snapshot, one)) || missing.add(one));
-  const texts = new Set(permissions.filter((one) => missing.has(one)).map(permissionText));
-  if (texts.size === 0) return [];
-  const message = l10n.t(
-    "You don't have permission to {0}. Ask your cluster administrator for a role that allows this.",
-    [...texts].join(', '),
-  );
-  return [{ code: 'forbidden', level: 'refusal', message }];
+function warningRisk(warning: string): Risk {
+  return {
+    code: 'warning',
+    level: 'other',
+    message: l10n.t('Warning from the server: {0}', maskCredentials(warning)),
+  };
 }
 
 function commandsOf(
@@ -193,8 +188,16 @@ export function isConfirmed(plan: Plan, { fingerprint, availability }: Confirmed
   return plan.fingerprint === fingerprint && plan.availability.every(isKept);
 }
 
-/** The messages of these risks count or name pods and nodes, so they change with each step of a rollout. */
-const VOLATILE = ['revision', 'not-updated', 'budget', 'waits-for-node', 'waits-for-pod'];
+/** The messages of these risks count or name pods and nodes, which change with each step of a rollout, or quote what a webhook may generate. */
+const VOLATILE = [
+  'revision',
+  'not-updated',
+  'budget',
+  'waits-for-node',
+  'waits-for-pod',
+  'obstacle',
+  'mutation',
+];
 
 /**
  * Leaves out what changes all the time without changing the decision: derived objects, the contents of a deleted namespace except data, the

@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { sentence } from '../../base/text.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import type { Client } from '../../kube/client.ts';
 import { objectLabel, objectsText } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
 import { isClaim, nameKey } from '../model/item.ts';
 import type { Operation } from '../model/operation.ts';
+import type { StepObject } from '../model/refs.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
 import { FATAL } from '../steps/helpers/serverSideApply.worker.ts';
@@ -47,6 +49,7 @@ export async function runPlan(runner: Runner, operation: Operation, plan: Plan):
         skipsDependents: isDirect,
       });
       assertNoMoreLoss(prediction, plan);
+      if (step.type === 'replacePod') assertComesBack(step.object, prediction, plan);
       if (!isDirect) predicted = clock.now();
     };
     try {
@@ -64,6 +67,19 @@ export async function runPlan(runner: Runner, operation: Operation, plan: Plan):
     }
   }
   return { done, failures };
+}
+
+/** @throws UserError (`conflict`) if a pod's successor has an obstacle that the confirmed plan didn't name */
+function assertComesBack({ name, uid }: StepObject, prediction: Prediction, confirmed: Plan): void {
+  const obstacleIn = ({ effects }: Pick<Plan, 'effects'>) =>
+    effects.find((effect) => effect.uid === uid)?.obstacle;
+  const obstacle = obstacleIn(prediction);
+  if (!obstacle || obstacleIn(confirmed)) return;
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t("Stopped, because {0} wouldn't come back now: {1}", name, sentence(obstacle.summary)),
+    remedy: l10n.t('Run the command again to see what it will do now.'),
+  });
 }
 
 /** @throws UserError (`conflict`) if the steps would now delete data that the confirmed plan didn't list, or a claim that is in use */

@@ -87,10 +87,10 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
     const pods = batch.map(({ pod }) => pod);
     for (const pod of pods) model.delete(pod, 'controller');
     if (!model.endNow(pods)) return;
-    const created = batch.flatMap(({ node }) =>
-      node.shouldRun ? rollout.createPod(node.name, rollout.update) : [],
-    );
-    model.startPods(created);
+    const created = batch
+      .filter(({ node }) => node.shouldRun)
+      .map(({ node }) => rollout.createPod(node.name, rollout.update));
+    model.startPods(created.filter((pod) => pod !== undefined));
     if (!created.every(isAvailable)) return;
   }
 }

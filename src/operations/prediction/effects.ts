@@ -1,6 +1,7 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { causeOf } from '../../state/causes/cause.ts';
 import type { Availability, Effect } from '../model/consequences.ts';
 import type { FieldChange } from '../model/explainChange.ts';
 import {
@@ -23,6 +24,7 @@ import {
   type Fate,
   type Model,
 } from '../model/model.ts';
+import { blockedPods, type BlockedPod } from './blockedPods.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.worker.ts';
@@ -32,10 +34,10 @@ export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {
   const fates = [...model.fates].filter(([, { isCreated, isDeleted }]) => !(isCreated && isDeleted));
   const newPods = new Map(fates.flatMap(([item, { member }]) => (member ? [[member, item] as const] : [])));
   const rolloutOf = new Map(rollouts.flatMap((one) => one.initialPods.map((pod) => [pod, one] as const)));
-  const successorOf = (item: Item): Item | undefined => {
-    const member = isPod(item) ? rolloutOf.get(item)?.memberOf(item) : undefined;
-    return model.fates.get(item)?.successor ?? newPods.get(member ?? '');
-  };
+  const blocked = new Map(rollouts.flatMap((rollout) => [...blockedPods(rollout)]));
+  const memberOf = (item: Item): string => (isPod(item) && rolloutOf.get(item)?.memberOf(item)) || '';
+  const successorOf = (item: Item): Item | undefined =>
+    model.fates.get(item)?.successor ?? newPods.get(memberOf(item));
   const successors = new Set(
     fates.flatMap(([item, { isDeleted }]) => (isDeleted && successorOf(item)) || []),
   );
@@ -45,7 +47,15 @@ export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {
     if (fate.isCreated)
       return successors.has(item)
         ? []
-        : [{ ...base, uid: undefined, action: 'create', revision: fate.revision }];
+        : [
+            {
+              ...base,
+              uid: undefined,
+              action: 'create',
+              revision: fate.revision,
+              ...obstacleOf(blocked.get(fate.member ?? '')),
+            },
+          ];
     if (!fate.isDeleted) {
       const { successor, changes = [] } = fate;
       return successor || changes.length > 0
@@ -53,12 +63,25 @@ export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {
         : [];
     }
     const successor = successorOf(item);
-    if (!successor)
-      return [{ ...base, action: 'delete', cause: fate.cause, losesData: holdsData(model, item) }];
+    const blockedSuccessor = blocked.get(memberOf(item));
+    const deletion = {
+      ...base,
+      action: 'delete',
+      cause: fate.cause,
+      ...obstacleOf(blockedSuccessor),
+    } as const;
+    if (!successor) return [{ ...deletion, losesData: holdsData(model, item) }];
     const next = model.fates.get(successor) ?? {};
     const changes = revisionChanges(rolloutOf.get(item as PodItem), item, successor, known);
+    if (blockedSuccessor) return [{ ...deletion, revision: next.revision, changes }];
     return [{ ...base, ...delayOf(next), action: 'recreate', revision: next.revision, changes }];
   });
+}
+
+function obstacleOf(pod: BlockedPod | undefined): Pick<Effect, 'obstacle'> {
+  if (!pod) return {};
+  const { code, summary } = causeOf(pod.reason);
+  return { obstacle: { code, summary } };
 }
 
 function nodeOf(item: Item): Pick<Effect, 'node'> {

@@ -1,13 +1,14 @@
-import { hasType, isClaim, isPod, types } from '../model/item.ts';
-import { volumeOf } from '../model/model.ts';
+import { hasType, isClaim, isPod, types, type Item } from '../model/item.ts';
+import { volumeOf, type Model } from '../model/model.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { simulate, type Outcome } from './simulate.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
+import { verdictOn } from './verdicts.worker.ts';
 
 /**
- * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read, such as the dependents of a
- * deleted object, so it repeats until nothing is missing.
- * With `skipsDependents`, it reads only pods, claims, sets and the like, which takes far fewer requests.
+ * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read or asked, such as the dependents
+ * of a deleted object or whether a new pod is admitted, so it repeats until nothing is missing.
+ * With `skipsDependents`, it reads only pods, claims, sets and the like.
  * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
  */
 export async function predict(
@@ -22,40 +23,65 @@ export async function predict(
   for (;;) {
     const outcome = simulate(snapshot, steps);
     const { loads } = snapshot;
-    await loadAffected(snapshot, outcome, isPreview || skipsDependents);
-    if (snapshot.loads === loads) return outcome;
+    await Promise.all([
+      loadAffected(snapshot, outcome),
+      !isPreview && !skipsDependents && loadDependents(snapshot, outcome.model, steps),
+    ]);
+    if (snapshot.loads !== loads) continue;
+    const open = [...outcome.model.inquiries].filter(([key]) => !snapshot.verdicts.has(key));
+    if (open.length === 0) return outcome;
+    await inParallel(open, async ([key, inquiry]) =>
+      snapshot.verdicts.set(key, await verdictOn(snapshot, inquiry, steps)),
+    );
   }
 }
 
-async function loadAffected(
-  snapshot: Snapshot,
-  { model, rollouts }: Outcome,
-  skipsDependents: boolean,
-): Promise<void> {
-  const deleted = [...model.fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+function deletedItems({ fates }: Model): readonly Item[] {
+  return [...fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+}
+
+async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): Promise<void> {
+  const deleted = deletedItems(model);
+  const namespaces = new Set(deleted.flatMap((item) => namespaceOf(item) ?? []));
+  const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
+  const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
+  // A volume can tie a new pod to a node.
+  const newPods = [...model.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
+  const claims = [...deleted.filter(isClaim), ...newPods.flatMap((pod) => model.claimsOf(pod))];
+  await Promise.all([
+    snapshot.loadNodes(hasDaemonSet ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))]),
+    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
+    rollouts.length > 0 && snapshot.loadVersion(),
+    ...[...namespaces].map((namespace) => snapshot.loadNamespace(namespace)),
+  ]);
+}
+
+/** Returns the namespace that the deletion of an object affects. */
+function namespaceOf(item: Item): string | undefined {
+  if (hasType(item, types.Namespace)) return item.name;
+  if (!hasType(item, types.Volume)) return item.namespace;
+  const { claimRef } = (item.raw['spec'] ?? {}) as { claimRef?: { namespace?: string } };
+  return claimRef?.namespace;
+}
+
+/** The kinds that pods and claims are known to own. */
+const OWNED_BY_PODS = [types.Secret, types.ConfigMap, types.Service, types.VolumeSnapshot];
+
+/** Searches all kinds only if a step deletes an object of the user's choice. That takes a request for each kind. */
+async function loadDependents(snapshot: Snapshot, model: Model, steps: readonly Step[]): Promise<void> {
   // The dependents of a cluster-scoped object can be anywhere. Volumes aren't worth a search of the whole cluster.
   const scopes = new Set(
-    deleted.flatMap((item) => {
+    deletedItems(model).flatMap((item) => {
       if (hasType(item, types.Namespace)) return [item.name, undefined];
       return hasType(item, types.Volume) ? [] : [item.namespace];
     }),
   );
-  for (const volume of deleted.filter((item) => hasType(item, types.Volume))) {
-    const { claimRef } = (volume.raw['spec'] ?? {}) as { claimRef?: { namespace?: string } };
-    if (claimRef?.namespace !== undefined) await snapshot.loadNamespace(claimRef.namespace);
+  const searchesAll = steps.some(({ type }) => type === 'delete');
+  for (const namespace of scopes) {
+    if (searchesAll || namespace === undefined) await snapshot.loadDependents(namespace);
+    else {
+      const lists = OWNED_BY_PODS.map((type) => snapshot.loadMetadata(type, namespace));
+      await Promise.all([...lists, snapshot.loadOwnersOfClaims(namespace)]);
+    }
   }
-  const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
-  const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
-  // A volume can tie a pod to a node that takes no new pods.
-  const closed = deleted.filter(isPod).filter(({ node }) => model.isClosed(node));
-  const closedClaims = closed.flatMap((pod) => model.claimsOf(pod));
-  const claims = [...deleted.filter(isClaim), ...closedClaims];
-  const needsAllNodes = hasDaemonSet || closedClaims.some((claim) => model.volumeTermsOf(claim));
-  await Promise.all([
-    snapshot.loadNodes(needsAllNodes ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))]),
-    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
-    rollouts.length > 0 && snapshot.loadVersion(),
-    ...[...scopes].map((namespace) => namespace !== undefined && snapshot.loadNamespace(namespace)),
-  ]);
-  if (!skipsDependents) for (const namespace of scopes) await snapshot.loadDependents(namespace);
 }

@@ -14,6 +14,8 @@ import { explainChange } from '../model/explainChange.ts';
 import type { Operation } from '../model/operation.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import type { Step } from '../steps/table.worker.ts';
+import { exceededQuotas, mutationRisks } from './admissionRisks.ts';
+import { obstacleRisks, uncheckedPods } from './blockedPods.ts';
 import { contestedPort } from './daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from './effects.ts';
 import {
@@ -49,18 +51,19 @@ export interface Prediction extends Outcome {
 /** To add a risk to every plan, dialog and `cli plan`, add a function here. */
 const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   claimsInUse,
+  exceededQuotas,
   dataLoss,
   releasedVolumes,
   retention,
   terminatingClaims,
   emptyDirs,
   forcedDeletion,
+  obstacleRisks,
   readiness,
+  mutationRisks,
   memberRisks,
   budgets,
   primaries,
-  missingClaims,
-  localVolumes,
   newClaimTemplates,
   takenNames,
   hostPorts,
@@ -72,6 +75,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   staleEnvironment,
   ({ operation, steps, ...outcome }) => managerRisks(operation, steps, outcome),
   autoscalers,
+  uncheckedPods,
   unchecked,
 ];
 
@@ -405,40 +409,6 @@ function* primaries({ model, operation }: Prediction): Iterable<Risk> {
     'primary',
     l10n.t('The primary is affected: {0}. Writes can fail until there is a new one.', objectsText(pods)),
   );
-}
-
-function* missingClaims({ model, rollouts }: Prediction): Iterable<Risk> {
-  for (const { pods } of rollouts) {
-    const stuck = pods.filter((pod) => model.isStarting(pod));
-    if (stuck.length === 0) continue;
-    const claims = new Set(stuck.flatMap((pod) => model.unusableClaims(pod)));
-    const message = l10n.t(
-      "{0} can't start, because a volume claim is missing or being deleted: {1}.",
-      objectsText(stuck),
-      namesText([...claims]),
-    );
-    yield risk('availability', 'claim-missing', message);
-  }
-}
-
-function* localVolumes({ model }: Prediction): Iterable<Risk> {
-  const pods = [...model.stranded].flatMap(([claim, pod]) =>
-    !claim.isTerminating && model.named(types.Pod, pod.namespace, pod.name) ? pod : [],
-  );
-  for (const [node, all] of Map.groupBy(new Set(pods), (pod) => pod.node ?? '')) {
-    const message = model.state.hasAllNodes
-      ? l10n.t(
-          "{0} can't start again while node {1} is cordoned or not ready, because no other node can reach a volume.",
-          objectsText(all),
-          node,
-        )
-      : l10n.t(
-          "{0} might not start again while node {1} is cordoned or not ready. Couldn't check whether another node can reach its volumes.",
-          objectsText(all),
-          node,
-        );
-    yield risk('availability', 'local-volume', message);
-  }
 }
 
 /** Finds the pods that have the name of an ordinal but belong to no set, for example after their labels were changed. */

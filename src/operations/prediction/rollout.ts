@@ -1,5 +1,6 @@
 import { memo } from '../../base/memo.ts';
 import { parseOrdinal } from '../../domain/names.ts';
+import type { Reason } from '../../state/causes/reason.ts';
 import { volumesOfOrdinal } from '../../state/needs/claims.ts';
 import { claimTemplatesOf } from '../model/claimTemplates.ts';
 import {
@@ -13,6 +14,8 @@ import {
   type SetItem,
 } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
+import { merged } from '../model/mergePatch.ts';
+import { createIfAdmitted } from './admission.ts';
 import {
   belongsTo,
   NEW_REVISION,
@@ -22,6 +25,8 @@ import {
   type Template,
 } from './revisions.ts';
 
+const MAX_FAILING_PODS = 5;
+
 /** What the controllers of both kinds of set keep track of: pods and revisions. */
 export class Rollout {
   readonly model: Model;
@@ -29,10 +34,14 @@ export class Rollout {
   readonly revisions: readonly Revision[];
   /** The pods before the change. */
   readonly initialPods: readonly PodItem[];
+  /** Those of the initial pods that can't run. Only the first few, because each new pod is compared with them. */
+  readonly failingPods: readonly PodItem[];
   /** The label of the latest revision before the change. */
   readonly initial: string;
   /** The label of the revision that all pods of a StatefulSet had before its update began. */
   current: string;
+  /** Why the controller couldn't create a pod when it last tried, by ordinal or node. It may have succeeded since. */
+  readonly uncreated = new Map<number | string, Reason>();
   readonly #labels = new Map<Template, string>();
 
   /** `before` is the set as it was read. */
@@ -42,6 +51,9 @@ export class Rollout {
     this.revisions = revisionsOf(before, model.state.items.values());
     if (!set.isTerminating) this.#adoptPods();
     this.initialPods = this.pods;
+    this.failingPods = this.initialPods
+      .filter(({ failures }) => failures.length > 0)
+      .slice(0, MAX_FAILING_PODS);
     const { spec: { template = {} } = {}, status = {} } = before.raw;
     this.initial = this.#reportedRevision(before) ?? this.#find(template);
     this.#labels.set(template, this.initial);
@@ -79,26 +91,50 @@ export class Rollout {
     return `${nameKey(this.set)}/${this.set.kind === 'StatefulSet' ? name : node}`;
   }
 
-  /** Creates the pod of a StatefulSet's ordinal or of a DaemonSet's node. */
-  createPod(position: number | string, label: string): PodItem {
+  /** Returns the name and the node of the pod for an ordinal or node. The server adds a random suffix to the name of a DaemonSet's pod. */
+  podAt(position: number | string): Pick<PodItem, 'name' | 'node'> {
+    return typeof position === 'string'
+      ? { name: `${this.set.name}-*`, node: position }
+      : { name: `${this.set.name}-${position}`, node: undefined };
+  }
+
+  /** Creates the pod of a StatefulSet's ordinal or of a DaemonSet's node. Returns undefined if the server rejects it. */
+  createPod(position: number | string, label: string): PodItem | undefined {
     const { set, model } = this;
-    const node = typeof position === 'string' ? position : undefined;
-    // The server adds a random suffix to the name of a DaemonSet's pod.
-    const name = node === undefined ? `${set.name}-${position}` : `${set.name}-*`;
+    const { apiVersion, kind, namespace, uid } = set;
+    const { name, node } = this.podAt(position);
     const { metadata, spec } = this.templateOf(label) ?? this.template;
-    const volumes = volumesOfOrdinal(set.name, Number(position), claimTemplatesOf(set), spec);
-    const labels = { ...metadata?.labels, 'controller-revision-hash': label };
-    const pod = {
-      metadata: { namespace: set.namespace, name, labels, ownerReferences: [{ ...set, controller: true }] },
-      spec: { ...spec, volumes, nodeName: node },
+    const ordinalLabels = {
+      'statefulset.kubernetes.io/pod-name': name,
+      'apps.kubernetes.io/pod-index': String(position),
     };
+    const labels = {
+      ...metadata?.labels,
+      ...(node === undefined && ordinalLabels),
+      'controller-revision-hash': label,
+    };
+    const ownerReferences = [{ apiVersion, kind, name: set.name, uid, controller: true }];
     const revision = this.revisions.find((one) => one.label === label)?.name ?? label;
-    const created = model.create(types.Pod, pod, {
-      member: this.memberOf({ name, node }),
-      revision,
-    }) as PodItem;
+    const result = createIfAdmitted(model, {
+      key: `${nameKey(set)} pod ${label}`,
+      type: types.Pod,
+      metadata: { namespace, name, labels, annotations: metadata?.annotations, ownerReferences },
+      spec,
+      ownFields:
+        typeof position === 'string' ? nodeFields(position, spec) : this.#ordinalFields(position, spec),
+      fate: { member: this.memberOf({ name, node }), revision },
+    });
+    if ('reason' in result) return void this.uncreated.set(position, result.reason);
+    const created = result.item as PodItem;
     created.isScheduled = false;
     return created;
+  }
+
+  /** Follows `initIdentity` and `updateStorage` in pkg/controller/statefulset. */
+  #ordinalFields(ordinal: number, spec: Template['spec']): object {
+    const { set } = this;
+    const volumes = volumesOfOrdinal(set.name, ordinal, claimTemplatesOf(set), spec);
+    return { volumes, hostname: this.podAt(ordinal).name, subdomain: set.raw.spec?.serviceName };
   }
 
   #adoptPods(): void {
@@ -125,4 +161,11 @@ export class Rollout {
     const known = [...this.#labels].find(([other]) => isSame(other))?.[1];
     return known ?? this.revisions.find((one) => isSame(one.template))?.label ?? NEW_REVISION;
   }
+}
+
+/** Follows `ReplaceDaemonSetPodNodeNameNodeAffinity` in pkg/controller/daemon/util. */
+function nodeFields(node: string, spec: Template['spec']): object {
+  const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }];
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return { affinity: merged(spec?.affinity, { nodeAffinity }) };
 }

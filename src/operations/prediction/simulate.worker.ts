@@ -1,9 +1,13 @@
 import { memo } from '../../base/memo.ts';
-import { types, type Item, type SetItem } from '../model/item.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { controllerOf, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import { explainChange } from '../model/explainChange.ts';
+import { merged } from '../model/mergePatch.ts';
 import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
 import type { Simulation } from '../steps/stepHandler.ts';
 import { handlerOf, type Step } from '../steps/table.worker.ts';
 import { syncDaemonSet } from './daemonSetController.ts';
+import { preparePod } from './podStart.ts';
 import { Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
 
@@ -15,15 +19,28 @@ export interface Outcome {
 }
 
 /**
- * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless a claim is missing, and that
+ * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless `preparePod` finds an obstacle, and that
  * controllers act at the worst moment for availability. Where they wait for something that is broken now, it continues as if that had been
  * repaired, and marks all later effects as delayed. So are the effects of the steps that follow one which may never end.
  */
 export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
   const simulation = new ControllerSimulation(state);
-  for (const step of steps) handlerOf(step).simulate(step, simulation);
+  for (const step of steps) {
+    handlerOf(step).simulate(step, simulation);
+    mutate(simulation.model, step);
+  }
   simulation.waitUntil(() => false);
   return simulation;
+}
+
+/** Makes the changes that the server has added in the dry run of a step. */
+function mutate(model: Model, { object, mutation }: Step): void {
+  const item = mutation && model.named(object, object.namespace, object.name);
+  if (!item) return;
+  const raw = merged(item.raw, mutation) as RawObject;
+  const mutations = explainChange(item.raw, raw);
+  model.update(item, raw, mutations);
+  model.note(item, { mutations });
 }
 
 /** Real controllers can re-create pods forever. A simulation that did so would block the worker. */
@@ -34,7 +51,7 @@ class ControllerSimulation implements Simulation, Outcome {
   readonly #rollouts = new Map<Item, Rollout>();
 
   constructor(state: ClusterState) {
-    this.model = new Model(state);
+    this.model = new Model(state, (pod) => preparePod(this.model, pod, this.#rolloutWith(pod)));
   }
 
   get rollouts(): readonly Rollout[] {
@@ -69,6 +86,11 @@ class ControllerSimulation implements Simulation, Outcome {
       if (set.isTerminating || isClosed || isUnchecked(this.model.state, types.Pod, set.namespace)) continue;
       (set.kind === 'StatefulSet' ? syncStatefulSet : syncDaemonSet)(rollout);
     }
+  }
+
+  #rolloutWith(pod: PodItem): Rollout | undefined {
+    const owner = this.model.items.get(controllerOf(pod)?.uid ?? '');
+    return owner && isSet(owner) ? this.#rolloutOf(owner) : undefined;
   }
 
   #rolloutOf(set: SetItem & Item): Rollout {

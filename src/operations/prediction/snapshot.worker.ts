@@ -1,5 +1,6 @@
 import { hasCode } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
+import { dryRun, type Api } from '../../kube/api/api.ts';
 import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
 import { listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
@@ -10,10 +11,21 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { trimNode } from '../../state/objects/trim.ts';
 import { NODE } from '../../state/store/protobufMessages.ts';
-import { hasType, isPod, itemOf, metadataItem, nameKey, types } from '../model/item.ts';
-import type { Item, PodItem, SetItem, Type } from '../model/item.ts';
+import {
+  groupOf,
+  hasType,
+  isClaim,
+  isPod,
+  isSet,
+  itemOf,
+  metadataItem,
+  nameKey,
+  types,
+} from '../model/item.ts';
+import type { Verdict } from '../model/inquiries.ts';
+import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
 import { missingError } from '../model/missingError.ts';
-import type { ClusterState, Unchecked } from '../model/model.ts';
+import { isUnchecked, type ClusterState, type Unchecked } from '../model/model.ts';
 import { POD } from '../model/podMessage.ts';
 import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';
 
@@ -26,14 +38,15 @@ const NAMESPACED = [
   types.Revision,
   types.Budget,
   types.Autoscaler,
+  types.Quota,
 ];
 
 /** The maximum number of objects of one kind that are searched for dependents. */
 const MAX_DEPENDENTS = 10_000;
 /** The time limit (ms) for listing a kind that may depend on an aggregated API or a conversion webhook, which may never answer. */
 const EXTENSION_TIMEOUT = 8_000;
-/** Up to this number of nodes are read one by one instead of listing all. */
-const FEW_NODES = 20;
+/** Up to this number of nodes or volumes are read one by one instead of listing all. */
+const FEW = 5;
 const PARALLEL_REQUESTS = 16;
 
 /** The objects that one plan is based on. Each is read from the server once, when the prediction first needs it. */
@@ -43,12 +56,17 @@ export class Snapshot implements ClusterState {
   readonly items = new Map<string, Item>();
   readonly nodes = new Map<string, Node | undefined>();
   readonly unchecked: Unchecked[] = [];
+  readonly verdicts = new Map<string, Verdict>();
+  /** Sends each change as a dry run, and adds the server's warnings to `warnings`. */
+  readonly dryRun: Api;
+  readonly warnings = new Set<string>();
   readonly date: number;
   hasAllNodes = false;
   minorVersion = 0;
   readonly #loads = new Map<string, Promise<unknown>>();
   /** The UIDs of the items of which only the metadata was read. */
   readonly #partial = new Set<string>();
+  readonly #namespaces = new Set<string>();
   readonly #readSecrets: boolean;
 
   /** Without `readSecrets`, Secrets stay unchecked, because even their metadata can have a copy of their contents. */
@@ -57,6 +75,7 @@ export class Snapshot implements ClusterState {
     this.client = client;
     this.signal = signal;
     this.date = client.clock.date();
+    this.dryRun = dryRun(client, (warning) => this.warnings.add(warning));
   }
 
   /** The number of things that have been requested. It grows whenever a method has read something new. */
@@ -103,15 +122,29 @@ export class Snapshot implements ClusterState {
   }
 
   async loadNamespace(namespace: string): Promise<void> {
+    this.#namespaces.add(namespace);
     await this.#once(`namespace ${namespace}`, () =>
       Promise.all(
         NAMESPACED.map(async (type) => {
-          const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
-          const protobuf = type === types.Pod ? POD : undefined;
-          for (const item of await this.#list(type, namespace, { trim, protobuf })) this.#add(item, false);
+          for (const item of await this.#listItems(type, namespace)) this.#add(item, false);
         }),
       ),
     );
+  }
+
+  /** Reads the pods and claims again. They decide which data is lost, and can have changed while the other objects were read. */
+  async reloadPodsAndClaims(): Promise<void> {
+    const lists = [...this.#namespaces].flatMap((namespace) =>
+      [types.Pod, types.Claim].map((type) => ({ type, namespace })),
+    );
+    await inParallel(lists, async ({ type, namespace }) => {
+      if (isUnchecked(this, type, namespace)) return;
+      const items = await this.#listItems(type, namespace);
+      if (isUnchecked(this, type, namespace)) return;
+      for (const item of this.items.values())
+        if (item.namespace === namespace && hasType(item, type)) this.items.delete(item.uid);
+      for (const item of items) this.#add(item, false);
+    });
   }
 
   /** Reads the metadata of everything that the garbage collector could delete, in one namespace or in the whole cluster. */
@@ -125,24 +158,59 @@ export class Snapshot implements ClusterState {
       const isNeeded = (type: Type & { namespaced: boolean }): boolean =>
         type.kind !== 'Event' &&
         (namespace === undefined || (type.namespaced && !NAMESPACED.some((one) => hasType(type, one))));
-      await inParallel(resources.filter(isNeeded), async (type) => {
-        if (type.kind === 'Secret' && !this.#readSecrets)
-          return void this.unchecked.push({ resource: type.resource, namespace });
-        const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
-        const options = {
-          trim,
-          accept: METADATA_LIST,
-          ...(isExtension(type) && { timeout: EXTENSION_TIMEOUT }),
-        };
-        for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
-      });
+      await inParallel(resources.filter(isNeeded), (type) => this.loadMetadata(type, namespace));
+    });
+  }
+
+  /** Reads the metadata of all objects of a kind, in one namespace or in the whole cluster. */
+  async loadMetadata(type: Type, namespace: string | undefined): Promise<void> {
+    await this.#once(`metadata ${groupOf(type)}/${type.resource} ${namespace}`, async () => {
+      if (type.kind === 'Secret' && !this.#readSecrets)
+        return void this.unchecked.push({ resource: type.resource, namespace });
+      const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
+      const options = {
+        trim,
+        accept: METADATA_LIST,
+        ...(isExtension(type) && { timeout: EXTENSION_TIMEOUT }),
+      };
+      for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
+    });
+  }
+
+  /** Reads the kinds through which the garbage collector can get from a pod to a claim. Call it again to follow longer chains. */
+  async loadOwnersOfClaims(namespace: string): Promise<void> {
+    const chain = new Set(
+      [...this.items.values()].filter((item) => item.namespace === namespace && isClaim(item)),
+    );
+    const unknown: OwnerRef[] = [];
+    for (const item of chain) {
+      for (const reference of item.owners) {
+        const owner = this.items.get(reference.uid);
+        if (!owner) unknown.push(reference);
+        else if (!isPod(owner) && !isSet(owner)) chain.add(owner);
+      }
+    }
+    await inParallel(unknown, ({ apiVersion = '', kind }) =>
+      this.#once(`owners ${apiVersion} ${kind} ${namespace}`, () =>
+        this.#loadKind(apiVersion, kind, namespace),
+      ),
+    );
+  }
+
+  /** Returns the keys of a ConfigMap or Secret, or none if it doesn't exist. @throws UserError if it can't be read */
+  keysOf(object: ObjectRef & Type): Promise<readonly string[]> {
+    return this.#once(`keys ${nameKey(object)}`, async () => {
+      const path = apiPath(object.apiVersion, object.resource, object);
+      const { data, binaryData } =
+        (await getObject<Record<string, object>>(this.client, path, this.signal)) ?? {};
+      return Object.keys({ ...data, ...binaryData });
     });
   }
 
   /** Reads these nodes, or all nodes. */
   async loadNodes(names?: readonly string[]): Promise<void> {
     if (this.#loads.has('nodes')) return;
-    if (names && names.length <= FEW_NODES) {
+    if (names && names.length <= FEW) {
       await inParallel(names, (name) =>
         this.#once(`node ${name}`, () =>
           this.#orUnchecked(types.Node, undefined, async () => {
@@ -162,11 +230,13 @@ export class Snapshot implements ClusterState {
   }
 
   async loadVolumes(names: readonly string[]): Promise<void> {
-    await inParallel(names, (name) =>
-      this.#once(`volume ${name}`, () =>
-        this.#orUnchecked(types.Volume, undefined, () => this.find({ ...types.Volume, name })),
-      ),
-    );
+    const wanted = new Set(names.filter((name) => !this.#loads.has(`volume ${name}`)));
+    let list: Promise<void> | undefined;
+    const read = (name: string): Promise<unknown> =>
+      wanted.size > FEW
+        ? (list ??= this.#listVolumes(wanted))
+        : this.#orUnchecked(types.Volume, undefined, () => this.find({ ...types.Volume, name }));
+    await Promise.all(names.map((name) => this.#once(`volume ${name}`, () => read(name))));
   }
 
   async loadVersion(): Promise<void> {
@@ -174,6 +244,31 @@ export class Snapshot implements ClusterState {
       const { minor } = await this.client.json<{ minor: string }>({ path: '/version', signal: this.signal });
       this.minorVersion = parseInt(minor);
     });
+  }
+
+  async #listVolumes(names: ReadonlySet<string>): Promise<void> {
+    const trim = (raw: unknown): Item | undefined => {
+      const volume = itemOf(types.Volume, raw as RawObject);
+      return names.has(volume.name) ? volume : undefined;
+    };
+    for (const volume of await this.#list(types.Volume, undefined, { trim })) this.#add(volume, false);
+  }
+
+  /** The garbage collector ignores owners of a kind that the server doesn't serve. */
+  async #loadKind(apiVersion: string, kind: string, namespace: string): Promise<void> {
+    if (NAMESPACED.some((type) => hasType({ apiVersion, kind }, type))) return;
+    try {
+      const { name, namespaced } = await resourceOf(this.client, { apiVersion, kind }, this.signal);
+      if (namespaced) await this.loadMetadata({ apiVersion, kind, resource: name }, namespace);
+    } catch (error) {
+      if (!hasCode(error, 'invalid', 'server', 'timeout', 'forbidden')) throw error;
+      if (error.code !== 'invalid') this.unchecked.push({ resource: apiVersion, namespace });
+    }
+  }
+
+  #listItems(type: Type, namespace: string): Promise<readonly Item[]> {
+    const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
+    return this.#list(type, namespace, { trim, protobuf: type === types.Pod ? POD : undefined });
   }
 
   #once<T>(key: string, load: () => Promise<T>): Promise<T> {

@@ -1,8 +1,10 @@
 import { claimName, parseOrdinal } from '../../domain/names.ts';
+import type { Reason } from '../../state/causes/reason.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import { revisionOf, scaled, types, type Item, type PodItem, isAvailable } from '../model/item.ts';
+import { nameKey, revisionOf, scaled, types, type Item, type PodItem, isAvailable } from '../model/item.ts';
+import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
 
 // Follows pkg/controller/statefulset in Kubernetes 1.33 to 1.37.
@@ -48,7 +50,7 @@ function ordinalOf({ set }: Rollout, { name }: PodItem): number {
 
 /** Creates the missing pods. Returns whether the controller continues. */
 function processReplicas(sync: Sync): boolean {
-  if (sync.isOrdered) return [...sync.replicas.keys()].every((offset) => processReplica(sync, offset));
+  if (sync.isOrdered) return processInOrder(sync);
   let hasFailed = false;
   for (const offset of sync.replicas.keys()) {
     // The controller works in batches of 1, 2, 4… pods, and stops after a batch with an error.
@@ -56,6 +58,18 @@ function processReplicas(sync: Sync): boolean {
     if (!processReplica(sync, offset) && !hasStaleClaim(sync, offset)) hasFailed = true;
   }
   return !hasFailed;
+}
+
+function processInOrder(sync: Sync): boolean {
+  const { rollout, spec, replicas } = sync;
+  const awaited = replicas.findIndex((_pod, offset) => !processReplica(sync, offset));
+  if (awaited < 0) return true;
+  const pod = rollout.podAt(spec.start + awaited).name;
+  for (let offset = awaited + 1; offset < replicas.length; offset++) {
+    if (!replicas[offset])
+      rollout.uncreated.set(spec.start + offset, { type: 'waitsForOrdinal', pod, state: 'notReady' });
+  }
+  return false;
 }
 
 /** Returns whether a missing pod's claim still belongs to its predecessor. The controller then waits without an error (`PodClaimIsStale`). */
@@ -92,25 +106,31 @@ export function lacksClaims({ set }: Rollout, { name, claims }: PodItem): boolea
   return claimTemplatesOf(set).some((template) => !claims.includes(`${template}-${name}`));
 }
 
-/** Creates the missing claims of an ordinal, and returns all. */
-function createClaims({ rollout: { model, set }, spec }: Sync, ordinal: number): readonly Item[] {
+/** Creates the missing claims of an ordinal. Returns why some can't be created or used (`createPersistentVolumeClaims`). */
+function createClaims({ rollout: { model, set } }: Sync, ordinal: number): readonly Reason[] {
   const { namespace } = set;
-  return spec.claimTemplates
-    .map((template) => claimName(template.name, set.name, ordinal))
-    .map(
-      (name) =>
-        model.named(types.Claim, namespace, name) ??
-        model.create(types.Claim, { metadata: { namespace, name } }),
-    );
+  const { volumeClaimTemplates = [], selector } = set.raw.spec ?? {};
+  return volumeClaimTemplates.flatMap(({ metadata: template = {}, spec }): readonly Reason[] => {
+    const name = claimName(template.name ?? '', set.name, ordinal);
+    const existing = model.named(types.Claim, namespace, name);
+    if (existing)
+      return existing.isTerminating ? [{ type: 'claim', name, phase: 'Bound', deleting: true }] : [];
+    const labels = { ...template.labels, ...selector?.matchLabels };
+    const metadata = { namespace, name, labels, annotations: template.annotations };
+    const key = `${nameKey(set)} claim ${template.name}`;
+    const result = createIfAdmitted(model, { key, type: types.Claim, metadata, spec });
+    return 'reason' in result ? [result.reason] : [];
+  });
 }
 
-/** Returns undefined if a claim is being deleted, or if another pod has the name. */
+/** Returns undefined if the server rejects the pod or a claim, if a claim is being deleted, or if another pod has the name. */
 function createPod(sync: Sync, offset: number): PodItem | undefined {
   const { rollout, spec, replicas } = sync;
   const { model, set } = rollout;
   const { namespace } = set;
   const ordinal = spec.start + offset;
-  if (createClaims(sync, ordinal).some(({ isTerminating }) => isTerminating)) return undefined;
+  const [claimFailure] = createClaims(sync, ordinal);
+  if (claimFailure) return void rollout.uncreated.set(ordinal, claimFailure);
   const other = model.named(types.Pod, namespace, `${set.name}-${ordinal}`);
   if (other) return void model.follow(other);
   // `newVersionedStatefulSetPod`. Without `rollingUpdate`, which has no default if `type` is set, the pods that aren't updated act as the partition.
@@ -120,7 +140,7 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
       ? spec.partition
       : replicas.filter((pod) => pod && !pod.isTerminating && revisionOf(pod) === rollout.current).length;
   const pod = rollout.createPod(ordinal, offset < partition ? rollout.current : rollout.update);
-  updateClaimOwners(sync, pod, false);
+  if (pod) updateClaimOwners(sync, pod, false);
   return pod;
 }
 

@@ -36,13 +36,13 @@ export const addDebugContainerHandler: StepHandler<AddDebugContainerStep> = {
 };
 
 /** @throws UserError like {@link patchSame} */
-export function addDebugContainer(
+export async function addDebugContainer(
   client: Api,
   { object, container }: AddDebugContainerStep,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const patch = { spec: { ephemeralContainers: [container] } };
-  return patchSame(client, object, () => patch, {
+  await patchSame(client, object, () => patch, {
     signal,
     subresource: 'ephemeralcontainers',
     isStrategic: true,

@@ -49,7 +49,9 @@ export const deleteHandler: StepHandler<DeleteStep> = {
     model.delete(item);
     simulation.waitUntil(() => !model.find(item));
   },
-  dryRun: (step, api, signal) => sendDeletion(api, step, signal),
+  async dryRun(step, api, signal) {
+    await sendDeletion(api, step, signal);
+  },
   run: (step, { client, signal }, report) => deleteObject(client, step, { signal, report }),
 };
 

@@ -25,7 +25,9 @@ export const deleteClaimHandler: StepHandler<DeleteClaimStep> = {
     model.activate(set);
     model.delete(claim);
   },
-  dryRun: (step, api, signal) => sendDeletion(api, step, signal),
+  async dryRun(step, api, signal) {
+    await sendDeletion(api, step, signal);
+  },
   async run(step, { client, signal }) {
     await sendDeletion(client, step, signal);
   },

@@ -12,7 +12,7 @@ import { objectLabel } from '../model/changeText.ts';
 import type { Named } from '../model/refs.ts';
 import { kubectlPath, specPatch } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
-import { readSame } from './helpers/requests.worker.ts';
+import { readSame, tryPatch } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
@@ -40,7 +40,8 @@ export const growClaimHandler: StepHandler<GrowClaimStep> = {
   simulate({ object, size }, { model }) {
     simulatePatch(model, object, { spec: { resources: { requests: { storage: size } } } });
   },
-  dryRun: ({ object, size }, api, signal) => resize(api, object, size, signal),
+  dryRun: ({ object, size }, api, signal) =>
+    tryPatch(api, object, { spec: { resources: { requests: { storage: size } } } }, { signal }),
   run: (step, { client, signal }, report) => growClaim(client, step, { signal, report }),
 };
 

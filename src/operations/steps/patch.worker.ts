@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import type { Api } from '../../kube/api/api.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { explainChange } from '../model/explainChange.ts';
@@ -8,7 +7,7 @@ import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import { kubectlPath, specPatch } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
-import { patchSame } from './helpers/requests.worker.ts';
+import { patchSame, tryPatch } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /** Changes fields of an object. */
@@ -33,8 +32,11 @@ export const patchHandler: StepHandler<PatchStep> = {
   },
   canDeleteData: () => false,
   simulate: ({ object, patch }, { model }) => simulatePatch(model, object, patch),
-  dryRun: (step, api, signal) => sendPatch(api, step, signal),
-  run: (step, { client, signal }) => sendPatch(client, step, signal),
+  dryRun: ({ object, patch, subresource }, api, signal) =>
+    tryPatch(api, object, patch, { signal, subresource }),
+  async run({ object, patch, subresource }, { client, signal }) {
+    await patchSame(client, object, () => patch, { signal, subresource });
+  },
 };
 
 export function simulatePatch(model: Model, object: StepObject, patch: object): void {
@@ -42,12 +44,4 @@ export function simulatePatch(model: Model, object: StepObject, patch: object): 
   if (!item) return;
   const raw = merged(item.raw, patch) as RawObject;
   model.update(item, raw, explainChange(item.raw, raw));
-}
-
-function sendPatch(
-  client: Api,
-  { object, patch, subresource }: PatchStep,
-  signal: AbortSignal,
-): Promise<void> {
-  return patchSame(client, object, () => patch, { signal, subresource });
 }

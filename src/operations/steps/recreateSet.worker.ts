@@ -11,15 +11,25 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { explainChange } from '../model/explainChange.ts';
 import { isPod, type AnySet, type SetItem } from '../model/item.ts';
+import { merged } from '../model/mergePatch.ts';
 import { missingError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
+import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
 import { kubectlPath, specPatch, type KubectlCommand } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
-import { FIELD_MANAGER, patchSame, pathOf, readSame, untilObserved } from './helpers/requests.worker.ts';
+import {
+  FIELD_MANAGER,
+  mutationOf,
+  patchSame,
+  pathOf,
+  readSame,
+  tryPatch,
+  untilObserved,
+} from './helpers/requests.worker.ts';
 import { isOwnPatch, releaseFields } from './releaseFields.worker.ts';
-import { RETAIN, retainClaims, simulateRetention } from './retainClaims.worker.ts';
+import { RETAIN, retainClaims, retainsAll, simulateRetention, tryRetention } from './retainClaims.worker.ts';
 import type { BaseStep, SavedSetStore, Simulation, StepHandler } from './stepHandler.ts';
 
 /** Deletes a StatefulSet without its pods, and creates it again. */
@@ -37,7 +47,7 @@ export const recreateSetHandler: StepHandler<RecreateSetStep> = {
   kubectl: recreationCommands,
   canDeleteData: () => 'indirectly',
   simulate: simulateRecreation,
-  dryRun: ({ object, saved }, api, signal) => tryCreation(api, object, saved, signal),
+  dryRun: (step, api, signal) => tryRecreation(api, step, signal),
   run: (step, runner) => recreateSet(runner.client, step, runner),
 };
 
@@ -51,10 +61,6 @@ const MARKER = 'kubesets/replaces';
 
 export function isHalfDone({ metadata }: AnySet, { set }: SavedSet): boolean {
   return metadata?.annotations?.[MARKER] === set.uid;
-}
-
-export function retainsAll({ spec }: AnySet): boolean {
-  return !Object.values(spec?.persistentVolumeClaimRetentionPolicy ?? {}).includes('Delete');
 }
 
 /**
@@ -90,6 +96,29 @@ export async function recreateSet(
     throw new UserError({ code: error.code, reason: 'SetMissing', message, remedy }, { cause: error });
   }
   await savedSets.forget(saved);
+}
+
+/** Tries all writes of a re-creation, and returns what admission would change in the new set. `api` must send dry runs. */
+async function tryRecreation(
+  api: Api,
+  { object, saved }: RecreateSetStep,
+  signal: AbortSignal | undefined,
+): Promise<object | undefined> {
+  if (object.uid === saved.set.uid) {
+    await tryRetention(api, { object, claims: [] }, signal);
+    await sendDeletion(api, { object, orphan: true }, signal);
+  }
+  const created = await tryCreation(api, object, saved, signal);
+  // The server rewrites the sizes of claim templates. A held set gets its template and strategy later.
+  const ignored = {
+    volumeClaimTemplates: null,
+    ...(saved.heldTemplate && { template: null, updateStrategy: null }),
+  };
+  const comparable = ({ spec }: AnySet) => ({ spec: merged(spec, ignored) });
+  const onCreation = mutationOf(comparable(toCreate(saved)), comparable(created));
+  // The new set is completed with an update. Until it exists, the old one stands in for it.
+  const onUpdate = object.uid === undefined ? undefined : await tryPatch(api, object, {}, { signal });
+  return onCreation && onUpdate ? (merged(onCreation, onUpdate) as object) : (onCreation ?? onUpdate);
 }
 
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */

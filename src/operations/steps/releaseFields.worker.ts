@@ -1,11 +1,12 @@
 import type { V1ManagedFieldsEntry } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import type { Api } from '../../kube/api/api.ts';
+import { dryRun, type Api } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { merged } from '../model/mergePatch.ts';
+import type { StepObject } from '../model/refs.ts';
 import { permissionOn } from './helpers/permissions.ts';
-import { FIELD_MANAGER, patchSame } from './helpers/requests.worker.ts';
+import { FIELD_MANAGER, mutatedError, patchSame, tryPatch } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /** Gives up the fields that Kube Sets manages, so that the next server-side apply of another tool has no conflict. */
@@ -25,8 +26,29 @@ export const releaseFieldsHandler: StepHandler<ReleaseFieldsStep> = {
   canDeleteData: () => false,
   // Controllers ignore who manages a field.
   simulate: () => undefined,
-  run: (step, { client }) => releaseFields(client, step),
+  dryRun: ({ object }, api, signal) => assertNoSideEffects(api, object, signal),
+  riskIfSkipped: ({ object }) => ({ code: 'breaks-deploy', level: 'other', message: conflictText(object) }),
+  async run(step, { client }) {
+    await assertNoSideEffects(dryRun(client), step.object, undefined);
+    await releaseFields(client, step);
+  },
 };
+
+/** kubectl doesn't send this update, so it must have no other effect. Admission can add some, even to an update that changes nothing. */
+async function assertNoSideEffects(
+  api: Api,
+  object: StepObject,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if (await tryPatch(api, object, {}, { signal })) throw mutatedError(conflictText(object));
+}
+
+function conflictText({ name }: StepObject): string {
+  return l10n.t(
+    'The next server-side apply of {0}, such as helm upgrade, may need --force-conflicts. Admission would change or reject the update that prevents this.',
+    name,
+  );
+}
 
 type Entry = Json<V1ManagedFieldsEntry>;
 

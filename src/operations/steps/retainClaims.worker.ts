@@ -6,11 +6,11 @@ import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { isTemplateClaim } from '../model/claimTemplates.ts';
-import { isClaim, itemOf, metadataItem, types, type Item, type SetItem } from '../model/item.ts';
+import { isClaim, itemOf, metadataItem, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
 import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
 import { permissionOn } from './helpers/permissions.ts';
-import { patchSame, readSame, untilObserved } from './helpers/requests.worker.ts';
+import { mutatedError, patchSame, readSame, tryPatch, untilObserved } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /** Makes sure that deleting a set deletes neither its own claims nor the others in `claims`. */
@@ -34,6 +34,7 @@ export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
     const set = model.find(object) as SetItem | undefined;
     if (set) simulateRetention(model, set, claims);
   },
+  dryRun: (step, api, signal) => tryRetention(api, step, signal),
   async run(step, { client, signal }) {
     await retainClaims(client, step, signal);
   },
@@ -54,9 +55,10 @@ export async function retainClaims(
 ): Promise<number> {
   const set = itemOf(object, await readSame(client, object, signal)) as SetItem;
   let generation = set.raw.metadata?.generation ?? 0;
-  if (Object.values(set.raw.spec?.persistentVolumeClaimRetentionPolicy ?? {}).includes('Delete')) {
-    const patch = { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } };
-    await patchSame(client, { ...object, generation: generation++ }, () => patch, { signal });
+  if (!retainsAll(set.raw)) {
+    const patched = await patchSame(client, { ...object, generation }, () => RETAINING, { signal });
+    assertRetained(set, patched);
+    generation = patched?.metadata?.generation ?? generation;
     if (!(await untilObserved(client, object, signal))) {
       throw new UserError({
         code: 'timeout',
@@ -70,12 +72,50 @@ export async function retainClaims(
       });
     }
   }
+  await detachClaims(client, set, others, signal);
+  return generation;
+}
+
+/** Tries the writes of {@link retainClaims}, and returns the mutation of the set. `api` must send dry runs. */
+export async function tryRetention(
+  api: Api,
+  { object, claims }: Pick<RetainClaimsStep, 'object' | 'claims'>,
+  signal: AbortSignal | undefined,
+): Promise<object | undefined> {
+  const set = itemOf(object, await readSame(api, object, signal)) as SetItem;
+  const mutation = retainsAll(set.raw) ? undefined : await tryPatch(api, object, RETAINING, { signal });
+  assertRetained(set, mutation);
+  await detachClaims(api, set, claims, signal);
+  return mutation;
+}
+
+export function retainsAll({ spec }: AnySet): boolean {
+  return !Object.values(spec?.persistentVolumeClaimRetentionPolicy ?? {}).includes('Delete');
+}
+
+function assertRetained({ name }: SetItem, { spec }: AnySet = {}): void {
+  if (spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted !== 'Delete') return;
+  throw mutatedError(
+    l10n.t(
+      'Admission restores whenDeleted: Delete, so deleting {0} would also delete its volume claims.',
+      name,
+    ),
+  );
+}
+
+async function detachClaims(
+  client: Api,
+  set: SetItem,
+  others: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
   const toItem = (raw: unknown) => metadataItem(types.Claim, raw as RawObject);
-  const { namespace = '' } = object;
+  const { namespace = '' } = set;
   const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
   const claims = await allItems((page) => core.listNamespacedPersistentVolumeClaim({ namespace, ...page }));
-  const objects = claims.map(toItem);
-  for (const claim of objects.filter((one) => retainedOwners(set, one, others).length < one.owners.length)) {
+  const isAttached = (claim: Item): boolean =>
+    retainedOwners(set, claim, others).length < claim.owners.length;
+  for (const claim of claims.map(toItem).filter(isAttached)) {
     const patchOf = (live: RawObject) => {
       const kept = new Set(retainedOwners(set, toItem(live), others).map(({ uid }) => uid));
       return {
@@ -84,12 +124,19 @@ export async function retainClaims(
         },
       };
     };
-    await patchSame(client, claim, patchOf, { signal });
+    if (isAttached(toItem(await patchSame(client, claim, patchOf, { signal }))))
+      throw mutatedError(
+        l10n.t(
+          'Admission restores the owner of volume claim {0}, so it would be deleted with {1}.',
+          claim.name,
+          set.name,
+        ),
+      );
   }
-  return generation;
 }
 
 export const RETAIN = { whenDeleted: 'Retain', whenScaled: 'Retain' };
+const RETAINING = { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } };
 
 /** Returns the owners that a claim keeps in the step `retainClaims`. */
 export function retainedOwners(set: SetItem, claim: Item, others: readonly string[]): Item['owners'] {
@@ -99,7 +146,7 @@ export function retainedOwners(set: SetItem, claim: Item, others: readonly strin
 }
 
 export function simulateRetention(model: Model, set: SetItem, others: readonly string[]): void {
-  set.raw = merged(set.raw, { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } }) as RawObject;
+  set.raw = merged(set.raw, RETAINING) as RawObject;
   for (const claim of [...model.items.values()].filter(isClaim)) {
     if (claim.namespace === set.namespace) model.setOwners(claim, retainedOwners(set, claim, others));
   }

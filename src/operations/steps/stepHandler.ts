@@ -1,6 +1,7 @@
 import type { Api } from '../../kube/api/api.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
+import type { Risk } from '../model/consequences.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { SavedSet } from '../model/savedSet.ts';
@@ -12,6 +13,8 @@ export interface BaseStep {
   readonly object: StepObject;
   /** After a step has failed, only the steps of other groups run. */
   readonly group?: string;
+  /** What the server has changed beyond the step in its dry run, as a merge patch. */
+  readonly mutation?: object;
 }
 
 /** Everything that one kind of step does. Each has a file in this folder, and a line in table.worker.ts. */
@@ -37,8 +40,14 @@ export interface StepHandler<S extends BaseStep> {
   canDeleteData(step: S): 'directly' | 'indirectly' | false;
   /** Makes the step's own change in the model. The simulation adds the reactions of the controllers. */
   simulate(step: S, simulation: Simulation): void;
-  /** Lets the server validate the step. `api` sends every change as a dry run. @throws UserError if the server rejects it */
-  dryRun?(step: S, api: Api, signal: AbortSignal): Promise<unknown>;
+  /**
+   * Tries all writes of the step, and returns its `mutation`. `api` sends every change as a dry run. Only a step whose planner has tried it
+   * has none.
+   * @throws UserError if the server rejects a write
+   */
+  dryRun?(step: S, api: Api, signal: AbortSignal | undefined): Promise<object | void>;
+  /** Makes the step optional. If its dry run fails, the plan has this risk instead of the step. */
+  riskIfSkipped?(step: S): Risk;
   /** Waits until the step may begin. The check for lost data follows it. */
   waitForTurn?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
   /** Makes the change in the cluster. `report` shows what it waits for. @throws UserError if it fails */

@@ -16,7 +16,8 @@ import { isUnchecked } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import { bytes, hasGrown, resize } from '../steps/growClaim.worker.ts';
-import { isHalfDone, retainsAll, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
+import { isHalfDone, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
+import { retainsAll } from '../steps/retainClaims.worker.ts';
 import type { Step } from '../steps/table.worker.ts';
 
 type Set = SetItem & Item;

@@ -2,18 +2,20 @@ import type { V1Container, V1PodSpec, V1Volume } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 
 /** An object in the pod's namespace that a pod refers to. For claims, see claims.ts. */
-interface PodReference {
+export interface PodReference {
   readonly kind: 'ConfigMap' | 'Secret';
   readonly name: string;
-  /** The key that a variable has its value from. Undefined for `envFrom` and volumes. */
+  /** The key that a variable or a file has its value from. Undefined if the pod reads all keys. */
   readonly key: string | undefined;
+  /** True if the pod also starts without the object or key. */
+  readonly isOptional: boolean;
   /** True for variables and mounts with a `subPath`, which the kubelet reads only when a container starts. */
   readonly isReadOnce: boolean;
 }
 
-type Source = Pick<PodReference, 'kind' | 'name' | 'key'>;
+type Source = Pick<PodReference, 'kind' | 'name' | 'key' | 'isOptional'>;
 
-/** Returns the ConfigMaps and Secrets that a pod's containers read, once for each use. Omits projected volumes. */
+/** Returns the ConfigMaps and Secrets that a pod's containers read, once for each use. */
 export function referencesOf(spec: Json<V1PodSpec> | undefined): readonly PodReference[] {
   const { containers = [], initContainers = [], volumes = [] } = spec ?? {};
   return [...containers, ...initContainers].flatMap((container) => [
@@ -42,17 +44,28 @@ function mountReferences(
     const volume = volumes.find((one) => one.name === name);
     const sources = [
       ...sourceOf('ConfigMap', volume?.configMap),
-      ...sourceOf('Secret', { name: volume?.secret?.secretName }),
+      ...sourceOf('Secret', { ...volume?.secret, name: volume?.secret?.secretName }),
+      ...(volume?.projected?.sources ?? []).flatMap(({ configMap, secret }) => [
+        ...sourceOf('ConfigMap', configMap),
+        ...sourceOf('Secret', secret),
+      ]),
     ];
     const isReadOnce = Boolean(subPath ?? subPathExpr);
     return sources.map((source) => ({ ...source, isReadOnce }));
   });
 }
 
+interface Selector {
+  readonly name?: string | undefined;
+  readonly key?: string;
+  readonly items?: readonly { readonly key?: string }[];
+  readonly optional?: boolean;
+}
+
 /** Returns no source if the field isn't set. */
-function sourceOf(
-  kind: Source['kind'],
-  field: { readonly name?: string | undefined; readonly key?: string } | undefined,
-): readonly Source[] {
-  return field?.name ? [{ kind, name: field.name, key: field.key }] : [];
+function sourceOf(kind: Source['kind'], field: Selector | undefined): readonly Source[] {
+  const { name, key, items = [], optional: isOptional = false } = field ?? {};
+  if (!name) return [];
+  const keys = items.length > 0 ? items.map((item) => item.key) : [key];
+  return keys.map((one) => ({ kind, name, key: one, isOptional }));
 }

@@ -49,6 +49,11 @@ export function usableNodes(
   return { type: 'usable', nodes: tolerated, evidence };
 }
 
+/** Returns whether a node is one of the {@link usableNodes}. */
+export function isUsableNode(placement: PlacementSpec, volumes: readonly VolumeFacts[], node: Node): boolean {
+  return volumes.every(({ terms }) => canReach(node, terms)) && exclusionsOn(placement, node).length === 0;
+}
+
 function blockedBy(obstacle: Reason): UsableNodes {
   return { type: 'blocked', obstacle };
 }

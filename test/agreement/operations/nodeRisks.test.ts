@@ -142,10 +142,10 @@ test("warns that a pod can't leave the node of its local volume", async (t) => {
     spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] },
   });
   const restart = { type: 'restart', sets: [set] } as const;
-  assert.ok(!codesOf(await planOf(worker, restart)).includes('local-volume'));
-  assert.ok(codesOf(await planOf(worker, { type: 'drain', node: NODE })).includes('local-volume'));
+  assert.ok(!codesOf(await planOf(worker, restart)).includes('obstacle'));
+  assert.ok(codesOf(await planOf(worker, { type: 'drain', node: NODE })).includes('obstacle'));
   await cluster.patch('node', NODE, undefined, { spec: { unschedulable: true } });
-  assert.ok(codesOf(await perform(worker, restart)).includes('local-volume'));
+  assert.ok(codesOf(await perform(worker, restart)).includes('obstacle'));
   await eventually("the new pod can't be scheduled", async () =>
     JSON.stringify(await here.pods('local')).includes('Unschedulable'),
   );

@@ -1,6 +1,6 @@
 import { isSameJson, isMap } from '../../../base/json.ts';
 import type { RawObject } from '../../../kube/api/types.ts';
-import { merged } from '../../model/mergePatch.ts';
+import { contentOf, difference, merged } from '../../model/mergePatch.ts';
 
 // Server-side apply removes only the fields of its own manager. So we take over those of a client-side `kubectl apply`, like
 // `kubectl apply --server-side`. A dry run can't change managers first, so these functions work out what the server will remove.
@@ -71,9 +71,7 @@ export function migratedEntries(live: RawObject, applied: RawObject, manager: st
 
 /** Returns the merge patch that has the same result as the apply after {@link migratedEntries}. */
 export function equivalentPatch(live: RawObject, applied: RawObject): object {
-  const content = ({ status: _status, ...object }: RawObject): unknown =>
-    merged(object, { metadata: { managedFields: null, resourceVersion: null, generation: null } });
-  return difference(content(live), without(content(applied), leftovers(applied))) as object;
+  return difference(contentOf(live), without(contentOf(applied), leftovers(applied))) as object;
 }
 
 function without(value: unknown, fields: Fields): unknown {
@@ -97,10 +95,4 @@ function selects(key: string, item: unknown): boolean {
   return isMap(wanted) && isMap(item)
     ? Object.entries(wanted).every(([name, value]) => item[name] === value)
     : wanted === item;
-}
-
-function difference(from: unknown, to: unknown): unknown {
-  if (!isMap(from) || !isMap(to)) return to ?? null;
-  const changed = Object.keys({ ...from, ...to }).filter((key) => !isSameJson(from[key], to[key]));
-  return Object.fromEntries(changed.map((key) => [key, difference(from[key], to[key])]));
 }

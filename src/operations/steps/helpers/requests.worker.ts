@@ -7,7 +7,9 @@ import { getObject, METADATA } from '../../../kube/api/typedClients.ts';
 import type { RawObject } from '../../../kube/api/types.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
+import { explainChange } from '../../model/explainChange.ts';
 import { types, type AnySet } from '../../model/item.ts';
+import { contentOf, difference, merged } from '../../model/mergePatch.ts';
 import { missingError } from '../../model/missingError.ts';
 import type { StepObject } from '../../model/refs.ts';
 
@@ -57,40 +59,84 @@ export async function retryOnConflict<T>(change: () => Promise<T>): Promise<T> {
   }
 }
 
+interface Patch {
+  readonly metadata?: object;
+  readonly spec?: object;
+}
+
+interface PatchOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly subresource?: string | undefined;
+  /** Adds the items of a list to the existing ones. */
+  readonly isStrategic?: boolean;
+}
+
 /**
  * Patches an object, unless `patchOf` returns undefined. The server rejects the patch if the object has changed since `patchOf` saw it.
- * With `isStrategic`, the items of a list are added to the existing ones.
+ * Returns the server's response.
  * @throws UserError like {@link readSame}
  */
-export async function patchSame(
+export function patchSame(
   client: Api,
   object: StepObject,
-  patchOf: (live: RawObject) => { readonly metadata?: object; readonly spec?: object } | undefined,
-  {
-    signal,
-    subresource,
-    isStrategic,
-  }: {
-    readonly signal?: AbortSignal | undefined;
-    readonly subresource?: string | undefined;
-    readonly isStrategic?: boolean;
-  } = {},
-): Promise<void> {
-  await retryOnConflict(async () => {
-    const live = await readSame(client, object, signal, METADATA);
+  patchOf: (live: RawObject) => Patch | undefined,
+  options: PatchOptions = {},
+): Promise<RawObject | undefined> {
+  return retryOnConflict(async () => {
+    const live = await readSame(client, object, options.signal, METADATA);
     const patch = patchOf(live);
-    if (!patch) return;
-    const { uid, resourceVersion } = live.metadata ?? {};
-    await client.json({
-      method: 'PATCH',
-      path: subresource === undefined ? pathOf(object) : `${pathOf(object)}/${subresource}`,
-      query: { fieldManager: FIELD_MANAGER },
-      contentType:
-        isStrategic || JSON.stringify(patch).includes('"$patch"') ? STRATEGIC_MERGE_PATCH : MERGE_PATCH,
-      body: { ...patch, metadata: { ...patch.metadata, uid, resourceVersion } },
-      signal,
-    });
+    return patch && sendPatch(client, object, live, patch, options);
   });
+}
+
+/**
+ * Tries a patch, and returns what the server would change beyond it, as a merge patch. `api` must send dry runs.
+ * @throws UserError like {@link readSame}, or if the server rejects the patch
+ */
+export function tryPatch(
+  api: Api,
+  object: StepObject,
+  patch: Patch,
+  options: PatchOptions,
+): Promise<object | undefined> {
+  return retryOnConflict(async () => {
+    const live = await readSame(api, object, options.signal);
+    const response = await sendPatch(api, object, live, patch, options);
+    const expected = merged(live, patch) as RawObject;
+    if (options.subresource !== 'scale') return mutationOf(expected, response);
+    const { replicas = 0 } = (response as AnySet).spec ?? {};
+    return mutationOf(expected, merged(expected, { spec: { replicas } }) as RawObject);
+  });
+}
+
+/** Returns the merge patch from the expected object to the one that the server has returned, or undefined if they are the same. */
+export function mutationOf(expected: RawObject, actual: RawObject): object | undefined {
+  if (explainChange(expected, actual).length === 0) return undefined;
+  return difference(contentOf(expected), contentOf(actual)) as object;
+}
+
+function sendPatch(
+  client: Api,
+  object: StepObject,
+  live: RawObject,
+  patch: Patch,
+  { signal, subresource, isStrategic }: PatchOptions,
+): Promise<RawObject> {
+  const { uid, resourceVersion } = live.metadata ?? {};
+  return client.json({
+    method: 'PATCH',
+    path: subresource === undefined ? pathOf(object) : `${pathOf(object)}/${subresource}`,
+    query: { fieldManager: FIELD_MANAGER },
+    contentType:
+      isStrategic || JSON.stringify(patch).includes('"$patch"') ? STRATEGIC_MERGE_PATCH : MERGE_PATCH,
+    body: { ...patch, metadata: { ...patch.metadata, uid, resourceVersion } },
+    signal,
+  });
+}
+
+/** Returns the error for a write that admission accepts, but changes in a way that defeats its purpose. */
+export function mutatedError(message: string): UserError {
+  return new UserError({ code: 'invalid', reason: 'Mutated', message });
 }
 
 /** Waits until the controller has seen the latest change of a set. Returns false after a timeout. */

@@ -141,15 +141,14 @@ test('a volume is local if no other node can reach it, whatever its label is cal
     const spec = { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } };
     const volume = item('Volume', 'pv-db-0', {}, { spec });
     const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes });
-    const warning = plan.risks.find(({ code }) => code === 'local-volume');
-    if (warning) assert.match(warning.message, hasAllNodes ? /can't start again/ : /might not start again/);
+    const warning = plan.risks.find(({ code }) => code === 'obstacle');
+    if (warning) assert.match(warning.message, /^db-0 won't come back: .*n1/);
     return warning !== undefined;
   };
   assert.equal(warnsWith('example.com/disk', 'one'), true);
   assert.equal(warnsWith('example.com/rackname', 'a'), false);
-  // If nodes can't be listed, the label's name is the only clue.
-  assert.equal(warnsWith('kubernetes.io/hostname', 'n1', false), true);
-  assert.equal(warnsWith('topology.kubernetes.io/zone', 'a', false), false);
+  // A node that wasn't read may reach it.
+  assert.equal(warnsWith('example.com/disk', 'one', false), false);
 });
 
 test('warns about emptyDir volumes only if a StatefulSet has no other storage', () => {

@@ -98,6 +98,7 @@ export function predicted(
     nodes: new Map(),
     hasAllNodes: false,
     unchecked: [],
+    verdicts: new Map(),
     minorVersion: 36,
     date: Date.now(),
     ...more,

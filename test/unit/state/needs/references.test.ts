@@ -19,9 +19,28 @@ test('lists the ConfigMaps and Secrets of variables and mounts', () => {
     ],
   });
   assert.deepEqual(references, [
-    { kind: 'ConfigMap', name: 'settings', key: undefined, isReadOnce: true },
-    { kind: 'Secret', name: 'login', key: 'password', isReadOnce: true },
-    { kind: 'Secret', name: 'certificate', key: undefined, isReadOnce: false },
-    { kind: 'ConfigMap', name: 'scripts', key: undefined, isReadOnce: true },
+    { kind: 'ConfigMap', name: 'settings', key: undefined, isOptional: false, isReadOnce: true },
+    { kind: 'Secret', name: 'login', key: 'password', isOptional: false, isReadOnce: true },
+    { kind: 'Secret', name: 'certificate', key: undefined, isOptional: false, isReadOnce: false },
+    { kind: 'ConfigMap', name: 'scripts', key: undefined, isOptional: false, isReadOnce: true },
   ]);
+});
+
+test('lists the keys of projected volumes, and which are optional', () => {
+  const sources = [
+    { secret: { name: 'login', items: [{ key: 'user' }, { key: 'password' }] } },
+    { configMap: { name: 'extra', optional: true } },
+  ];
+  const references = referencesOf({
+    containers: [{ volumeMounts: [{ name: 'all' }] }],
+    volumes: [{ name: 'all', projected: { sources } }],
+  });
+  assert.deepEqual(
+    references.map(({ name, key, isOptional }) => [name, key, isOptional]),
+    [
+      ['login', 'user', false],
+      ['login', 'password', false],
+      ['extra', undefined, true],
+    ],
+  );
 });

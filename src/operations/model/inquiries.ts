@@ -1,0 +1,34 @@
+import type { RawObject } from '../../kube/api/types.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import type { PodReference } from '../../state/needs/references.ts';
+import type { Type } from './item.ts';
+import type { Usage } from './quotaUsage.ts';
+
+/** Something that a simulation must know about a new pod or claim, and that only the server can tell. */
+export type Inquiry =
+  /** Does admission accept this object? */
+  | { readonly type: 'admission'; readonly objectType: Type; readonly object: RawObject }
+  /** Can a claim of this class get a volume? */
+  | { readonly type: 'storageClass'; readonly name: string | undefined }
+  | { readonly type: 'reference'; readonly namespace: string; readonly reference: PodReference }
+  /** None of the nodes that were read can take a pod. Which others are there? */
+  | { readonly type: 'nodes' };
+
+/** The answer to an inquiry. It is empty if nothing stands in the way. */
+export interface Verdict {
+  readonly obstacle?: Reason;
+  /** The object as the server would store it. */
+  readonly admitted?: RawObject | undefined;
+  /** What the object needs of a full quota, if the server has named that instead of returning the object. */
+  readonly requested?: Usage;
+  readonly isUnchecked?: true;
+  /** The permission that the check would have needed, such as `create pods`. */
+  readonly missingPermission?: string | undefined;
+}
+
+/** Why a new pod won't exist or won't start. */
+export interface Blockage {
+  readonly reason: Reason;
+  /** Set if this wasn't checked, but is expected because the pod with this name fails that way. */
+  readonly peer?: string;
+}

@@ -1,0 +1,103 @@
+import type { V1ResourceQuota, V1ScopedResourceSelectorRequirement } from '@kubernetes/client-node';
+import type { Nanos } from '../../domain/quantity.ts';
+import type { Json } from '../../kube/api/types.ts';
+import { matchesLabels } from '../../state/needs/placement.ts';
+import { hasType, isPod, types, type Item, type PodItem } from './item.ts';
+import { parseUsage, usageOf, type Usage } from './quotaUsage.ts';
+
+type Quota = Json<V1ResourceQuota>;
+
+const NOTHING: Usage = new Map();
+
+/** Adds up what a simulation uses of the ResourceQuotas. A dry run can't, because the server checks each one against today's usage. */
+export class Quotas {
+  /** The objects as they were read, by UID. */
+  readonly #initial: ReadonlyMap<string, Item>;
+  readonly #used = new Map<Item, Map<string, Nanos>>();
+  /** The usage of the objects that have changed, by UID. */
+  readonly #recorded = new Map<string, Usage>();
+
+  /** `items` are the simulation's own copies, so that a change of a quota takes effect. */
+  constructor(initial: ReadonlyMap<string, Item>, items: Iterable<Item>) {
+    this.#initial = initial;
+    for (const item of items) {
+      if (hasType(item, types.Quota))
+        this.#used.set(item, new Map(parseUsage((item.raw as Quota).status?.used)));
+    }
+  }
+
+  /** Returns the resources for which the server would reject a new or changed object. `known` overrides its computed usage. */
+  exceededBy(item: Item, known = NOTHING): readonly string[] {
+    return this.#applyingTo(item).flatMap(([quota, used]) => {
+      const hard = parseUsage((quota.raw as Quota).spec?.hard);
+      const growth = this.#growth(item, new Map([...usageOf(item), ...known]));
+      return [...growth].flatMap(([name, amount]) => {
+        const limit = hard.get(name);
+        return amount > 0n && limit !== undefined && (used.get(name) ?? 0n) + amount > limit ? name : [];
+      });
+    });
+  }
+
+  /** Records a new or changed object. */
+  charge(item: Item, known = NOTHING): void {
+    if (this.#used.size > 0) this.#record(item, new Map([...usageOf(item), ...known]));
+  }
+
+  /** Records that an object is gone. */
+  release(item: Item): void {
+    if (this.#used.size > 0) this.#record(item, NOTHING);
+  }
+
+  #record(item: Item, usage: Usage): void {
+    const growth = this.#growth(item, usage);
+    for (const [, used] of this.#applyingTo(item)) {
+      for (const [name, amount] of growth) used.set(name, (used.get(name) ?? 0n) + amount);
+    }
+    this.#recorded.set(item.uid, usage);
+  }
+
+  #growth({ uid }: Item, usage: Usage): Usage {
+    const initial = this.#initial.get(uid);
+    const before = this.#recorded.get(uid) ?? (initial ? usageOf(initial) : NOTHING);
+    const growth = new Map(usage);
+    for (const [name, amount] of before) growth.set(name, (usage.get(name) ?? 0n) - amount);
+    return growth;
+  }
+
+  #applyingTo(item: Item): readonly (readonly [quota: Item, used: Map<string, Nanos>])[] {
+    return [...this.#used].filter(
+      ([quota]) => quota.namespace === item.namespace && !quota.isTerminating && isInScope(quota.raw, item),
+    );
+  }
+}
+
+function isInScope({ spec = {} }: Quota, item: Item): boolean {
+  const scopes = (spec.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists' }));
+  const requirements = [...scopes, ...(spec.scopeSelector?.matchExpressions ?? [])];
+  return requirements.every((requirement) => isPod(item) && matchesScope(requirement, item));
+}
+
+/** Follows `podMatchesScopeFunc` in pkg/quota/v1/evaluator/core. The scopes for pod affinity and volume attributes match nothing. */
+function matchesScope(requirement: Json<V1ScopedResourceSelectorRequirement>, pod: PodItem): boolean {
+  const { scopeName, operator = '', values } = requirement;
+  const { activeDeadlineSeconds, priorityClassName } = pod.spec;
+  switch (scopeName) {
+    case 'Terminating':
+      return activeDeadlineSeconds !== undefined;
+    case 'NotTerminating':
+      return activeDeadlineSeconds === undefined;
+    case 'BestEffort':
+      return isBestEffort(pod);
+    case 'NotBestEffort':
+      return !isBestEffort(pod);
+    case 'PriorityClass':
+      return matchesLabels({ key: scopeName, operator, values }, { [scopeName]: priorityClassName });
+    default:
+      return false;
+  }
+}
+
+function isBestEffort(pod: PodItem): boolean {
+  const usage = usageOf(pod);
+  return !usage.get('cpu') && !usage.get('memory');
+}

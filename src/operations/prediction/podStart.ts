@@ -1,0 +1,135 @@
+import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
+import { causeOf, found } from '../../state/causes/cause.ts';
+import type { Reason } from '../../state/causes/reason.ts';
+import { claimObstacle, claimOfVolume } from '../../state/needs/claims.ts';
+import { referencesOf } from '../../state/needs/references.ts';
+import { isUsableNode, usableNodes } from '../../state/needs/usableNodes.ts';
+import type { Node } from '../../state/objects/objects.ts';
+import { placementSpec, trimClaim } from '../../state/objects/trim.ts';
+import type { Blockage } from '../model/inquiries.ts';
+import { controllerOf, revisionOf, types, type Item, type PodItem } from '../model/item.ts';
+import { volumeOf, type Model } from '../model/model.ts';
+import { createIfAdmitted } from './admission.ts';
+import type { Rollout } from './rollout.ts';
+
+/**
+ * Creates the ephemeral claims of a new pod, and returns the first thing that keeps it from starting: a claim, the nodes, an object that
+ * it refers to, or the failure of a peer. Ignores free resources and pod affinity. Without a `rollout`, only the claims are checked.
+ */
+export function preparePod(model: Model, pod: PodItem, rollout: Rollout | undefined): Blockage | undefined {
+  const claimReason = createEphemeralClaims(model, pod) ?? unusableClaim(model, pod);
+  if (claimReason) return { reason: claimReason };
+  if (!rollout) return undefined;
+  const reason = missingNode(model, pod) ?? missingReference(rollout, pod);
+  return reason ? { reason } : failingPeer(rollout, pod);
+}
+
+/** Follows pkg/controller/volume/ephemeral. Returns why the server rejects a claim. */
+function createEphemeralClaims(model: Model, pod: PodItem): Reason | undefined {
+  const { apiVersion, kind, namespace, uid } = pod;
+  for (const volume of pod.spec.volumes ?? []) {
+    const name = claimOfVolume(pod.name, volume);
+    if (!volume.ephemeral || model.named(types.Claim, namespace, name)) continue;
+    const { metadata: template, spec } = volume.ephemeral.volumeClaimTemplate ?? {};
+    const ownerReferences = [{ apiVersion, kind, name: pod.name, uid, controller: true }];
+    const metadata = {
+      namespace,
+      name,
+      labels: template?.labels,
+      annotations: template?.annotations,
+      ownerReferences,
+    };
+    const key = `${namespace} ephemeral claim ${JSON.stringify(volume)}`;
+    const result = createIfAdmitted(model, { key, type: types.Claim, metadata, spec });
+    if ('reason' in result) return result.reason;
+  }
+  return undefined;
+}
+
+function unusableClaim(model: Model, pod: PodItem): Reason | undefined {
+  const [name] = model.unusableClaims(pod);
+  if (name === undefined) return firstReason(model.claimsOf(pod), (claim) => missingVolume(model, claim));
+  const exists = model.named(types.Claim, pod.namespace, name) !== undefined;
+  return exists ? { type: 'claim', name, phase: 'Bound', deleting: true } : found('claim-missing', [name]);
+}
+
+function missingVolume(model: Model, claim: Item): Reason | undefined {
+  const { spec, status } = claim.raw as Json<V1PersistentVolumeClaim>;
+  // Without a status, the server hasn't seen the claim, and may still add the default class.
+  if (volumeOf(claim) !== undefined || !status) return claimObstacle(trimClaim(claim.raw));
+  return model.ask({ type: 'storageClass', name: spec?.storageClassName })?.obstacle;
+}
+
+/** The controller of a DaemonSet has already chosen a node. */
+function missingNode(model: Model, pod: PodItem): Reason | undefined {
+  if (pod.node !== undefined || controllerOf(pod)?.kind !== 'StatefulSet') return undefined;
+  const placement = placementSpec(pod.spec);
+  const volumes = model
+    .claimsOf(pod)
+    .map((claim) => ({ name: volumeOf(claim) ?? '', claim: claim.name, terms: model.volumeTermsOf(claim) }));
+  const nodes: Node[] = [];
+  for (const [name, known] of model.state.nodes) {
+    if (!known) continue;
+    const node = model.drained.has(name) ? { ...known, unschedulable: true } : known;
+    if (isUsableNode(placement, volumes, node)) return undefined;
+    nodes.push(node);
+  }
+  model.ask({ type: 'nodes' });
+  if (!model.state.hasAllNodes || nodes.length === 0) return undefined;
+  const usable = usableNodes(placement, volumes, nodes, '');
+  return usable.type === 'blocked' ? usable.obstacle : undefined;
+}
+
+/** Checks only the template. A webhook may create the objects that it adds to a pod, but not in a dry run. */
+function missingReference(rollout: Rollout, pod: PodItem): Reason | undefined {
+  const { model } = rollout;
+  const { namespace = '' } = pod;
+  const required = referencesOf(rollout.templateOf(revisionOf(pod))?.spec).filter(
+    ({ isOptional }) => !isOptional,
+  );
+  return firstReason(required, (reference) => {
+    const verdict = model.ask({ type: 'reference', namespace, reference });
+    if (!verdict || verdict.isUnchecked) return undefined;
+    const { kind, name } = reference;
+    return model.named(types[kind], namespace, name)
+      ? verdict.obstacle
+      : found('object-missing', [kind, name]);
+  });
+}
+
+/** Calls `check` for all values, so that one simulation collects all their inquiries. */
+function firstReason<T>(values: readonly T[], check: (value: T) => Reason | undefined): Reason | undefined {
+  return values.map(check).find((reason) => reason !== undefined);
+}
+
+/** These causes don't depend on the node. Running pods prove nothing, because their nodes may have a copy of the image. */
+const BAD_IMAGE = ['image-not-found', 'image-denied', 'image-name-invalid'];
+
+/** Finds a pod of the set that can't pull an image of the new pod, or that shows that the new pod's revision doesn't work. */
+function failingPeer(rollout: Rollout, pod: PodItem): Blockage | undefined {
+  const images = containersOf(pod).map(({ image }) => image);
+  for (const peer of rollout.failingPods) {
+    for (const reason of peer.failures) {
+      const image = containersOf(peer).find(
+        ({ name }) => reason.type === 'container' && name === reason.name,
+      )?.image;
+      const hasBadImage =
+        image !== undefined && images.includes(image) && BAD_IMAGE.includes(causeOf(reason).code);
+      if (hasBadImage || (revisionOf(peer) === revisionOf(pod) && getsUnprovenRevision(rollout, pod)))
+        return { reason, peer: peer.name };
+    }
+  }
+  return undefined;
+}
+
+/** Returns whether a pod replaces a working one, with a revision that works nowhere. */
+function getsUnprovenRevision(rollout: Rollout, pod: PodItem): boolean {
+  const serving = rollout.initialPods.filter((one) => rollout.model.wasServing(one));
+  if (serving.some((one) => revisionOf(one) === revisionOf(pod))) return false;
+  return serving.some((one) => rollout.memberOf(one) === rollout.memberOf(pod));
+}
+
+function containersOf({ spec }: PodItem) {
+  return [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
+}

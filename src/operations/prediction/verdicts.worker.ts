@@ -1,0 +1,187 @@
+import type { V1PersistentVolume } from '@kubernetes/client-node';
+import { hasCode } from '../../base/errors.ts';
+import { maskCredentials } from '../../base/mask.ts';
+import { dryRun } from '../../kube/api/api.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { found } from '../../state/causes/cause.ts';
+import { matchMessage } from '../../state/causes/table.ts';
+import type { Inquiry, Verdict } from '../model/inquiries.ts';
+import { groupOf, hasType, nameKey, types, type Type } from '../model/item.ts';
+import { isUnchecked } from '../model/model.ts';
+import { parseUsage } from '../model/quotaUsage.ts';
+import type { StepObject } from '../model/refs.ts';
+import type { Step } from '../steps/table.worker.ts';
+import type { Snapshot } from './snapshot.worker.ts';
+
+type InquiryOf<T extends Inquiry['type']> = Inquiry & { readonly type: T };
+
+const UNCHECKED: Verdict = { isUnchecked: true };
+
+/**
+ * Asks the server what a simulation must know. Changes nothing. If `steps` would change the answer, or the server gives none, the verdict
+ * is unchecked.
+ * @throws UserError if the server can't be reached
+ */
+export async function verdictOn(
+  snapshot: Snapshot,
+  inquiry: Inquiry,
+  steps: readonly Step[],
+): Promise<Verdict> {
+  const changed = steps.filter(changesObject).map(({ object }) => object);
+  try {
+    switch (inquiry.type) {
+      case 'admission':
+        return changed.some(affectsAdmission) ? UNCHECKED : await askAdmission(snapshot, inquiry);
+      case 'storageClass':
+        return changed.some(providesStorage) ? {} : await checkStorageClass(snapshot, inquiry);
+      case 'reference':
+        return await checkReference(snapshot, inquiry, changed);
+      case 'nodes':
+        await snapshot.loadNodes();
+        return snapshot.hasAllNodes ? {} : { ...UNCHECKED, missingPermission: 'list nodes' };
+    }
+  } catch (error) {
+    const isUnanswered = error instanceof ApiError ? error.status !== 401 : hasCode(error, 'timeout');
+    if (!isUnanswered) throw error;
+    return { ...UNCHECKED, missingPermission: missingPermission(error) };
+  }
+}
+
+function changesObject(step: Step): boolean {
+  return step.type !== 'apply' || step.object.uid === undefined || step.changes.length > 0;
+}
+
+const ADMISSION_KINDS = [
+  'Namespace',
+  'ServiceAccount',
+  'LimitRange',
+  'ResourceQuota',
+  'PriorityClass',
+  'RuntimeClass',
+];
+
+function affectsAdmission(object: StepObject): boolean {
+  return ADMISSION_KINDS.includes(object.kind) || groupOf(object) === 'admissionregistration.k8s.io';
+}
+
+function providesStorage(object: StepObject): boolean {
+  return hasType(object, types.StorageClass) || (hasType(object, types.Volume) && object.uid === undefined);
+}
+
+/** Returns the verb and the resource if an authorizer has denied a request. Admission uses the same status. */
+function missingPermission(error: unknown): string | undefined {
+  const message = error instanceof ApiError ? (error.body?.message ?? '') : '';
+  return /" cannot (\w+) resource "([\w/]+)"/.exec(message)?.slice(1).join(' ');
+}
+
+async function askAdmission(
+  snapshot: Snapshot,
+  { objectType, object }: InquiryOf<'admission'>,
+): Promise<Verdict> {
+  const { name = '', namespace } = object.metadata ?? {};
+  // The server never generates a suffix with a vowel.
+  const create = (asName: string) => tryCreation(snapshot, objectType, object, asName.replace('*', 'check'));
+  try {
+    return { admitted: await create(name) };
+  } catch (error) {
+    if (!(error instanceof ApiError) || missingPermission(error)) throw error;
+    if (error.reason !== 'AlreadyExists') return rejectionOf(snapshot, error, namespace);
+  }
+  // Admission has accepted the object, because it runs before the name is checked. Another name shows what it adds, such as limits.
+  try {
+    return { admitted: await create(`${name}999`) };
+  } catch (error) {
+    if (error instanceof ApiError) return {};
+    throw error;
+  }
+}
+
+function tryCreation(
+  { client, signal }: Snapshot,
+  type: Type,
+  object: RawObject,
+  name: string,
+): Promise<RawObject> {
+  const { apiVersion, kind, resource } = type;
+  const path = apiPath(apiVersion, resource, { namespace: object.metadata?.namespace });
+  const body = { ...object, apiVersion, kind, metadata: { ...object.metadata, name } };
+  return dryRun(client).json({ method: 'POST', path, body, signal, multiplexed: true });
+}
+
+const EXCEEDED = /exceeded quota: ([\w.-]+), requested: (\S+), used: (\S+), limited: (\S+)$/;
+
+/** @throws the error if it isn't a lasting rejection */
+function rejectionOf(snapshot: Snapshot, error: ApiError, namespace: string | undefined): Verdict {
+  const message = error.body?.message ?? '';
+  const [, name, requested, used, hard] = EXCEEDED.exec(message) ?? [];
+  // Quotas come last in admission, and still count the pods that will be gone. So the simulation decides.
+  if (name !== undefined) {
+    if (isUnchecked(snapshot, types.Quota, namespace)) {
+      const metadata = { namespace, name, uid: `assumed-${namespace}/${name}` };
+      snapshot.include(types.Quota, {
+        metadata,
+        spec: { hard: amountsOf(hard) },
+        status: { used: amountsOf(used) },
+      });
+    }
+    return { requested: parseUsage(amountsOf(requested)) };
+  }
+  const masked = maskCredentials(message);
+  const match = matchMessage('admission', masked);
+  // The usage of a new quota is unknown for a moment.
+  if (!match || message.includes('status unknown for quota')) throw error;
+  return { obstacle: found(match.cause, match.values, masked) };
+}
+
+/** Parses `pods=1,requests.cpu=2`. */
+function amountsOf(text = ''): Readonly<Record<string, string>> {
+  return Object.fromEntries(text.split(',').map((pair) => pair.split('=') as [string, string]));
+}
+
+/** Without a provisioner, a claim needs an available volume of its class. Its size and labels aren't compared. */
+async function checkStorageClass(
+  { client, signal }: Snapshot,
+  { name }: InquiryOf<'storageClass'>,
+): Promise<Verdict> {
+  const { core, storage } = await typedClients(client, { signal });
+  const storageClass = name ? await ifExists(storage.readStorageClass({ name })) : undefined;
+  if (storageClass && storageClass.provisioner !== 'kubernetes.io/no-provisioner') return {};
+  const isAvailable = ({ spec, status }: V1PersistentVolume): boolean =>
+    status?.phase === 'Available' && (spec?.storageClassName ?? '') === (name ?? '');
+  const available = await allItems((page) => core.listPersistentVolume(page), isAvailable);
+  if (available.length > 0) return {};
+  if (name === undefined) return { obstacle: found('no-default-storage-class') };
+  return {
+    obstacle: name && !storageClass ? found('storage-class-missing', [name]) : found('no-matching-volume'),
+  };
+}
+
+/** Reads the names of the objects into the snapshot, and checks the key. The simulation knows whether the object exists by then. */
+async function checkReference(
+  snapshot: Snapshot,
+  { namespace, reference }: InquiryOf<'reference'>,
+  changed: readonly StepObject[],
+): Promise<Verdict> {
+  const { kind, name, key } = reference;
+  const type = types[kind];
+  const object = { ...type, namespace, name };
+  if (changed.some((one) => nameKey(one) === nameKey(object))) return {};
+  await snapshot.loadMetadata(type, namespace);
+  const gap = snapshot.unchecked.find((one) => one.resource === type.resource && one.namespace === namespace);
+  if (gap) return { ...UNCHECKED, missingPermission: gap.isForbidden ? `list ${type.resource}` : undefined };
+  // The controller of a custom resource, such as a Certificate or an ExternalSecret, may create it.
+  const exists = [...snapshot.items.values()].some(
+    (item) => item.name === name && nameKey(item) === nameKey(object),
+  );
+  if (!exists) return changed.some(isCustomResource) ? UNCHECKED : {};
+  if (key === undefined || (await snapshot.keysOf(object)).includes(key)) return {};
+  return { obstacle: found('key-missing', [key, kind, name]) };
+}
+
+function isCustomResource(object: StepObject): boolean {
+  const group = groupOf(object);
+  return group.includes('.') && !group.endsWith('.k8s.io');
+}

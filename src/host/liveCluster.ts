@@ -11,11 +11,11 @@ import type {
   PlacementPreview,
   Listing,
 } from '../state/objects/lookups.ts';
+import type { LabeledContext } from '../state/objects/refs.ts';
 import { lookups, type ConnectionState, type Lookup, connectionChanged } from '../state/protocol.ts';
 import type { WorkerClient } from './workerClient.ts';
 
-export interface LiveContext {
-  readonly context: string;
+export interface LiveContext extends LabeledContext {
   readonly server: string;
   /** The namespace for objects that don't specify one. */
   readonly namespace: string;
@@ -129,11 +129,12 @@ export class LiveCluster implements Disposable {
 }
 
 function liveIn(state: ConnectionState): LiveContext | undefined {
-  const { context, server, namespace, watch, error, readOnly, isProtected, denied } = state;
+  const { context, contextLabel, server, namespace, watch, error, readOnly, isProtected, denied } = state;
   if (error || watch.type !== 'live') return undefined;
   if (context === undefined || server === undefined || namespace === undefined) return undefined;
   return {
     context,
+    ...(contextLabel === undefined ? {} : { contextLabel }),
     server,
     namespace,
     ...(readOnly ? { readOnly } : {}),

@@ -10,7 +10,7 @@ import type {
   PlacementPreview,
   Listing,
 } from './objects/lookups.ts';
-import type { SetRef, ClusterRef } from './objects/refs.ts';
+import type { SetRef, ClusterRef, LabeledContext } from './objects/refs.ts';
 
 /** The settings that the worker needs. Sent at start and after every change. */
 export interface WorkerSettings {
@@ -38,6 +38,8 @@ export interface WorkerSettings {
 
 export interface ConnectionState {
   readonly context: string | undefined;
+  /** See {@link LabeledContext}. */
+  readonly contextLabel?: string | undefined;
   readonly server: string | undefined;
   readonly namespaces: readonly string[] | undefined;
   /** The namespace for objects that don't specify one. Undefined if there is no context. */
@@ -64,12 +66,11 @@ export interface ConnectionState {
   readonly retryIn?: number;
 }
 
-export interface SignInPrompt {
-  readonly context: string;
+export interface SignInPrompt extends LabeledContext {
   readonly text: string;
 }
 
-export interface Where extends ClusterRef {
+export interface Where extends ClusterRef, LabeledContext {
   readonly server: string;
   readonly namespace: string;
 }
@@ -103,7 +104,7 @@ export const stateRequests = {
   configure: request<WorkerSettings, void>('configure'),
   /** Returns the cluster that commands use, and the default namespace for objects. */
   where: request<void, Where>('where'),
-  contexts: request<void, readonly ContextInfo[]>('contexts'),
+  contexts: request<void, readonly (ContextInfo & { readonly label: string })[]>('contexts'),
   namespaces: request<void, readonly string[]>('namespaces'),
   /** Reads the kubeconfig and lists everything again. */
   refresh: request<void, void>('refresh'),

@@ -3,6 +3,7 @@ import type { Choices } from '../../host/choices.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { stateRequests } from '../../state/protocol.ts';
+import { join } from '../../views/text/rowText.ts';
 import type { Views } from '../tree/views.ui.ts';
 
 export interface Deps {
@@ -16,9 +17,11 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
   const contexts = await worker.request(stateRequests.contexts);
   const chosen = choices.context;
   const items = contexts.map((context) => ({
-    label: context.name,
-    description:
+    label: context.label,
+    description: join(
+      context.label === context.name ? '' : context.name,
       context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
+    ),
     detail: `${context.server} · ${context.user}`,
     context,
   }));

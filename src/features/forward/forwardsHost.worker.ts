@@ -28,6 +28,7 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
   return new Forwards({
     clock,
     proxies,
+    labelOf: (context) => sessions.labelOf(context),
     address: () => sessions.settings.forwardAddress,
     watchMember(identity) {
       const own = new DisposableStore();

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import { shortName } from '../../state/objects/refs.ts';
 import { ownAddress } from './copyForwardAddress.ui.ts';
 import { MONGODB_EXTENSION } from './mongoDBExtension.ui.ts';
 import { forwardRequests } from './protocol.ts';
@@ -30,7 +31,7 @@ export async function openInMongoDB(
   await extension.activate();
   await vscode.commands.executeCommand('mdb.connectWithURI', {
     connectionString: text,
-    name: `${row.namespace}/${row.member} (${row.context})`,
+    name: `${row.namespace}/${row.member} (${shortName(row)})`,
     reuseExisting: true,
   });
 }

@@ -22,6 +22,8 @@ export interface ForwardsHost {
   connector(identity: ForwardIdentity): PodConnector;
   /** Returns the proxies of *Connect by Name*, which also use local ports. */
   readonly proxies?: () => readonly NamesRow[];
+  /** Returns the short name of a context. */
+  labelOf(context: string): string;
   readonly inspect?: ForwardOptions['inspect'];
 }
 
@@ -111,7 +113,8 @@ export class Forwards implements Disposable {
 
   /** Returns the target of the forward or proxy on a local port. Includes its context if that isn't `context`. */
   #holderOf(port: number, context: string): string | undefined {
-    const named = (name: string, its: string): string => (its === context ? name : `${name} (${its})`);
+    const named = (name: string, its: string): string =>
+      its === context ? name : `${name} (${this.#host.labelOf(its)})`;
     const forward = this.#on(port);
     if (forward) return named(`${forward.identity.namespace}/${forward.label}`, forward.identity.context);
     const proxy = this.#host.proxies?.().find((one) => one.state.type !== 'closed' && one.localPort === port);
@@ -129,7 +132,7 @@ export class Forwards implements Disposable {
         'Local port {0} is in use by your port forward to {1} in context {2}',
         port,
         `${namespace}/${holder.label}`,
-        context,
+        this.#host.labelOf(context),
       ),
       remedy: l10n.t('Stop that port forward first.'),
     });

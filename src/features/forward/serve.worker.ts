@@ -10,6 +10,7 @@ import { SetForwards } from './setForwards.worker.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
+import type { Sessions } from '../../state/session/sessions.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 
 export function serveForwards(services: ViewServices): { forwards: Forwards; forwardRows: ForwardRows } {
@@ -18,7 +19,7 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
   const forwards = disposables.add(makeForwards(sessions, clock, () => names.list()));
   const sets = disposables.add(new SetForwards({ sessions, forwards, clock, log }));
   const forwardRows = disposables.add(
-    new ForwardRows({ forwards, sets, names }, clock, (changes) => rows.send('forwards', changes)),
+    new ForwardRows({ sessions, forwards, sets, names }, clock, (changes) => rows.send('forwards', changes)),
   );
   router.on(forwardRequests.startForward, async (wanted) => {
     const id = await startForward({ sessions, forwards, sets }, wanted);
@@ -48,24 +49,36 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
 
 type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
-/** Marks the rows whose targets have the same name in different namespaces or contexts. */
-function distinguished(rows: readonly (ForwardRow | ForwardSetRow)[]): readonly TopRow[] {
-  const namesOf = (row: ForwardRow | ForwardSetRow): readonly string[] =>
-    [row, ...(row.type === 'forwardSet' ? row.forwards : [])].map(({ member }) => member);
-  const byName = Map.groupBy(
-    rows.flatMap((row) => namesOf(row).map((name) => ({ name, row }))),
-    ({ name }) => name,
-  );
+/** Marks the rows whose targets have the same name in different namespaces, and all rows if they have different contexts. */
+function distinguished(rows: readonly TopRow[]): readonly TopRow[] {
+  const targets = rows.flatMap(targetsOf);
+  const byName = Map.groupBy(targets, ({ member }) => member);
+  const hasNamesake = ({ member, namespace }: ForwardRow | ForwardSetRow): boolean =>
+    (byName.get(member) ?? []).some((other) => other.namespace !== namespace);
+  const hasSeveralContexts = new Set(rows.map(({ context }) => context)).size > 1;
   return rows.map((row) => {
-    const namesakes = namesOf(row).flatMap((name) => byName.get(name) ?? []);
-    const differsBy = (['namespace', 'context'] as const).filter((field) =>
-      namesakes.some((other) => other.row[field] !== row[field]),
-    );
+    const differsBy = [
+      ...(targetsOf(row).some(hasNamesake) ? (['namespace'] as const) : []),
+      ...(hasSeveralContexts ? (['context'] as const) : []),
+    ];
     return differsBy.length > 0 ? { ...row, differsBy } : row;
   });
 }
 
+function targetsOf(row: TopRow): readonly (ForwardRow | ForwardSetRow)[] {
+  if (row.type === 'names') return [];
+  return row.type === 'forwardSet' ? [row, ...row.forwards] : [row];
+}
+
+function labeled(row: TopRow, sessions: Sessions): TopRow {
+  const contextLabel = sessions.labelOf(row.context);
+  if (contextLabel === row.context) return row;
+  if (row.type !== 'forwardSet') return { ...row, contextLabel };
+  return { ...row, contextLabel, forwards: row.forwards.map((forward) => ({ ...forward, contextLabel })) };
+}
+
 interface Sources {
+  readonly sessions: Sessions;
   readonly forwards: Forwards;
   readonly sets: SetForwards;
   readonly names: NameProxies;
@@ -91,8 +104,12 @@ class ForwardRows implements Disposable {
       const isSame = [...before.keys()].join('\n') === [...this.#pushed.keys()].join('\n');
       send(isSame ? changes : [...changes, { key: '', children: true }]);
     });
-    const { forwards, names } = sources;
-    this.#subscriptions = [forwards, names].map(({ onDidChange }) => onDidChange(() => this.update()));
+    const { sessions, forwards, names } = sources;
+    this.#subscriptions = [
+      ...[forwards, names].map(({ onDidChange }) => onDidChange(() => this.update())),
+      // Another kubeconfig can change the short names of contexts.
+      sessions.onDidChange(() => this.#pushed.size > 0 && this.update()),
+    ];
   }
 
   update(): void {
@@ -100,9 +117,10 @@ class ForwardRows implements Disposable {
   }
 
   all(): readonly TopRow[] {
-    const { forwards, sets, names } = this.#sources;
+    const { sessions, forwards, sets, names } = this.#sources;
     const single = forwards.list().filter(({ memberOf }) => memberOf === undefined);
-    return [...names.list(), ...distinguished([...sets.list(), ...single])];
+    const rows = [...names.list(), ...sets.list(), ...single];
+    return distinguished(rows).map((row) => labeled(row, sessions));
   }
 
   children(key: string): readonly TopRow[] {

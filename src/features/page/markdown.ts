@@ -11,11 +11,13 @@ const MAX_WARNINGS = 5;
  * mention somebody. Omits the log of the selected pod. `connection` says why the page is outdated, if it is.
  */
 export function pageMarkdown(page: Page, date: Date, connection = ''): string {
-  const { kind, name, status, origin, problem, members, total, events = [] } = page;
+  const { kind, name, status, origin, fullContext, problem, members, total, events = [] } = page;
   const warnings = events.filter(({ type }) => type === 'warning').slice(0, MAX_WARNINGS);
   const more = total > members.length ? [`- ${l10n.t('{0} more', total - members.length)}`] : [];
+  // The reader has other contexts, and may not recognize the short name.
+  const location = fullContext === undefined ? origin : [...origin, fullContext];
   const blocks = [
-    [`**${kind}** ${code(name)}: ${code(status)}`, join(...origin.map(code), date.toISOString())],
+    [`**${kind}** ${code(name)}: ${code(status)}`, join(...location.map(code), date.toISOString())],
     connection ? [`**${l10n.t('Outdated')}:** ${code(connection)}`] : [],
     problem ? problemLines(problem) : [],
     [...members.map(memberLine), ...more],

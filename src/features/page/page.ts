@@ -125,6 +125,8 @@ export interface Page extends Icon {
   readonly status: string;
   /** The namespace or zone, the context, and the manager. */
   readonly origin: readonly string[];
+  /** The name of the context, if `origin` has only its short name. */
+  readonly fullContext?: string | undefined;
   readonly problem?: PageProblem | undefined;
   readonly facts: readonly Fact[];
   readonly members: readonly MemberLine[];

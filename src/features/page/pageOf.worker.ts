@@ -65,11 +65,13 @@ export function pageOf(
       : [];
   const versions = readVersions(rows, lines, from);
   const now = Math.ceil(from.sources.now / 1000) * 1000;
+  const { context } = from.sources.view;
   const page: Page = {
     kind: object.kind,
     name: visible(object.meta.name),
     ...iconOf(row),
     ...header,
+    fullContext: context === from.contextLabel ? undefined : visibleLine(context),
     ...counts,
     members: members.map(([id, member]) => lineOf(id, member, versions, from)),
     noMembers: noMembersText(object, counts.filter, from.sources),
@@ -111,7 +113,7 @@ function setHeader(set: SetObject, from: PageSources): Header {
     status: visible(join(readyText(row), blocked ? l10n.t('Rollout blocked') : '', progressText(row))),
     origin: [
       l10n.t('Namespace {0}', set.meta.namespace),
-      l10n.t('Context {0}', view.context),
+      l10n.t('Context {0}', from.contextLabel),
       ...(row.manager ? [l10n.t('Managed by {0}', managerText(row.manager))] : []),
     ].map(visibleLine),
     problem: cause && problemOf(cause, pod, from),
@@ -130,7 +132,7 @@ function leftClaims(set: SetObject, sources: RowSources): readonly Fact[] {
 function nodeHeader(node: Node, from: PageSources): Header {
   const row = measured(nodeRow(node, from.sources), from);
   const { name, labels, created } = node.meta;
-  const { now, view } = from.sources;
+  const { now } = from.sources;
   const cause = nodeCause(node, row);
   const since = row.ready ? undefined : nodeChangedAt(node);
   return {
@@ -142,7 +144,7 @@ function nodeHeader(node: Node, from: PageSources): Header {
     ),
     origin: [
       ...(labels[ZONE] ? [l10n.t('Zone {0}', labels[ZONE])] : []),
-      l10n.t('Context {0}', view.context),
+      l10n.t('Context {0}', from.contextLabel),
       l10n.t('Created {0}', l10n.t('{0} ago', formatDuration(Math.max(0, now - created)))),
     ].map(visibleLine),
     problem: cause && { ...textsOf(cause), ...sinceOf(since, now) },

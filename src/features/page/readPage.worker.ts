@@ -22,6 +22,8 @@ import { versionLabels } from './versions.ts';
 
 export interface PageSources {
   readonly session: Session;
+  /** The short name of the session's context. */
+  readonly contextLabel: string;
   readonly service: RowService;
   readonly sources: RowSources;
   readonly reads: Reads;

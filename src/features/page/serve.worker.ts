@@ -66,7 +66,7 @@ class VisiblePages implements Disposable {
   }
 
   #flush(): void {
-    const { router, rows, clock } = this.#services;
+    const { router, rows, sessions, clock } = this.#services;
     this.#watch();
     const before = this.#shown;
     this.#shown = new Map();
@@ -74,12 +74,13 @@ class VisiblePages implements Disposable {
     const { session, reads } = this.#watched;
     const service = rows.of(session);
     const sources = { ...service.sources, members: new Map() };
+    const contextLabel = sessions.labelOf(session.store.context);
     for (const query of this.#queries) {
       const shown = before.get(query.id) ?? { rows: [] };
       this.#shown.set(query.id, shown);
       const object = query.subject && objectOf(query.subject, sources);
       const page = object
-        ? pageOf(object, query, { session, service, sources, reads })
+        ? pageOf(object, query, { session, contextLabel, service, sources, reads })
         : { notice: noticeOf(query.subject, sources, session.namespaces), rows: [] };
       const text = JSON.stringify(page);
       const update = { ...(text === shown.text ? {} : page), ...mapUpdate(query, object, shown, sources) };

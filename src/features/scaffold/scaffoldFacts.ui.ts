@@ -6,6 +6,7 @@ import type { ExistingObject } from '../../manifests/scaffold/existingObjects.ts
 import { scaffold } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, ChoiceQuestion, System } from '../../manifests/scaffold/system.ts';
 import { placementText } from '../../state/members/placementText.ts';
+import { shortName } from '../../state/objects/refs.ts';
 
 // Facts from the connected cluster, used in scaffold questions. These functions never reject.
 // If the cluster doesn't respond within a second, they return partial or empty results.
@@ -17,9 +18,8 @@ export async function liveObjects(
   cluster: Cluster,
   namespace: string | undefined,
 ): Promise<readonly ExistingObject[]> {
-  const context = cluster.live?.context;
-  if (context === undefined) return [];
-  const where = l10n.t('context {0}', visible(context));
+  if (!cluster.live) return [];
+  const where = l10n.t('context {0}', visible(shortName(cluster.live)));
   const found = await Promise.all(
     kinds.map(async ({ apiVersion, kind, isClusterWide }) => {
       const scope = isClusterWide ? undefined : namespace;

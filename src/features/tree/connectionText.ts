@@ -19,7 +19,8 @@ export interface ConnectionText {
 /** `now` and `watch.at` must come from the same clock. `hasRows` is also true for outdated rows. */
 export function connectionText(state: ConnectionState, hasRows: boolean, now: number): ConnectionText {
   const readOnly = state.readOnly ? l10n.t('read-only') : '';
-  const where = [state.context ?? '', readOnly, namespacesText(state.namespaces)].filter(Boolean).join(' · ');
+  const context = state.contextLabel ?? state.context;
+  const where = [context, readOnly, namespacesText(state.namespaces)].filter(Boolean).join(' · ');
   if (state.signIn && state.signIn.context === state.context) {
     const description = l10n.t('{0} · signing in', where);
     return { description, message: promptText(state.signIn), problem: 'none' };

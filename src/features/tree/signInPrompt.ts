@@ -1,14 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { visibleLine } from '../../base/visible.ts';
+import { shortName } from '../../state/objects/refs.ts';
 import type { SignInPrompt } from '../../state/protocol.ts';
 
 /** Less than a notification shows. */
 const MAX_LENGTH = 800;
 
-export function promptText({ context, text }: SignInPrompt): string {
+export function promptText(prompt: SignInPrompt): string {
+  const { text } = prompt;
   // The question comes last, after any warnings.
   const end = text.length > MAX_LENGTH ? `…${text.slice(-MAX_LENGTH)}` : text;
-  return visibleLine(l10n.t('Signing in to {0}: {1}', context, end));
+  return visibleLine(l10n.t('Signing in to {0}: {1}', shortName(prompt), end));
 }
 
 /** Returns the last web address and device code in a plugin's message, if it has them. */

@@ -24,7 +24,7 @@ export class StatusItem implements Disposable {
       return;
     }
     const shown = namespaces === undefined ? namespace : namespaces.join(', ');
-    const location = withoutIcons([context, shown].filter(Boolean).join(' · '));
+    const location = (name: string): string => withoutIcons([name, shown].filter(Boolean).join(' · '));
     const notes = [
       ...(isOutdated ? [vscode.l10n.t('kubeconfig changed')] : []),
       ...(isProtected ? [vscode.l10n.t('protected')] : []),
@@ -32,16 +32,15 @@ export class StatusItem implements Disposable {
     ];
     this.#item.text = [
       isOutdated ? '$(refresh)' : readOnly ? '$(lock)' : '$(server-environment)',
-      location,
+      location(state.contextLabel ?? context),
       ...notes.map((note) => `(${note})`),
     ].join(' ');
     const command: CommandId = isOutdated ? 'kubesets.refresh' : 'kubesets.selectContext';
     this.#item.command = command;
-    this.#item.tooltip = isOutdated
-      ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.')
-      : tooltipOf(state);
+    const hint = isOutdated ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.') : hintOf(state);
+    this.#item.tooltip = `${vscode.l10n.t('Context {0}', withoutIcons(context))}\n${hint}`;
     this.#item.accessibilityInformation = {
-      label: [vscode.l10n.t('Kubernetes context {0}', location), ...notes].join(', '),
+      label: [vscode.l10n.t('Kubernetes context {0}', location(context)), ...notes].join(', '),
       role: 'button',
     };
     this.#item.backgroundColor = isProtected
@@ -56,7 +55,7 @@ export class StatusItem implements Disposable {
   }
 }
 
-function tooltipOf({ namespace, namespaces }: ConnectionState): string {
+function hintOf({ namespace, namespaces }: ConnectionState): string {
   const command = vscode.l10n.t('Kube Sets: Select Context');
   if (namespaces !== undefined || namespace === undefined) return command;
   return `${command}\n${vscode.l10n.t('Showing all namespaces. The default namespace is {0}.', namespace)}`;

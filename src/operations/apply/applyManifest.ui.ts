@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
-import { isSetKind, type SetRef } from '../../state/objects/refs.ts';
+import { isSetKind, shortName, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { NamedSet } from '../model/refs.ts';
 import type { Question } from '../plan/confirm.ui.ts';
@@ -33,13 +33,16 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
   const plan = await confirmRecreation(deps, question(deps, where, manifests, [...new Set(problems)]));
   const applied = plan.steps.flatMap(({ type, object }) => (type === 'apply' ? object : []));
   if (applied.length === 0) {
-    void notify('information', vscode.l10n.t('No changes: {0} already matches the manifest.', where.context));
+    void notify(
+      'information',
+      vscode.l10n.t('No changes: {0} already matches the manifest.', shortName(where)),
+    );
     return;
   }
   showStatus(
     applied.length === 1
-      ? vscode.l10n.t('Applied 1 object to {0}', where.context)
-      : vscode.l10n.t('Applied {0} objects to {1}', applied.length, where.context),
+      ? vscode.l10n.t('Applied 1 object to {0}', shortName(where))
+      : vscode.l10n.t('Applied {0} objects to {1}', applied.length, shortName(where)),
   );
   const sets = applied.flatMap(({ kind, namespace = '', name }) =>
     isSetKind(kind) ? [{ context: where.context, kind, namespace, name }] : [],

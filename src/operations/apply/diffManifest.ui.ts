@@ -3,6 +3,7 @@ import { UserError } from '../../base/errors.ts';
 import { notify, withStatus } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
+import { shortName } from '../../state/objects/refs.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { conflictLines, failureOf } from './applyOutcomes.ts';
@@ -57,7 +58,7 @@ export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]):
   } else if (!differs) {
     void notify(
       'information',
-      vscode.l10n.t('No differences: {0} already matches the manifest.', where.context),
+      vscode.l10n.t('No differences: {0} already matches the manifest.', shortName(where)),
     );
   }
 }
@@ -67,7 +68,7 @@ export async function showDiff(
   where: Where,
   objects: readonly ManifestObject[],
 ): Promise<{ readonly outcomes: readonly ApplyOutcome[]; readonly differs: boolean }> {
-  const comparisons = await withStatus(vscode.l10n.t('Comparing with {0}…', where.context), () =>
+  const comparisons = await withStatus(vscode.l10n.t('Comparing with {0}…', shortName(where)), () =>
     worker.request(applyRequests.diff, { objects, where }),
   );
   const changed = objects.flatMap((object, i) => {
@@ -80,7 +81,7 @@ export async function showDiff(
     const title =
       others.length === 0
         ? vscode.l10n.t('{0} (live) ↔ {0} (after apply)', only.object.name)
-        : vscode.l10n.t('{0} (live) ↔ {1} objects (after apply)', where.context, changed.length);
+        : vscode.l10n.t('{0} (live) ↔ {1} objects (after apply)', shortName(where), changed.length);
     await differences.show(title, changed);
   }
   return { outcomes: comparisons.map(({ outcome }) => outcome), differs: changed.length > 0 };

@@ -14,6 +14,18 @@ export function podRef(pod: Pod, target: ClusterRef): PodRef {
   return { ...clusterRef(target), namespace, name, uid };
 }
 
+/** A context whose name is shown to the user. */
+export interface LabeledContext {
+  readonly context: string;
+  /** The short name from `contextLabels`. It changes with the kubeconfig, so never store it or use it as a key. */
+  readonly contextLabel?: string | undefined;
+}
+
+/** Returns the name to show where space is limited. */
+export function shortName({ context, contextLabel }: LabeledContext): string {
+  return contextLabel ?? context;
+}
+
 /** Identifies a server and user. The context name isn't enough, because the kubeconfig may later use that name for another server. */
 export interface ClusterRef {
   readonly context: string;

@@ -22,7 +22,11 @@ export function serveState(
       // A plugin can also ask for a sign-in while the watches are live, or for a port forward in another context.
       const asking = [current, ...sessions.all].find((session) => session?.client.pluginOutput);
       const signIn = asking && {
-        signIn: { context: asking.store.context, text: asking.client.pluginOutput },
+        signIn: {
+          context: asking.store.context,
+          contextLabel: sessions.labelOf(asking.store.context),
+          text: asking.client.pluginOutput,
+        },
       };
       router.notify(connectionChanged, {
         ...state,
@@ -36,14 +40,22 @@ export function serveState(
   disposables.add(sessions.onDidAssignId(([own, id]) => router.notify(clusterIdAssigned, { own, id })));
   router.on(stateRequests.configure, (settings) => sessions.configure(settings));
   router.on(stateRequests.refresh, () => sessions.refresh());
-  router.on(stateRequests.contexts, () => sessions.contexts());
+  router.on(stateRequests.contexts, async () =>
+    (await sessions.contexts()).map((context) => ({ ...context, label: sessions.labelOf(context.name) })),
+  );
   router.on(stateRequests.namespaces, async (_, signal) =>
     namespaceNames((await sessions.openCurrent()).client, signal),
   );
   router.on(stateRequests.where, async () => {
     const session = await sessions.openCurrent();
     const { server } = session.client;
-    return { ...clusterRef(session.store), server, namespace: sessions.defaultNamespace(session) };
+    const contextLabel = sessions.labelOf(session.store.context);
+    return {
+      ...clusterRef(session.store),
+      contextLabel,
+      server,
+      namespace: sessions.defaultNamespace(session),
+    };
   });
   router.on(stateRequests.sets, async (_, signal) =>
     allSets(await sessions.openCurrentAndLoad(setResources, signal)),

@@ -7,6 +7,7 @@ import type { Clock } from '../../base/timers.ts';
 import { until } from '../../base/waiting.ts';
 import type { ContextInfo, Env, Kubeconfig } from '../../kube/auth/types.ts';
 import { Client } from '../../kube/client.ts';
+import { contextLabels } from '../objects/contextLabels.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import { type ClusterRef, setResources } from '../objects/refs.ts';
 import type { ConnectionState, WorkerSettings } from '../protocol.ts';
@@ -69,6 +70,8 @@ export class Sessions implements Disposable {
   /** The content of the files after their latest change. Sessions may still use the previous one. */
   #changedKubeconfig: Kubeconfig | undefined;
   #nextKubeconfigCheck: Disposable | undefined;
+  /** The short names for the kubeconfig that was last used. */
+  #labels: { readonly kubeconfig: Kubeconfig; readonly byContext: ReadonlyMap<string, string> } | undefined;
 
   readonly onDidChange = this.#changed.event;
   /** Fires after a session was replaced. All rows are then outdated. */
@@ -103,6 +106,7 @@ export class Sessions implements Disposable {
     if (current) {
       return {
         ...current.state,
+        contextLabel: this.labelOf(current.store.context),
         namespace: this.defaultNamespace(current),
         readOnly: this.isReadOnly(current.target.context),
         isOutdated:
@@ -113,6 +117,7 @@ export class Sessions implements Disposable {
     }
     return {
       context: this.settings.context,
+      contextLabel: this.settings.context && this.labelOf(this.settings.context),
       server: undefined,
       namespaces: this.settings.namespaces,
       namespace: undefined,
@@ -257,7 +262,21 @@ export class Sessions implements Disposable {
   }
 
   async contexts(): Promise<readonly ContextInfo[]> {
-    return (await this.#files.load()).contexts;
+    const kubeconfig = await this.#files.load();
+    this.#updateLabels(kubeconfig);
+    return kubeconfig.contexts;
+  }
+
+  /** Returns the short name of a context, which is unique among the user's contexts. Returns the full name of an unknown context. */
+  labelOf(context: string): string {
+    return this.#labels?.byContext.get(context) ?? context;
+  }
+
+  #updateLabels(kubeconfig: Kubeconfig): void {
+    if (this.#labels?.kubeconfig === kubeconfig) return;
+    // A port forward can outlast the entry of its context.
+    const names = [...kubeconfig.contexts.map(({ name }) => name), ...this.#keepAlivesByContext.keys()];
+    this.#labels = { kubeconfig, byContext: contextLabels(names) };
   }
 
   /** Reads the kubeconfig and lists all resources again. If the kubeconfig can't be read, `state.error` contains the reason. */
@@ -307,6 +326,7 @@ export class Sessions implements Disposable {
     const next = identityIn(kubeconfig, this.settings.context)?.context;
     if (allContinue && next?.name === name && next.namespace === namespace) {
       this.#files.use(kubeconfig);
+      this.#updateLabels(kubeconfig);
       for (const { store } of this.all) this.#reuseOrCreate(kubeconfig, store.context);
     }
     this.#changedKubeconfig = kubeconfig;
@@ -326,6 +346,7 @@ export class Sessions implements Disposable {
   /** Returns the kubeconfig in use. If it has new credentials for the context's session, first asks the server whose they are. */
   async #loadKubeconfig(context: string | undefined): Promise<Kubeconfig> {
     const kubeconfig = await this.#files.load();
+    this.#updateLabels(kubeconfig);
     const known = this.#sessionsByContext.get(identityIn(kubeconfig, context)?.context.name ?? '');
     const review = known && this.#renewals.review(known, kubeconfig);
     if (!review) return kubeconfig;

@@ -7,7 +7,7 @@ import type { PodFacts } from '../../state/members/podState.ts';
 import type { RolloutBlocker } from '../../state/members/rollout.ts';
 import type { Manager } from '../../state/objects/managers.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
-import type { ClusterRef, SetRef, PodRef, NodeRef } from '../../state/objects/refs.ts';
+import type { LabeledContext, ClusterRef, SetRef, PodRef, NodeRef } from '../../state/objects/refs.ts';
 import type { Fullness, Usage } from '../../state/objects/usage.ts';
 
 interface RowBase {
@@ -259,8 +259,8 @@ export interface ForwardServer {
 export type PortConflict =
   { readonly with: 'forward'; readonly name: string } | { readonly with: 'program' | 'permission' };
 
-interface ForwardTargetRow extends RowBase {
-  /** What distinguishes the target from others of the same name in the view. Absent if there are none. */
+interface ForwardTargetRow extends RowBase, LabeledContext {
+  /** The parts that the label must name to distinguish the row from others in the view. Absent if there are none. */
   readonly differsBy?: readonly ('namespace' | 'context')[];
 }
 
@@ -269,7 +269,6 @@ export interface ForwardRow extends ForwardTargetRow, Partial<ForwardServer> {
   readonly id: string;
   /** The ID of the parent {@link ForwardSetRow}. */
   readonly memberOf?: string;
-  readonly context: string;
   readonly server: string;
   readonly namespace: string;
   /** The target's display name, such as `mongodb-0`, or `fluentd on node-3` for a DaemonSet. */
@@ -291,7 +290,6 @@ export interface ForwardRow extends ForwardTargetRow, Partial<ForwardServer> {
 export interface ForwardSetRow extends ForwardTargetRow {
   readonly type: 'forwardSet';
   readonly id: string;
-  readonly context: string;
   readonly namespace: string;
   /** The name of the set. */
   readonly member: string;
@@ -304,10 +302,9 @@ export interface ForwardSetRow extends ForwardTargetRow {
 }
 
 /** A proxy that reaches Services and pods by their names in the cluster. */
-export interface NamesRow extends RowBase {
+export interface NamesRow extends ForwardTargetRow {
   readonly type: 'names';
   readonly id: string;
-  readonly context: string;
   readonly server: string;
   readonly namespaces: readonly string[];
   readonly localPort: number;

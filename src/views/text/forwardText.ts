@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/errors.ts';
+import { shortName } from '../../state/objects/refs.ts';
 import type { ForwardRow, ForwardSetRow, ForwardState, NamesRow } from '../rows/rows.ts';
 import { join, warningIcon, type RowText } from './rowText.ts';
 
@@ -68,9 +69,14 @@ export function forwardSetText(row: ForwardSetRow): RowText {
 
 /** For example `27018 → shop/mongodb-0:27017`. The local port comes first, because a narrow sidebar cuts off the end. */
 function labelOf(row: ForwardRow | ForwardSetRow, ports: string): string {
-  const { differsBy = [], namespace, member, remotePort, context } = row;
-  const label = `${ports} → ${differsBy.includes('namespace') ? `${namespace}/` : ''}${member}:${remotePort}`;
-  return differsBy.includes('context') ? `${label} (${context})` : label;
+  const { differsBy = [], namespace, member, remotePort } = row;
+  const target = differsBy.includes('namespace') ? `${namespace}/${member}` : member;
+  return `${withContext(row, ports)} → ${target}:${remotePort}`;
+}
+
+/** Adds the context to the local ports if other rows have another one. After the target, it would be cut off. */
+function withContext(row: ForwardRow | ForwardSetRow | NamesRow, ports: string): string {
+  return row.differsBy?.includes('context') ? `${ports} (${shortName(row)})` : ports;
 }
 
 /** Explains why a forward didn't get the requested local port. Returns '' if it did. */
@@ -153,7 +159,11 @@ function iconOf({ state, lastError, warning, exposed }: Facts): Pick<RowText, 'i
 export function namesText(row: NamesRow): RowText {
   const { state, lastError, rejected } = row;
   const status = statusText(state, row.connections);
-  const label = l10n.t('{0} → names in {1}', row.localPort, row.namespaces.join(', '));
+  const label = l10n.t(
+    '{0} → names in {1}',
+    withContext(row, String(row.localPort)),
+    row.namespaces.join(', '),
+  );
   const description = join(lastError, rejected, status);
   const icon = state.type === 'closed' ? 'circle-slash' : 'globe';
   return {

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { ForwardSetRow } from '../../../src/views/rows/rows.ts';
@@ -207,6 +210,32 @@ describe('Port Forward All', { concurrency: false }, () => {
       'the new forward has the port',
       async () => (await rows()).map(({ label }) => label).join() === `${port} → old-0:${port}`,
     );
+  });
+
+  test('tells forwards of two EKS contexts apart by their short names', async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'kube-sets-contexts-'));
+    t.after(() => rm(folder, { recursive: true }));
+    const file = join(folder, 'config');
+    const names = ['prod', 'staging'].map(
+      (stage) => `arn:aws:eks:eu-west-1:111111111111:cluster/shop-${stage}`,
+    );
+    const view = ['config', 'view', '--minify', '-o', 'jsonpath={.contexts[0].context}'];
+    const entry: unknown = JSON.parse(await cluster.must(view));
+    await writeFile(file, JSON.stringify({ contexts: names.map((name) => ({ name, context: entry })) }));
+    const own = new TestWorker({ kubeconfig: [file, cluster.kubeconfig], context: names[0] });
+    t.after(() => own.dispose());
+
+    const member = { type: 'set', setKind: 'DaemonSet', set: 'agent' } as const;
+    for (const context of names) {
+      const identity = { context, namespace: space.name, member, remotePort: 8080 };
+      await own.forwards.start({ identity, localPort: 0 });
+    }
+    const rows = await own.client.request(forwardRequests.forwards);
+    assert.deepEqual(
+      rows.map((row) => present(row).label.replace(/^[^(]+/, '')),
+      ['(shop-prod) → agent:8080', '(shop-staging) → agent:8080'],
+    );
+    assert.equal((await own.client.request(stateRequests.where)).contextLabel, 'shop-prod');
   });
 
   test('forwards ports to the pod on each node of a DaemonSet', async () => {

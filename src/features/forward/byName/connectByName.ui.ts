@@ -7,7 +7,7 @@ import { notify } from '../../../host/notify.ts';
 import { pick, pickMany } from '../../../host/quickInput.ts';
 import { rowsOf } from '../../../host/selection.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import { clusterRef, type ClusterRef } from '../../../state/objects/refs.ts';
+import { clusterRef, shortName, type ClusterRef } from '../../../state/objects/refs.ts';
 import { stateRequests } from '../../../state/protocol.ts';
 import { present } from '../../../views/text/present.ts';
 import { isSetRow, type NamesRow, type Row } from '../../../views/rows/rows.ts';
@@ -52,15 +52,14 @@ export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?
   const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
   const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
   const namespaces = row.namespaces.map(visible).join(', ');
-  const context = visible(row.context);
   const terminal = vscode.window.createTerminal({
-    name: `${namespaces} (${context})`,
+    name: `${namespaces} (${visible(shortName(row))})`,
     iconPath: new vscode.ThemeIcon('globe'),
     env: environment(at, new URL(row.server).hostname),
     message: vscode.l10n.t(
       'In this terminal, programs that support proxies can reach Services and pods in {0} (context {1}) by name. The proxy rejects all other hosts.',
       namespaces,
-      context,
+      visible(row.context),
     ),
     // A restored terminal would have an outdated password.
     isTransient: true,
@@ -85,16 +84,19 @@ function environment(at: string, apiServer: string): Record<string, string> {
 
 /** Returns a proxy of the window's context. */
 async function chooseProxy(deps: Deps): Promise<NamesRow> {
-  const { context } = await deps.worker.request(stateRequests.where);
+  const where = await deps.worker.request(stateRequests.where);
   const rows = await deps.worker.request(forwardRequests.forwards);
   const open = rows
     .filter((row) => row.type === 'names')
-    .filter((row) => row.context === context && row.state.type !== 'closed');
+    .filter((row) => row.context === where.context && row.state.type !== 'closed');
   const [only, ...others] = open;
   if (!only) return start(deps, []);
   if (others.length === 0) return only;
   const items = open.map((row) => ({ label: present(row).label, row }));
-  const placeHolder = vscode.l10n.t('Select the namespaces to connect to in context {0}', visible(context));
+  const placeHolder = vscode.l10n.t(
+    'Select the namespaces to connect to in context {0}',
+    visible(shortName(where)),
+  );
   return (await pick(items, { placeHolder })).row;
 }
 
@@ -113,7 +115,8 @@ async function start({ worker, forwards, choices, views }: Deps, rows: readonly 
   });
   await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
   await views.reveal('forwards', row.key);
-  return row;
+  // Only the rows of the view have short names.
+  return row.context === where.context ? { ...row, contextLabel: where.contextLabel } : row;
 }
 
 function locationOf(row: Row): readonly { readonly namespace: string; readonly target: ClusterRef }[] {

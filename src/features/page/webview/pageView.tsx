@@ -66,7 +66,9 @@ function Header({ page, buttons }: { page: Page; buttons: readonly Button[] }) {
           </button>
         </div>
       </div>
-      <p class="soft">{[page.kind, ...page.origin].join(' · ')}</p>
+      <p class="soft" title={page.fullContext}>
+        {[page.kind, ...page.origin].join(' · ')}
+      </p>
     </header>
   );
 }

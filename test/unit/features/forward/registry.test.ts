@@ -27,6 +27,7 @@ beforeEach(async () => {
   members = [];
   address = '127.0.0.1';
   forwards = new Forwards({
+    labelOf: (context) => context,
     clock,
     address: () => address,
     watchMember() {

@@ -24,6 +24,11 @@ const unreachable: ErrorData = {
   remedy: 'Is it running?',
 };
 
+test('shows the short name of the context', () => {
+  const labeled = state({ context: 'gke_acme_us_shop-prod', contextLabel: 'shop-prod' });
+  assert.equal(connectionText(labeled, true, now).description, 'shop-prod');
+});
+
 test('shows cause, fix and actions if there are no rows', () => {
   const retrying = { type: 'retrying', at: now + 5000, why: unreachable } as const;
   assert.deepEqual(connectionText(state({ watch: retrying }), false, now), {

@@ -31,5 +31,8 @@ test('shows the context, and offers to refresh after the kubeconfig has changed'
     '$(refresh) kind · shop (kubeconfig changed) (protected)',
     'kubesets.refresh',
   ]);
+  const [text] = shown({ context: 'gke_acme_us_prod', contextLabel: 'prod' });
+  assert.equal(text, '$(server-environment) prod · shop');
+  assert.match(fake.statusItem.tooltip, /^Context gke_acme_us_prod$/m);
   item.dispose();
 });

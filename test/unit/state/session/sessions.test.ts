@@ -91,6 +91,21 @@ for (const visible of [false, true]) {
   }
 }
 
+test('updates the short name of a context when the kubeconfig gets a namesake', async () => {
+  const settings = await write('a', A);
+  const [file = ''] = settings.kubeconfig;
+  const withContexts = (first: string, second: string): string =>
+    kubeconfig(A).replaceAll('default', first).replace('other', second);
+  await save(file, withContexts('gke_prod_us_shop', 'other'));
+  await sessions.configure(settings);
+  await sessions.openCurrent();
+  assert.equal(sessions.state.contextLabel, 'shop');
+  await save(file, withContexts('gke_prod_us_shop', 'gke_test_us_shop'));
+  await sessions.refresh();
+  assert.equal(sessions.state.contextLabel, 'shop/prod');
+  assert.equal(sessions.labelOf('gke_test_us_shop'), 'shop/test');
+});
+
 test("keeps a session if only the kubeconfig's current context has changed", async () => {
   const settings = { ...(await write('a', A)), context: 'default' };
   await sessions.configure(settings);

@@ -286,13 +286,24 @@ describe('port forwards of a set', () => {
   ] as const)
     test(expected, () => assert.equal(text(...forwards), expected));
 
-  test('names the namespace and context if another forward has the same name', () => {
+  test('names the namespace and context if they distinguish a forward', () => {
     const row = { ...forward(8080), member: 'web-0', remotePort: 80, namespace: 'shop', context: 'prod' };
     const label = (...differsBy: string[]): string => present({ ...row, differsBy } as never).label;
     assert.deepEqual(
       [label(), label('namespace'), label('context')],
-      ['8080 → web-0:80', '8080 → shop/web-0:80', '8080 → web-0:80 (prod)'],
+      ['8080 → web-0:80', '8080 → shop/web-0:80', '8080 (prod) → web-0:80'],
     );
+  });
+
+  test('has the short name of the context in the label, and the full name in the tooltip', () => {
+    const context = { context: 'gke_acme_us_prod', contextLabel: 'prod', differsBy: ['context'] };
+    const row = { ...forward(8080), ...context, member: 'web-0', remotePort: 80, namespaces: ['shop'] };
+    const texts = [row, { ...row, type: 'names' }].map((one) => present(one as never));
+    assert.deepEqual(
+      texts.map(({ label }) => label),
+      ['8080 (prod) → web-0:80', '8080 (prod) → names in shop'],
+    );
+    for (const { tooltip } of texts) assert.match(tooltip.join(), /Context gke_acme_us_prod/);
   });
 });
 

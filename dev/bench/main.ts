@@ -9,6 +9,7 @@ import * as lint from './lint.ts';
 import * as map from './map.ts';
 import * as logs from './logs.ts';
 import * as connectByName from './names.ts';
+import * as plans from './plans.ts';
 import * as rows from './rows.ts';
 import * as scale from './scale.ts';
 import type { BenchResult } from './types.ts';
@@ -26,6 +27,7 @@ const benches: Readonly<Record<string, () => Promise<BenchResult[]>>> = {
   forward: forward.run,
   names: connectByName.run,
   logs: logs.run,
+  plans: plans.run,
 };
 
 const names = process.argv.slice(2);

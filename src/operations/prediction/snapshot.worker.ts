@@ -197,14 +197,22 @@ export class Snapshot implements ClusterState {
     );
   }
 
-  /** Returns the keys of a ConfigMap or Secret, or none if it doesn't exist. @throws UserError if it can't be read */
-  keysOf(object: ObjectRef & Type): Promise<readonly string[]> {
-    return this.#once(`keys ${nameKey(object)}`, async () => {
-      const path = apiPath(object.apiVersion, object.resource, object);
-      const { data, binaryData } =
-        (await getObject<Record<string, object>>(this.client, path, this.signal)) ?? {};
-      return Object.keys({ ...data, ...binaryData });
+  /**
+   * Returns whether a ConfigMap or Secret has a key. Reads its contents only if `managedFields` doesn't list the key.
+   * @throws UserError if it can't be read
+   */
+  async hasKey(object: ObjectRef & Type, key: string): Promise<boolean> {
+    const path = apiPath(object.apiVersion, object.resource, object);
+    const read = (accept?: string) => getObject(this.client, path, this.signal, accept);
+    const managed = await this.#once(`fields ${nameKey(object)}`, async () => {
+      const entries = (await read(METADATA))?.metadata?.managedFields ?? [];
+      return entries.flatMap(({ fieldsV1 }) => keysIn(fieldsV1, ['f:data', 'f:binaryData', 'f:stringData']));
     });
+    if (managed.includes(`f:${key}`)) return true;
+    const keys = await this.#once(`keys ${nameKey(object)}`, async () =>
+      keysIn(await read(), ['data', 'binaryData']),
+    );
+    return keys.includes(key);
   }
 
   /** Reads these nodes, or all nodes. */
@@ -316,6 +324,10 @@ export class Snapshot implements ClusterState {
       return undefined;
     }
   }
+}
+
+function keysIn(object: unknown, maps: readonly string[]): readonly string[] {
+  return maps.flatMap((map) => Object.keys((object as Record<string, object> | undefined)?.[map] ?? {}));
 }
 
 /** Only the oldest built-in groups, such as `apps`, have no dot. They answer unless the connection is lost. */

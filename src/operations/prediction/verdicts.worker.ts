@@ -177,7 +177,7 @@ async function checkReference(
     (item) => item.name === name && nameKey(item) === nameKey(object),
   );
   if (!exists) return changed.some(isCustomResource) ? UNCHECKED : {};
-  if (key === undefined || (await snapshot.keysOf(object)).includes(key)) return {};
+  if (key === undefined || (await snapshot.hasKey(object, key))) return {};
   return { obstacle: found('key-missing', [key, kind, name]) };
 }
 

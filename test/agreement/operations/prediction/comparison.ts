@@ -1,6 +1,6 @@
 import type { Effect } from '../../../../src/operations/model/consequences.ts';
 import type { Plan } from '../../../../src/operations/plan/protocol.ts';
-import type { Live, View } from './observer.ts';
+import { isReady, type Live, type View } from './observer.ts';
 
 // Compares a plan with what has happened. Each function returns the differences.
 
@@ -12,6 +12,18 @@ function nodeOf({ spec }: Live): string | undefined {
   const terms =
     spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   return terms?.[0]?.matchFields?.[0]?.values?.[0];
+}
+
+/** Returns whether a plan names an obstacle that stays when the broken pods and nodes are repaired. */
+export function hasLastingObstacle({ effects, risks }: Plan): boolean {
+  const codes = effects.flatMap(({ obstacle }) => obstacle?.code ?? []);
+  const isOnlyWaiting = codes.length > 0 && codes.every((code) => code === 'waiting');
+  return risks.some(({ code }) => code === 'obstacle') && !isOnlyWaiting;
+}
+
+/** The delayed effects are due only after the broken pods and nodes are repaired. */
+interface Moment {
+  readonly includesDelayed: boolean;
 }
 
 export class Comparison {
@@ -30,12 +42,29 @@ export class Comparison {
   }
 
   /** Finds the effects that haven't happened. */
-  missing({ includesDelayed }: { readonly includesDelayed: boolean }): readonly string[] {
-    return this.#plan.effects
-      .filter(({ isDelayed }) => includesDelayed || !isDelayed)
-      .flatMap((effect) =>
-        this.#hasHappened(effect) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`,
-      );
+  missing(moment: Moment): readonly string[] {
+    return this.#dueEffects(moment).flatMap((effect) =>
+      this.#hasHappened(effect, moment) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`,
+    );
+  }
+
+  /** Finds the pods that have started although the plan names an obstacle. */
+  falseObstacles(moment: Moment): readonly string[] {
+    return this.#dueEffects(moment)
+      .filter((effect) => effect.obstacle && !this.#promisesStart(effect, moment))
+      .filter((effect) => this.#newObjects(effect).some(isReady))
+      .map((effect) => `started despite an obstacle: ${JSON.stringify(effect)}`);
+  }
+
+  #dueEffects({ includesDelayed }: Moment): readonly Effect[] {
+    return this.#plan.effects.filter(({ isDelayed }) => includesDelayed || !isDelayed);
+  }
+
+  /** Returns whether the plan says that an effect has led to a new object by now, and to a ready one if it is a pod. */
+  #promisesStart({ action, obstacle, revision }: Effect, { includesDelayed }: Moment): boolean {
+    if (!obstacle) return action === 'create' || action === 'recreate';
+    // A pod that waits for one with a lasting obstacle never gets a revision.
+    return obstacle.code === 'waiting' && revision !== undefined && includesDelayed;
   }
 
   /** Finds what has happened although the plan doesn't list it, or lists it differently. */
@@ -62,7 +91,9 @@ export class Comparison {
     );
     const announced = new Set(
       effects.flatMap((effect) =>
-        effect.action === 'create' || effect.action === 'recreate' ? this.#newObjects(effect) : [],
+        effect.action === 'create' || effect.action === 'recreate' || effect.obstacle
+          ? this.#newObjects(effect)
+          : [],
       ),
     );
     // These don't need a new confirmation if a colleague has added them: revisions, and the pods in a namespace that is deleted.
@@ -97,7 +128,7 @@ export class Comparison {
       : [`data ${isLost ? 'lost' : 'kept'}, but the plan says otherwise: ${label(object)}`];
   }
 
-  #hasHappened(effect: Effect): boolean {
+  #hasHappened(effect: Effect, moment: Moment): boolean {
     const { action, uid = '', isDelayed } = effect;
     if (action === 'update') return true;
     const old = this.#view.objects.get(uid);
@@ -105,9 +136,9 @@ export class Comparison {
     const isHeld =
       isDelayed && this.#plan.risks.some(({ code }) => code === 'claim-terminating') && effect.kind !== 'Pod';
     if (old && !(isHeld && old.metadata.deletionTimestamp)) return false;
-    return (
-      action === 'delete' || this.#newObjects(effect).some((object) => this.#hasRevision(object, effect))
-    );
+    const added = this.#newObjects(effect).filter((object) => this.#hasRevision(object, effect));
+    if (!this.#promisesStart(effect, moment)) return action === 'delete' || added.length > 0;
+    return added.some((object) => object.kind !== 'Pod' || isReady(object));
   }
 
   #newObjects({ kind, name, node }: Effect): readonly Live[] {

@@ -16,7 +16,7 @@ import { expandableClass } from '../../../support/fakeResizer.ts';
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds, seed } from '../../../support/seed.ts';
 import { TestWorker } from '../../../support/worker.ts';
-import { Comparison } from './comparison.ts';
+import { Comparison, hasLastingObstacle } from './comparison.ts';
 import { isReady, Observer, type Live } from './observer.ts';
 import { scenarioArbitrary, type Scenario } from './scenarios.ts';
 import { addPool, PATIENCE, poolNodes, World } from './world.ts';
@@ -47,7 +47,7 @@ after(async () => {
 /** A DaemonSet replaces its pods in random order, so no plan can say at which pod its rollout gets stuck. */
 function isRandom({ effects, risks }: Plan): boolean {
   const isUpdate = effects.some(({ kind, action }) => kind === 'DaemonSet' && action === 'update');
-  return isUpdate && risks.some(({ code }) => code === 'claim-missing');
+  return isUpdate && risks.some(({ code }) => code === 'obstacle');
 }
 
 function isPossible(plan: Plan): boolean {
@@ -111,14 +111,15 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   const compare = async (includesDelayed: boolean): Promise<void> => {
     // The steps after a deletion that never ends don't run.
     const isStalled = operation.type === 'delete' && mayWait(plan, true);
-    const missing = () => comparison.missing({ includesDelayed: includesDelayed && !isStalled });
+    const moment = { includesDelayed: includesDelayed && !isStalled };
+    const missing = () => comparison.missing(moment);
     const isDone = () =>
       isRejected() ||
       (missing().length === 0 && (result !== undefined || (isWaiting() && mayWait(plan, includesDelayed))));
     await eventually('the effects', isDone, PATIENCE).catch(() => undefined);
     if (isRejected()) return;
     if (isDone()) await world.settle();
-    assert.deepEqual([...missing(), ...comparison.surprises()], []);
+    assert.deepEqual([...missing(), ...comparison.surprises(), ...comparison.falseObstacles(moment)], []);
     await eventually('the steps have ended', isDone);
   };
   try {
@@ -149,11 +150,10 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
 }
 
 /** Returns whether the plan says that its steps can't end at this point. */
-function mayWait({ risks }: Plan, isRepaired: boolean): boolean {
-  const forever = ['claim-missing', 'claim-terminating'];
-  return risks.some(
-    ({ code }) => forever.includes(code) || (!isRepaired && /^(waits-for|finalizer)/.test(code)),
-  );
+function mayWait(plan: Plan, isRepaired: boolean): boolean {
+  const codes = plan.risks.map(({ code }) => code);
+  if (hasLastingObstacle(plan) || codes.includes('claim-terminating')) return true;
+  return !isRepaired && codes.some((code) => /^(waits-for|finalizer|obstacle)/.test(code));
 }
 
 const withoutOperation = ['nothing possible', 'canceled', 'refused after a change'] as const;
@@ -181,8 +181,8 @@ async function check(scenario: Scenario): Promise<Operation['type'] | (typeof wi
       const details = {
         scenario,
         operation: operation.type,
-        effects: shown.effects.map(({ action, name, revision, isDelayed }) =>
-          [action, name, revision, isDelayed && 'delayed'].join(' '),
+        effects: shown.effects.map(({ action, name, revision, isDelayed, obstacle }) =>
+          [action, name, revision, isDelayed && 'delayed', obstacle?.code].filter(Boolean).join(' '),
         ),
         risks: shown.risks.map(({ message }) => message),
         state,
